@@ -78,6 +78,7 @@ import dev.rondo.server.stats.Metrics;
 import dev.rondo.server.stats.Watchdog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -796,7 +797,7 @@ public final class RondoServer implements AutoCloseable {
             end(console::close);
         }
         end(listener::close); // no client gets an answer from here on
-        end(scripts::close);
+        end(this::endScripts);
         if (raft != null) {
             end(raft::close);
         }
@@ -815,6 +816,15 @@ public final class RondoServer implements AutoCloseable {
         end(afterwards);
         log.info("Stopped");
         stopped.countDown();
+    }
+
+    private void endScripts() {
+        boolean saves = storage.savesAtEnd();
+        if (!scripts.close(Duration.ofSeconds(saves ? config.get(Config.SHUTDOWN_TIMEOUT) : 0)) && saves) {
+            storage.endWithoutSaving();
+            exitCode = 1;
+            log.error("No snapshot is saved, since a script has written and did not end within shutdown-timeout");
+        }
     }
 
     private void saveLast() {

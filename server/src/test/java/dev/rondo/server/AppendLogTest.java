@@ -1,10 +1,14 @@
 package dev.rondo.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.appendonly.LogDirectory;
+import dev.rondo.server.appendonly.LogWriter;
+import dev.rondo.server.appendonly.SyncPolicy;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -233,5 +237,30 @@ class AppendLogTest {
         Files.write(log, bytes);
         StartException refused = assertThrows(StartException.class, this::start);
         assertTrue(refused.getMessage().contains(log.getFileName().toString()), refused.getMessage());
+    }
+
+    @Test
+    void aLogThatHadAFailureIsLoadedUpToItAndWrittenAnew() throws Exception {
+        try (RondoServer server = start();
+                WireClient client = WireClient.to(server.port())) {
+            client.call("SET", "a", "1");
+        }
+        Path failed = file("incr.aof");
+        LogDirectory directory = LogDirectory.open(folder, "appendonlydir", "appendonly.aof");
+        try (LogWriter writer = LogWriter.start(directory.continueIncrement(), SyncPolicy.NO, 1000, () -> {})) {
+            writer.append(0, 1, i -> {
+                throw new OutOfMemoryError("test");
+            });
+            writer.rotate(directory.addIncrement());
+            writer.append(0, 1, i -> new byte[][] {Ascii.bytes("DEL"), Ascii.bytes("a")});
+        }
+        for (long expected = 2; expected <= 3; expected++) {
+            try (RondoServer server = start();
+                    WireClient client = WireClient.to(server.port())) {
+                assertEquals(expected, client.call("INCR", "a"));
+                assertFalse(Files.exists(failed));
+            }
+        }
+        assertTrue(Files.readString(file(".torn-0")).contains("DEL"));
     }
 }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -156,6 +157,29 @@ class SlotLogTest {
                     WireClient reader = WireClient.to(again.port())) {
                 assertNull(reader.call("GET", "{a}gone"));
                 assertEquals("1000000", reader.call("GET", "{a}counter"));
+            }
+        }
+    }
+
+    @Test
+    void aScriptThatNeverEndsLeavesNothingInARewrittenLog() throws Exception {
+        Path node = folder.resolve("node");
+        Path crash;
+        try (RondoServer server = start(node, "busy-reply-threshold", "100");
+                WireClient client = WireClient.to(server.port());
+                WireClient other = WireClient.to(server.port())) {
+            client.call("SET", "a", "before");
+            client.send("EVAL", "redis.call('set', KEYS[1], 'half') while true do end", "1", "a");
+            await().until(() -> other.call("GET", "a").toString().contains("BUSY"));
+            other.call("BGREWRITEAOF");
+            await().during(Duration.ofMillis(500))
+                    .until(() -> other.call("INFO").toString().contains("aof_rewrite_in_progress:1"));
+            crash = crashed();
+        }
+        for (Path each : List.of(crash, node)) {
+            try (RondoServer again = start(each);
+                    WireClient reader = WireClient.to(again.port())) {
+                assertEquals("before", reader.call("GET", "a"));
             }
         }
     }

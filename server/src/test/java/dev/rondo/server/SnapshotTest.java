@@ -125,6 +125,47 @@ class SnapshotTest {
         }
     }
 
+    /** Returns when the script has increased the key "a", and has run for too long. */
+    private static void beginScript(WireClient client, WireClient other, String rest) throws Exception {
+        client.call("CONFIG", "SET", "busy-reply-threshold", "100");
+        client.send("EVAL", "redis.call('incr', 'a') " + rest, "0");
+        await(() -> other.call("GET", "a").toString().contains("BUSY"));
+    }
+
+    private Object savedValue() throws Exception {
+        try (RondoServer server = start();
+                WireClient client = WireClient.to(server.port())) {
+            return client.call("GET", "a");
+        }
+    }
+
+    @Test
+    void theLastSnapshotWaitsForAScriptThatHasWritten() throws Exception {
+        try (RondoServer server = start("shutdown-timeout", "100");
+                WireClient client = WireClient.to(server.port());
+                WireClient other = WireClient.to(server.port())) {
+            client.call("SET", "a", "0");
+            beginScript(client, other, "for i = 1, 5e7 do end redis.call('incr', 'a')");
+        }
+        assertEquals("2", savedValue());
+    }
+
+    @Test
+    void noSnapshotHasAPartOfAScriptThatNeverEnds() throws Exception {
+        RondoServer server = start("shutdown-timeout", "0");
+        try (server;
+                WireClient client = WireClient.to(server.port());
+                WireClient other = WireClient.to(server.port())) {
+            client.call("SET", "a", "0");
+            client.call("SAVE");
+            beginScript(client, other, "while true do end");
+            assertTrue(other.call("SHUTDOWN").toString().contains("BUSY"));
+            other.call("BGSAVE"); // waits for the script
+        }
+        assertEquals(1, server.awaitStop());
+        assertEquals("0", savedValue());
+    }
+
     @Test
     void aDamagedFileIsNotLoadedAndNotReplaced() throws Exception {
         byte[] damaged = Ascii.bytes("REDIS0010 this is no file");

@@ -20,8 +20,8 @@ record BlockHeader(long checksum, long length, long unsynced) {
     static final String PREFIX = "#CRC:";
     static final int MAX_BYTES = 80;
     /**
-     * The first header of a file if changes before this file were lost. The checksum of no bytes is 0, so no block has
-     * this header.
+     * Says that changes before it may be lost. It stands where the writer has noticed that, and at the beginning of
+     * each further file until there is a new base. The checksum of no bytes is 0, so no block has this header.
      */
     static final BlockHeader AFTER_LOSS = new BlockHeader(1, 0, 0);
 

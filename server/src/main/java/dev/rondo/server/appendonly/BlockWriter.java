@@ -30,7 +30,7 @@ final class BlockWriter {
     private boolean hasPartialBlock;
     private boolean isLossy; // whether the current file has lost data, and may not be forced again
     private boolean isMarked; // whether the current file has its first header; see mark()
-    private boolean followsLoss; // whether the file before the current one has lost data
+    private boolean followsLoss; // whether an earlier file has lost data that no base had when this one began
 
     private @Nullable Sync sync; // in progress, or over and not taken yet
     private long forced; // log position up to which the files were forced
@@ -148,7 +148,7 @@ final class BlockWriter {
             }
             closeQuietly();
             lossEnds = isLossy ? block.end() : lossEnds;
-            followsLoss = isLossy;
+            followsLoss = lossEnds > coveredByBase;
             begin(next, 0);
         }
     }
@@ -263,6 +263,11 @@ final class BlockWriter {
         loss = new LogFailure(what + ": " + reason(cause), true);
         failures.incrementAndGet();
         log.error("The append-only log has lost data until a new base file is written: {}", what, cause);
+        try {
+            write(BlockHeader.AFTER_LOSS); // the next process would not get the error again, and would trust the file
+        } catch (IOException | RuntimeException | Error e) {
+            log.warn("The loss could not be noted in the append-only file", e);
+        }
     }
 
     private static String reason(Throwable cause) {

@@ -208,23 +208,24 @@ public final class LogDirectory {
      * Reads the incremental files in their order.
      *
      * <p>The writer completes a file on disk before it writes commands to the next one. So a file may have a torn end
-     * only if there are no commands in the files after it. If the writer could not complete a file, the next one says
-     * so, and is accepted only directly after a base file.
+     * only if there are no commands in the files after it. If the writer has noted that it may have lost changes, the
+     * log ends at this note: it has reported nothing after it as synced.
      *
-     * @return the torn ends. {@link LogEnd#cut} must remove them before the log is continued
+     * @return the ends that are torn or at such a note. {@link LogEnd#cut} must remove the torn ones
      * @throws LogDamagedException if a file is damaged. The consumer has got everything before the damage
      */
     public List<LogEnd> readIncrements(LogReader.Consumer consumer) throws IOException {
-        List<LogEnd> torn = new ArrayList<>();
+        List<LogEnd> ends = new ArrayList<>();
         List<Path> files = increments();
         for (Path each : files) {
-            LogReader.Consumer checked = new AfterWholeFiles(torn, each, consumer);
-            LogEnd end = LogReader.read(each, 0, checked, each.equals(files.get(0)));
-            if (end.isTorn()) {
-                torn.add(end);
+            LogEnd end = ends.stream().anyMatch(LogEnd::isAtLoss)
+                    ? LogEnd.atLoss(each, 0, Files.size(each))
+                    : LogReader.read(each, 0, new AfterWholeFiles(ends, each, consumer), each.equals(files.get(0)));
+            if (end.isTorn() || end.isAtLoss()) {
+                ends.add(end);
             }
         }
-        return torn;
+        return ends;
     }
 
     /** Passes on what a file has, unless the end of an earlier one is missing. */

@@ -14,9 +14,19 @@ import java.nio.file.StandardOpenOption;
  * @param size size of the readable part in bytes
  * @param lostBytes number of bytes after it, which a writer has not completed; 0 if the file is complete
  * @param reason why these bytes are not readable
+ * @param isAtLoss whether the writer has noted here that it may have lost changes. Then nothing after this place is
+ *     used, and the log must not be continued
  */
-public record LogEnd(Path file, long size, long lostBytes, String reason) {
+public record LogEnd(Path file, long size, long lostBytes, String reason, boolean isAtLoss) {
     private static final int COPY_BYTES = 1 << 20;
+
+    LogEnd(Path file, long size, long lostBytes, String reason) {
+        this(file, size, lostBytes, reason, false);
+    }
+
+    static LogEnd atLoss(Path file, long size, long lostBytes) {
+        return new LogEnd(file, size, lostBytes, "earlier changes could not be written to disk", true);
+    }
 
     /** Whether the file has bytes after the readable part. */
     public boolean isTorn() {

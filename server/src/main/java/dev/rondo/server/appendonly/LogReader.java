@@ -51,6 +51,7 @@ public final class LogReader {
     private final Consumer consumer;
     private final boolean mayFollowLoss;
     private long blockEnd = NONE; // end of the last block
+    private boolean isAtLoss;
 
     private LogReader(Path path, LogInput in, Consumer consumer, boolean mayFollowLoss) {
         this.path = path;
@@ -88,8 +89,7 @@ public final class LogReader {
     /**
      * Like the public method.
      *
-     * @param mayFollowLoss false if the file is damage when the writer has lost changes before it, because there is no
-     *     base file that has them
+     * @param mayFollowLoss whether a base file has all changes before this file, also those that the writer has lost
      */
     static LogEnd read(Path file, long offset, Consumer consumer, boolean mayFollowLoss) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -108,6 +108,9 @@ public final class LogReader {
                 }
             } catch (UnreadableException e) {
                 return end(start, e);
+            }
+            if (isAtLoss) {
+                return LogEnd.atLoss(path, in.position(), in.remaining());
             }
         }
         return new LogEnd(path, in.size(), 0, "");
@@ -135,9 +138,7 @@ public final class LogReader {
             throw new UnreadableException("a damaged checksum", false);
         }
         if (header.equals(BlockHeader.AFTER_LOSS)) {
-            if (!mayFollowLoss) {
-                throw new LogDamagedException(path, start, "the writer has lost changes before this file");
-            }
+            isAtLoss = start > 0 || !mayFollowLoss;
             blockEnd = in.position();
             return;
         }

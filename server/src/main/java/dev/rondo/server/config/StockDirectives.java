@@ -91,7 +91,6 @@ final class StockDirectives {
                 withoutEffect("ignore-warnings", "", string()),
                 withoutEffect("enable-module-command", "no", choice("no", "yes", "local"))
                         .with(Trait.IMMUTABLE),
-                withoutEffect("shutdown-timeout", 10, integer(0, MOST)),
                 fixed("shutdown-on-sigint", "default", signalOptions(), ALWAYS_ORDERLY),
                 fixed("shutdown-on-sigterm", "default", signalOptions(), ALWAYS_ORDERLY));
     }

@@ -148,8 +148,8 @@ public final class AppendLog implements SlotLog.Target {
     }
 
     @Override
-    public void onNewBase(Runnable begins, Runnable isInUse) {
-        rewrites.onNewBase(begins, isInUse);
+    public void onNewBase(BaseListener listener) {
+        rewrites.onNewBase(listener);
     }
 
     /**
@@ -317,14 +317,18 @@ public final class AppendLog implements SlotLog.Target {
     }
 
     /**
-     * Reads the effects after the snapshot, and then goes on writing the log.
+     * Reads the effects after the snapshot, and then goes on writing the log. The log stays off if the last process
+     * has noted a failure of the disk in it. Then it needs a rewrite.
      *
      * @throws IOException if a file is damaged; the message names the file and the offset
      */
     void replay(LogReader.Consumer consumer) throws IOException {
-        files.read(consumer);
-        baseBytes = files.bytes();
-        writer = newWriter(files.last());
+        if (files.read(consumer)) {
+            baseBytes = files.bytes();
+            writer = newWriter(files.last());
+        } else {
+            log.warn("The append-only log had a failure before the node ended, so it is written anew");
+        }
     }
 
     /** Ends the log for good. */

@@ -8,6 +8,7 @@ import dev.rondo.server.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,12 +53,17 @@ final class LogFiles {
     /**
      * Reads the effects after the snapshot, and cuts off an incomplete end.
      *
+     * @return false if the log must begin anew, since the disk may lack what the system still shows of the files
      * @throws IOException if a file is damaged; the message names the file and the offset
      */
-    synchronized void read(LogReader.Consumer consumer) throws IOException {
-        for (LogEnd torn : Objects.requireNonNull(directory).readIncrements(consumer)) {
-            cut(torn);
+    synchronized boolean read(LogReader.Consumer consumer) throws IOException {
+        List<LogEnd> ends = Objects.requireNonNull(directory).readIncrements(consumer);
+        for (LogEnd end : ends) {
+            if (end.isTorn()) {
+                cut(end);
+            }
         }
+        return ends.stream().noneMatch(LogEnd::isAtLoss);
     }
 
     /** Cuts off the incomplete end of a base file with commands, if it is the last file. Otherwise it is damage. */

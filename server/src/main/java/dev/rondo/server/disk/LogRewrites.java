@@ -6,6 +6,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.disk.SnapshotWriter.Purpose;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +25,9 @@ public final class LogRewrites {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long MAX_PAUSE_NS = TimeUnit.HOURS.toNanos(1);
     private static final int MAX_DOUBLINGS = 16;
+    private static final long NOT_ROTATED = -1;
+    private static final long SCRIPT_POLL_MS = 10;
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 
     private final Config config;
     private final AppendLog appendLog;
@@ -33,8 +37,8 @@ public final class LogRewrites {
     private volatile int beginnings; // the number of snapshots that were begun; changed with all slots locked
     private volatile int lastBase; // the number of the last one that is in use
     private volatile int neededBase; // the log is complete with this one or a later one; raised after a fault
-    private volatile Runnable baseBegins = () -> {};
-    private volatile Runnable baseIsInUse = () -> {};
+    private volatile BaseListener listener = BaseListener.NONE;
+    private volatile boolean hasCutScripts; // whether the last snapshot was begun in the middle of a script
 
     private volatile boolean isScheduled; // waits for the end of a snapshot
     private volatile long triedAtNs = System.nanoTime() - RETRY_NS;
@@ -69,9 +73,8 @@ public final class LogRewrites {
     }
 
     /** As {@link SlotLog.Target#onNewBase}. */
-    void onNewBase(Runnable begins, Runnable isInUse) {
-        baseBegins = begins;
-        baseIsInUse = isInUse;
+    void onNewBase(BaseListener newListener) {
+        listener = newListener;
     }
 
     // ---- rewrites ----
@@ -163,7 +166,7 @@ public final class LogRewrites {
         private final LogWriter continued;
         private LogFiles.@Nullable Next next;
         private int number;
-        private long position;
+        private long position = NOT_ROTATED;
 
         Rewrite(LogWriter continued) {
             this.continued = continued;
@@ -183,11 +186,19 @@ public final class LogRewrites {
         }
 
         @Override
-        public void end(Path file, SnapshotWriter.Result result) throws IOException {
+        public void end(Path file, SnapshotWriter.Result result) throws IOException, InterruptedException {
+            awaitScripts(continued);
             files.replace(Objects.requireNonNull(next));
             continued.baseCovers(position);
             lastBase = number;
             replaced(result, position);
+        }
+
+        @Override
+        public void failed() {
+            if (position == NOT_ROTATED) {
+                closeUnused(next);
+            }
         }
     }
 
@@ -212,7 +223,8 @@ public final class LogRewrites {
         }
 
         @Override
-        public void end(Path file, SnapshotWriter.Result result) throws IOException {
+        public void end(Path file, SnapshotWriter.Result result) throws IOException, InterruptedException {
+            awaitScripts(Objects.requireNonNull(first));
             files.replace(Objects.requireNonNull(next));
             lastBase = number;
             replaced(result, 0);
@@ -223,7 +235,33 @@ public final class LogRewrites {
             appendLog.writer(null);
             if (first != null) {
                 first.close();
+            } else {
+                closeUnused(next);
             }
+        }
+    }
+
+    /** Closes the file for the effects, which no writer has got. */
+    private static void closeUnused(LogFiles.@Nullable Next next) {
+        try {
+            if (next != null) {
+                next.increment().close();
+            }
+        } catch (IOException e) {
+            log.warn("An unused file of the append-only log could not be closed", e);
+        }
+    }
+
+    /**
+     * Waits until the disk has the ends of the scripts that the new base shows in part. Until then, a restart needs the
+     * older files. A log that has failed confirms nothing, and needs the new base in any case.
+     */
+    private void awaitScripts(LogWriter writer) throws IOException, InterruptedException {
+        while (listener.isBaseHalfDone()) {
+            TimeUnit.MILLISECONDS.sleep(SCRIPT_POLL_MS);
+        }
+        if (hasCutScripts && !writer.flush(FLUSH_TIMEOUT) && writer.failure() == null) {
+            throw new IOException("the disk has not confirmed the end of a script in time");
         }
     }
 
@@ -231,12 +269,13 @@ public final class LogRewrites {
     private int nextBase() {
         int next = beginnings + 1;
         beginnings = next;
-        baseBegins.run();
+        listener.baseBegins();
+        hasCutScripts = listener.isBaseHalfDone();
         return next;
     }
 
     private void replaced(SnapshotWriter.Result result, long position) {
-        baseIsInUse.run();
+        listener.baseIsInUse();
         appendLog.beginsAnew(result.bytes(), position);
         log.info("The append-only log begins anew with {} keys in {} bytes", result.keys(), result.bytes());
     }

@@ -14,6 +14,7 @@ import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The log has only commands of Redis. Redis has none that removes all keys of a slot, so the log names these keys.
  */
-public final class SlotLog implements Journal {
+public final class SlotLog implements Journal, BaseListener {
     /** The log. All methods are called under the lock of a slot, and neither block nor fail. */
     public interface Target {
         /** Whether the log is on. If not, nothing is appended. */
@@ -46,13 +47,8 @@ public final class SlotLog implements Journal {
         /** The number of the last base file that was begun. */
         int beginnings();
 
-        /**
-         * Sets what runs when the log gets a new base file.
-         *
-         * @param begins runs at the moment that the file shows, with every slot locked; must not block
-         * @param isInUse runs later without any lock
-         */
-        void onNewBase(Runnable begins, Runnable isInUse);
+        /** Sets who is told when the log gets a new base file. */
+        void onNewBase(BaseListener listener);
     }
 
     private static final byte[] DEL = Ascii.bytes("DEL");
@@ -79,6 +75,8 @@ public final class SlotLog implements Journal {
      */
     private final @Nullable List<byte[]>[] halfDone;
 
+    private final AtomicInteger halfDoneSlots = new AtomicInteger(); // those that their scripts have not left yet
+
     /** For each slot, the number of the first base file that is complete after a fault; 0 if there was none. */
     private final int[] neededBase = new int[KeySlot.SLOTS];
 
@@ -94,7 +92,7 @@ public final class SlotLog implements Journal {
         this.keysOf = keysOf;
         this.history = history;
         keyspace.keepRemoved();
-        log.onNewBase(this::baseBegins, this::baseIsInUse);
+        log.onNewBase(this);
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
@@ -102,29 +100,35 @@ public final class SlotLog implements Journal {
         return new List[KeySlot.SLOTS];
     }
 
-    /** Whether a script has perhaps changed some keys of the (locked) slot, and not committed its effects yet. */
-    static boolean isHalfDone(Slot slot) {
-        return slot.isHalfDone();
-    }
-
-    private void baseBegins() {
+    @Override
+    public void baseBegins() {
         for (int i = 0; i < KeySlot.SLOTS; i++) {
             Slot slot = keyspace.slot(i);
-            if (isHalfDone(slot)) {
+            if (slot.isHalfDone()) {
                 boolean isKnown = halfDone[i] != null;
                 halfDone[i] = allKeys(slot);
                 if (!isKnown) {
+                    halfDoneSlots.incrementAndGet();
                     slot.whenVacant(() -> scriptEnded(slot));
                 }
             }
         }
     }
 
+    @Override
+    public boolean isBaseHalfDone() {
+        return halfDoneSlots.get() > 0;
+    }
+
     /** Called when a script has left the slot. If it had effects, {@link #applied} has written them. */
     private void scriptEnded(Slot slot) {
-        if (halfDone[slot.index()] != null) {
-            List<byte[]> removed = slot.takeRemoved();
-            writeHalfDone(slot, removed == null ? List.of() : removed);
+        try {
+            if (halfDone[slot.index()] != null) {
+                List<byte[]> removed = slot.takeRemoved();
+                writeHalfDone(slot, removed == null ? List.of() : removed);
+            }
+        } finally {
+            halfDoneSlots.decrementAndGet();
         }
     }
 
@@ -156,7 +160,8 @@ public final class SlotLog implements Journal {
     }
 
     /** Notes that the contents of slots are certain again, which a fault had made uncertain. */
-    private void baseIsInUse() {
+    @Override
+    public void baseIsInUse() {
         for (int i = 0; i < KeySlot.SLOTS; i++) {
             if (neededBase[i] != 0) { // read without the lock; a fault at this moment needs another base
                 Slot slot = keyspace.slot(i);

@@ -30,7 +30,7 @@ final class SlotPositions {
     SlotPositions(Keyspace keyspace, SlotHistory history) {
         for (int i = 0; i < KeySlot.SLOTS; i++) {
             Slot slot = keyspace.slot(i);
-            terms[i] = SlotLog.isHalfDone(slot) ? null : history.termOf(slot);
+            terms[i] = slot.isHalfDone() ? null : history.termOf(slot);
             sequences[i] = slot.sequence();
             versions[i] = slot.lastVersion();
         }

@@ -74,7 +74,7 @@ public final class SlotsFile {
         slots.forEach(locks::add);
         locks.lock();
         try {
-            if (slots.stream().anyMatch(SlotLog::isHalfDone)) {
+            if (slots.stream().anyMatch(Slot::isHalfDone)) {
                 return null;
             }
             for (Slot slot : slots) {

@@ -46,7 +46,7 @@ final class SnapshotWriter {
         default void moment() {}
 
         /** Called when the file is complete and on disk. If this fails, or is not reached, the file is deleted. */
-        void end(Path file, Result result) throws IOException;
+        void end(Path file, Result result) throws IOException, InterruptedException;
 
         /** Called if the file could not be completed, or {@link #end} has failed. */
         default void failed() {}

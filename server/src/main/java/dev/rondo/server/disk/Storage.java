@@ -307,6 +307,9 @@ public final class Storage {
         appendLog.replay(content);
         content.end();
         log.info("Replayed the append-only log in {} s", seconds(startNs));
+        if (!appendLog.isOn()) {
+            appendLog.rewrites().run();
+        }
     }
 
     /** What a server without a cluster has kept. */
@@ -351,7 +354,7 @@ public final class Storage {
     /** Saves the keys when no client can change them any more, if the node saves its keys at all. Ends the log. */
     public void close() throws IOException {
         try {
-            if (!isLoading && savesAtEnd && config.savesKeys()) {
+            if (savesAtEnd()) {
                 snapshots.saveLast();
             } else {
                 writer.cancel();
@@ -359,6 +362,11 @@ public final class Storage {
         } finally {
             appendLog.end();
         }
+    }
+
+    /** Whether {@link #close} saves the keys. */
+    public boolean savesAtEnd() {
+        return !isLoading && savesAtEnd && config.savesKeys();
     }
 
     /** Decides that {@link #close} does not save the keys. */

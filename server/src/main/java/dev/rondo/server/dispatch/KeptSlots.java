@@ -57,9 +57,12 @@ final class KeptSlots {
                         .toList();
     }
 
-    /** Frees the slots that were not taken from the script, and unlocks all. */
-    void leave() {
+    /** Frees the slots that were not taken from the script. All slots must be locked. */
+    void vacate() {
         all.all().forEach(slot -> slot.vacate(script));
+    }
+
+    void unlock() {
         all.unlock();
     }
 }

@@ -11,6 +11,7 @@ import dev.rondo.server.script.Script;
 import dev.rondo.server.script.ScriptCache;
 import dev.rondo.server.script.ScriptFlag;
 import dev.rondo.server.stats.Guard;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-public final class ScriptLanes implements AutoCloseable {
+public final class ScriptLanes {
     private static final int MIN_LANES = 2;
     private static final int MAX_LANES = 8;
     /** Number of requests in a queue that are looked at, so that a long queue costs little. */
@@ -53,6 +55,8 @@ public final class ScriptLanes implements AutoCloseable {
 
     /** Stack size of script threads. Deeply nested values are read and written recursively. */
     private static final long STACK_BYTES = 16L << 20;
+
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final Logger log = LoggerFactory.getLogger(ScriptLanes.class);
 
@@ -70,7 +74,7 @@ public final class ScriptLanes implements AutoCloseable {
     private final List<ScriptRunner> runners = new CopyOnWriteArrayList<>(); // of the lanes and the event loops
     private final Queue<ScriptRunner> idle = new ConcurrentLinkedQueue<>(); // back from a moved script
     private final List<Thread> threads = new ArrayList<>(); // guarded by this
-    private boolean closed; // guarded by this
+    private volatile boolean closed; // changed under the monitor of this
 
     /** Starts no thread yet. After {@code thresholdMs}, a script is overdue and other clients stop waiting for it. */
     public ScriptLanes(Supplier<Node> node, boolean isCluster, LongSupplier thresholdMs) {
@@ -301,11 +305,10 @@ public final class ScriptLanes implements AutoCloseable {
     }
 
     private @Nullable String refusal(CommandSpec.Lane lane) {
-        ScriptRun last = null;
         if (turn.isNeeded()) {
-            List<ScriptRun> overdue = overdue(); // at most one, on a lane or on its way there from an event loop
-            return overdue.isEmpty() ? null : overdue.get(0).busyError();
+            return busyError(); // of the only script, on a lane or on its way there from an event loop
         }
+        ScriptRun last = null;
         for (ScriptRunner each : lanesFor(lane)) {
             last = each.present();
             if (last == null || !last.isOverdue()) {
@@ -374,6 +377,12 @@ public final class ScriptLanes implements AutoCloseable {
         return runs;
     }
 
+    /** The error BUSY if a script or function has run for too long; otherwise null. */
+    public @Nullable String busyError() {
+        List<ScriptRun> overdue = overdue();
+        return overdue.isEmpty() ? null : overdue.get(0).busyError();
+    }
+
     /**
      * Kills overdue scripts or functions, for SCRIPT KILL and FUNCTION KILL.
      *
@@ -419,16 +428,36 @@ public final class ScriptLanes implements AutoCloseable {
         return runners.stream().mapToLong(ScriptRunner::memoryBytes).sum();
     }
 
-    /** Ends all scripts. No further script can begin. */
-    @Override
-    public synchronized void close() {
-        closed = true;
+    /** Whether the node stops, so that no script may begin. */
+    boolean isClosed() {
+        return closed;
+    }
+
+    /**
+     * Ends all scripts. No further script can begin.
+     *
+     * @param patience how long to wait for scripts that have begun to write
+     * @return false if one of them was aborted. Then the keys have only some of its changes, and no snapshot can begin
+     */
+    public boolean close(Duration patience) {
+        synchronized (this) {
+            closed = true;
+        }
+        long endNs = System.nanoTime() + patience.toNanos();
+        boolean isWhole = true;
         for (ScriptRunner runner : runners) {
             ScriptRun run = runner.present();
             if (run != null) {
-                run.abort();
+                while (!run.kill() && runner.present() == run && System.nanoTime() - endNs < 0) {
+                    LockSupport.parkNanos(POLL_NS);
+                }
+                if (runner.present() == run) {
+                    run.abort();
+                    isWhole &= !run.isHalfDone();
+                }
             }
         }
         threads.forEach(Thread::interrupt);
+        return isWhole;
     }
 }

@@ -124,6 +124,11 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         return aborted;
     }
 
+    /** Whether the script was aborted after it had begun to change the keys of this node. */
+    synchronized boolean isHalfDone() {
+        return aborted && wrote && !request.isOnCopies();
+    }
+
     private synchronized boolean beginWrite() {
         wrote |= !killed;
         return !killed;
@@ -214,10 +219,16 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         return kept;
     }
 
-    /** Unlocks all slots that the script has occupied, and frees those that were not taken from it. */
+    /**
+     * Unlocks all slots that the script has occupied, and frees those that were not taken from it. A script that is
+     * {@linkplain #isHalfDone half done} never frees them, so that no file and no replica gets its changes.
+     */
     void leave() {
         hasLeft = true;
-        kept.leave();
+        if (!isHalfDone()) {
+            kept.vacate();
+        }
+        kept.unlock();
     }
 
     /** Frees the slots if that is not done yet, and retries the requests that wait for them. */

@@ -175,6 +175,9 @@ public final class ScriptRunner {
         call.begin(client, request.keyspace(databases), to, execution.nowMs());
         call.group(run);
         present = run;
+        if (lanes.isClosed()) {
+            run.abort();
+        }
         return run;
     }
 
@@ -216,6 +219,7 @@ public final class ScriptRunner {
                 interpreter.giveUp();
                 run.end();
             } finally {
+                hasTurn &= !run.isHalfDone(); // this turn never ends, so that no snapshot can begin
                 endTurn();
             }
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -117,13 +118,33 @@ class LogDirectoryTest {
             Logs.append(writer, 0, "SET b 2");
             assertFalse(writer.close(Logs.TIMEOUT));
         }
-        LogDamagedException e = assertThrows(LogDamagedException.class, () -> open().readIncrements(unit -> {}));
-        assertTrue(e.getMessage().contains("lost changes before this file"), e.getMessage());
+        List<String> before = new ArrayList<>();
+        List<LogEnd> ends = open().readIncrements(unit -> before.add(Logs.text(unit)));
+        assertEquals(List.of("0:SET a 1"), before);
+        assertTrue(ends.get(0).isAtLoss());
+        assertEquals(Files.size(directory.increments().get(1)), ends.get(1).lostBytes());
 
         directory.replaceBase(Files.writeString(directory.unfinishedBase(), "REDIS"), directory.lastIncrement());
         List<String> units = new ArrayList<>();
         assertEquals(List.of(), open().readIncrements(unit -> units.add(Logs.text(unit))));
         assertEquals(List.of("0:SET b 2"), units);
+    }
+
+    /** The first file loses everything, also the note of that. The second one stays empty, as its rewrite fails. */
+    @Test
+    void aLossIsNotedInEachFileUntilThereIsANewBase() throws IOException {
+        LogDirectory directory = open();
+        directory.addIncrement().close();
+        FaultyFile lost = new FaultyFile();
+        try (LogWriter writer = Logs.writer(lost, SyncPolicy.ALWAYS)) {
+            lost.failToForce(true);
+            Logs.append(writer, 0, "SET a 1");
+            writer.rotate(directory.addIncrement());
+            writer.rotate(directory.addIncrement());
+            Logs.append(writer, 0, "SET b 2");
+        }
+        List<LogEnd> ends = open().readIncrements(unit -> fail("after a gap: " + Logs.text(unit)));
+        assertTrue(ends.get(0).isAtLoss() && ends.get(0).isTorn());
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.rondo.server.appendonly.LogUnit;
 import dev.rondo.server.appendonly.LoggedCommand;
 import dev.rondo.server.appendonly.SlotNote;
 import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.disk.BaseListener;
 import dev.rondo.server.disk.SlotContent;
 import dev.rondo.server.disk.SlotLog;
 import dev.rondo.server.disk.Storage;
@@ -52,7 +53,7 @@ final class SimulatedDisk implements SlotLog.Target {
     }
 
     @Override
-    public void onNewBase(Runnable begins, Runnable isInUse) {} // there is none
+    public void onNewBase(BaseListener listener) {} // there is none
 
     /** Fills the empty slots of a node that starts again. */
     void load(Keyspace keyspace, SlotHistory history) {

@@ -32,7 +32,8 @@ class KeptSlotsTest {
         kept.lock();
         assertEquals(present, kept.present());
         assertEquals(lost, kept.lost());
-        kept.leave();
+        kept.vacate();
+        kept.unlock();
         assertFalse(slot.isOccupied());
     }
 

@@ -117,6 +117,10 @@ public final class ServerCommands {
 
     /** Stops the node when its keys are saved. If that fails, the node goes on serving, unless it must stop. */
     private void saveAndStop(Call call, Runnable stop, boolean must) {
+        String busy = parts.scripts().busyError();
+        if (busy != null) {
+            throw new CommandException(busy);
+        }
         Node node = parts.node().get();
         node.pauseGate().pause(PauseGate.Cause.SHUTDOWN, PauseGate.Mode.WRITE, Long.MAX_VALUE);
         DiskWork.answer(call, "shutdown", () -> {

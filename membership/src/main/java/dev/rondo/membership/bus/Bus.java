@@ -257,31 +257,28 @@ final class Bus implements AutoCloseable {
     }
 
     /** Sends an application message; returns false if the node is not in the view or the bus is closed. */
-    boolean send(NodeId to, byte[] buffer, int offset, int length, boolean ordered) {
+    boolean send(NodeId to, byte[] buffer, int offset, int length, Delivery delivery) {
         Identity identity = incarnations.get(to);
         Address address = identity == null ? null : addresses.get(identity);
-        return identity != null && address != null && send(identity, address, buffer, offset, length, ordered);
+        return identity != null && address != null && send(identity, address, buffer, offset, length, delivery);
     }
 
     /** As {@link #send}, but also to a node outside the view, if its address is known from before. */
-    boolean sendAnywhere(NodeId to, byte[] buffer, int offset, int length, boolean ordered) {
-        if (send(to, buffer, offset, length, ordered)) {
+    boolean sendAnywhere(NodeId to, byte[] buffer, int offset, int length, Delivery delivery) {
+        if (send(to, buffer, offset, length, delivery)) {
             return true;
         }
         Identity identity = lastLives.get(to);
         Address address = identity == null ? null : outsiders.get(identity);
-        return identity != null && address != null && send(identity, address, buffer, offset, length, ordered);
+        return identity != null && address != null && send(identity, address, buffer, offset, length, delivery);
     }
 
-    private boolean send(Identity identity, Address address, byte[] buffer, int offset, int length, boolean ordered) {
+    private boolean send(Identity identity, Address address, byte[] buffer, int offset, int length, Delivery delivery) {
         byte[] bytes = new byte[1 + length];
         bytes[0] = MailKind.APPLICATION.code();
         System.arraycopy(buffer, offset, bytes, 1, length);
         Message message = new BytesMessage(address, bytes);
-        if (!ordered) {
-            message.setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY);
-            // Never waits for buffer space: the caller may be the thread that has to free it.
-        }
+        delivery.mark(message);
         try {
             channel.send(message);
         } catch (Exception e) {

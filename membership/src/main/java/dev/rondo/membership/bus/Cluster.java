@@ -113,7 +113,7 @@ public final class Cluster implements AutoCloseable {
      */
     public boolean send(NodeId to, byte[] buffer, int offset, int length) {
         Objects.checkFromIndexSize(offset, length, buffer.length);
-        return !membership.isClosed() && bus.send(to, buffer, offset, length, true);
+        return !membership.isClosed() && bus.send(to, buffer, offset, length, Delivery.ORDERED);
     }
 
     /**
@@ -122,18 +122,20 @@ public final class Cluster implements AutoCloseable {
      */
     public boolean sendUnordered(NodeId to, byte[] buffer, int offset, int length) {
         Objects.checkFromIndexSize(offset, length, buffer.length);
-        return !membership.isClosed() && bus.send(to, buffer, offset, length, false);
+        return !membership.isClosed() && bus.send(to, buffer, offset, length, Delivery.UNORDERED);
     }
 
     /**
      * Sends bytes to a node even if it is not in this node's view. Two nodes may reach each other although the members
      * have not agreed on a common view, for example if a third one can reach only one of them.
      *
-     * @param ordered whether to send like {@link #send}; otherwise like {@link #sendUnordered}
+     * @param ordered whether to send like {@link #send}; otherwise like {@link #sendUnordered}. Then the listener of
+     *     the other node gets the message on the thread that reads all sockets, and must not block
      */
     public boolean sendAnywhere(NodeId to, byte[] buffer, int offset, int length, boolean ordered) {
         Objects.checkFromIndexSize(offset, length, buffer.length);
-        return !membership.isClosed() && bus.sendAnywhere(to, buffer, offset, length, ordered);
+        return !membership.isClosed()
+                && bus.sendAnywhere(to, buffer, offset, length, ordered ? Delivery.ORDERED : Delivery.EXPRESS);
     }
 
     /**

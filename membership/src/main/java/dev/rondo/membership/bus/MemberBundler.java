@@ -5,9 +5,11 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
+import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
 import org.jgroups.protocols.PerDestinationBundler;
+import org.jgroups.util.ByteArrayDataOutputStream;
 import org.jgroups.util.TimeScheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Public because JGroups creates it by reflection; not for other use.
  */
 public final class MemberBundler extends PerDestinationBundler {
+    private static final ThreadLocal<ByteArrayDataOutputStream> EXPRESS_BUFFER =
+            ThreadLocal.withInitial(() -> new ByteArrayDataOutputStream(1024, true));
+
     private Set<Address> strangers = Set.of(); // used only by the timer task
     private @Nullable Future<?> timer;
 
@@ -50,6 +55,23 @@ public final class MemberBundler extends PerDestinationBundler {
             task.cancel(false);
         }
         super.stop();
+    }
+
+    /** An express message skips the queue if there is a connection. Sockets never block. */
+    @Override
+    public void send(Message message) throws Exception {
+        if (Delivery.isExpress(message) && isConnectedTo(message.getDest())) {
+            ByteArrayDataOutputStream buffer = EXPRESS_BUFFER.get();
+            buffer.position(0);
+            sendSingleMessage(message.getDest(), message, buffer);
+        } else {
+            super.send(message);
+        }
+    }
+
+    private boolean isConnectedTo(Address destination) {
+        PhysicalAddress address = transport.getPhysicalAddressFromCache(destination);
+        return address != null && transport instanceof SealedTransport sealed && sealed.isConnectedTo(address);
     }
 
     @Override

@@ -162,7 +162,11 @@ public final class SealedTransport extends BasicTCP {
         try {
             Message message = MessageForms.message(in);
             if (multicast || !unicastDestMismatch(message.getDest())) {
-                msg_processing_policy.process(message, message.isFlagSet(Message.Flag.OOB));
+                if (Delivery.isExpress(message)) {
+                    passMessageUp(message, true, multicast, true);
+                } else {
+                    msg_processing_policy.process(message, message.isFlagSet(Message.Flag.OOB));
+                }
                 msg_stats.received(message);
             }
         } catch (Exception e) {

@@ -40,7 +40,7 @@ public final class DirectMessages {
      * Sends a message to the authority of another node. The message may get lost.
      *
      * @param isLarge whether the bus keeps the order of messages and sends lost fragments again. The call may then
-     *     block. Otherwise it never blocks, but one lost fragment loses the message
+     *     block. Otherwise it never blocks, but one lost fragment loses the message. The receiver must not block
      */
     public void toAuthority(NodeId to, byte[] message, boolean isLarge) {
         send(to, FOR_AUTHORITY, message, isLarge);

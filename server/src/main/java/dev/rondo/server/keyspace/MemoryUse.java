@@ -35,7 +35,9 @@ public final class MemoryUse {
      * @param isServed whether this node serves the slot, instead of keeping a copy
      */
     void resized(boolean isServed, long bytes) {
-        (isServed ? served : copies).add(bytes);
+        if (bytes != 0) {
+            (isServed ? served : copies).add(bytes);
+        }
     }
 
     /** Adds {@code more} to the number of keys with an expiry in served slots. */

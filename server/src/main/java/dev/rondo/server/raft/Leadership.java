@@ -91,6 +91,14 @@ final class Leadership {
                 && progress.matchIndex() + MAX_LAG_OF_NEW_VOTER >= log.lastIndex();
     }
 
+    /** The number of entries that the slowest follower lacks. */
+    long lag() {
+        return followers.values().stream()
+                .mapToLong(each -> log.lastIndex() - Math.max(0, each.matchIndex()))
+                .max()
+                .orElse(0);
+    }
+
     /** Starts to send to new members, and forgets removed ones. */
     private void followMembers() {
         List<MemberId> members = log.members().all();

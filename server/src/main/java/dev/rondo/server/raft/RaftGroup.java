@@ -181,6 +181,11 @@ public final class RaftGroup {
         return member.equals(self) || leadership != null && leadership.hasCaughtUp(member);
     }
 
+    /** The number of entries that the slowest follower lacks; 0 if this member does not lead. */
+    public long lag() {
+        return leadership == null ? 0 : leadership.lag();
+    }
+
     /** Returns a voter that could take over at once. Null if there is none, or if this member does not lead. */
     public @Nullable MemberId readySuccessor() {
         return leadership == null ? null : leadership.readySuccessor();
@@ -282,10 +287,14 @@ public final class RaftGroup {
         }
     }
 
+    /** Whether this member leads, or has heard a leader within the election timeout. */
+    public boolean isLed() {
+        return role == Role.LEADER || (leader != null && quietTicks < options.electionTicks());
+    }
+
     /** Whether a request for a vote must not disturb the current leader. */
     private boolean isUnwelcome(Message.VoteRequest request) {
-        boolean isLed = role == Role.LEADER || (leader != null && quietTicks < options.electionTicks());
-        return isLed
+        return isLed()
                 && request.ballot() != Message.Ballot.TRANSFER
                 && rules.contains(Rule.IGNORE_VOTE_REQUESTS_WHILE_LED);
     }

@@ -55,6 +55,8 @@ final class Applier {
     private boolean isLoading;
     /** Whether the machine has records that it has not applied yet. The tail is empty meanwhile. */
     private boolean isApplying;
+    /** Whether the machine has got all committed entries in this tick. A follower gathers further ones for the next. */
+    private boolean isGathering;
 
     /**
      * @param maxBytesAtOnce the size of the entries that wait for the machine, unless a single one is larger. While it
@@ -106,6 +108,11 @@ final class Applier {
     /** Whether the machine applies records at the moment. */
     boolean isApplying() {
         return isApplying;
+    }
+
+    /** Whether the state has entries that are not committed yet. */
+    boolean hasTail() {
+        return !tail.isEmpty();
     }
 
     /** Whether the state is that of the committed log, without a tail. */
@@ -165,6 +172,9 @@ final class Applier {
             }
             return false;
         }
+        if (isGathering && tail.isEmpty() && group.role() == RaftGroup.Role.FOLLOWER) {
+            return false; // no reply waits for a follower, and many records at once cost less each
+        }
         List<byte[]> records = new ArrayList<>();
         long lastIndex = appliedIndex;
         for (Entry entry : group.committedAfter(appliedIndex, maxBytesAtOnce)) {
@@ -186,9 +196,17 @@ final class Applier {
         return appliedIndex < group.commitIndex();
     }
 
+    /** A tick has passed. Returns whether {@link #advance} may have something to do. */
+    boolean tick() {
+        boolean hasGathered = isGathering;
+        isGathering = false;
+        return hasGathered;
+    }
+
     /** Lets the machine apply records in the background. They are those of the entries up to an index. */
     private void apply(List<byte[]> records, long lastIndex) {
         isApplying = true;
+        isGathering = lastIndex == group.commitIndex();
         machine.apply(number, records)
                 .whenComplete((done, failure) -> raftThread.accept(() -> {
                     if (failure != null) {

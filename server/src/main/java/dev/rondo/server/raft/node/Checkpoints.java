@@ -74,9 +74,12 @@ final class Checkpoints {
         news.add(new Written(checkpoint, Long.MAX_VALUE, answer));
     }
 
-    /**
-     * Decides what can be decided. All records that the machine has proposed must be in the log, or else it is stale.
-     */
+    /** Whether all records that the machine has proposed must be in the log before the next {@link #review}. */
+    boolean needsAllRecords() {
+        return !news.isEmpty();
+    }
+
+    /** Decides what can be decided. */
     void review() {
         if (news.isEmpty() && waiting.isEmpty()) {
             return;

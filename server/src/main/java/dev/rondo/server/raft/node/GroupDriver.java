@@ -88,6 +88,12 @@ final class GroupDriver {
         }
     }
 
+    /** A tick has passed. Returns whether the group needs a step. */
+    boolean tick() {
+        boolean mayApply = applier.tick();
+        return group.tick() || mayApply;
+    }
+
     /** Runs a task of this group on the raft thread. Called on any thread. */
     private void later(Runnable task) {
         node.later(unlessEnded(task));
@@ -113,7 +119,9 @@ final class GroupDriver {
      */
     boolean step() {
         if (serving != null && mayServe(serving)) {
-            log(serving);
+            if (isEntryDue(serving)) {
+                log(serving);
+            }
             askForConfirmation(serving);
         }
         Output output = group.step();
@@ -130,7 +138,7 @@ final class GroupDriver {
         if (serving == null) {
             announce();
         }
-        return isBehind || hasMoreReads;
+        return isBehind || hasMoreReads || serving != null && isEntryDue(serving);
     }
 
     private void treat(Output output) {
@@ -265,11 +273,20 @@ final class GroupDriver {
     /** There is something new to take. Called on any thread. */
     private void signalled(LeaderTerm term) {
         later(() -> {
-            if (term != serving && term.hasRecords()) {
+            if (term != serving && term.newBytes() > 0) {
                 throw new IllegalStateException(
                         "Group " + number + " got a record of term " + term.term() + " after the end of the term");
             }
         });
+    }
+
+    /**
+     * Whether the new records go into the log now. While an entry waits for its majority, they gather for the next one,
+     * until that is full. Each entry costs four messages and three syncs, however small it is.
+     */
+    private boolean isEntryDue(LeaderTerm term) {
+        long bytes = term.newBytes();
+        return bytes > 0 && (!applier.hasTail() || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
     }
 
     /**

@@ -24,7 +24,7 @@ public final class LeaderTerm {
     private final Runnable progressed;
 
     private List<byte[]> records = new ArrayList<>(); // guarded by this, like the next fields
-    private boolean areRecordsSignalled;
+    private long newBytes; // of these records
     private boolean areReadsSignalled;
     private long reads;
 
@@ -70,8 +70,8 @@ public final class LeaderTerm {
             waitingBytes += Records.OVERHEAD_BYTES + record.length;
             proposed++;
             number = proposed;
-            isNews = !areRecordsSignalled;
-            areRecordsSignalled = true;
+            isNews = newBytes == 0;
+            newBytes += Records.OVERHEAD_BYTES + record.length;
         }
         if (isNews) {
             signal.accept(this);
@@ -147,7 +147,7 @@ public final class LeaderTerm {
 
     /** Returns the new records. Later ones cause a signal. */
     synchronized List<byte[]> takeRecords() {
-        areRecordsSignalled = false;
+        newBytes = 0;
         if (records.isEmpty()) {
             return List.of();
         }
@@ -156,8 +156,9 @@ public final class LeaderTerm {
         return taken;
     }
 
-    synchronized boolean hasRecords() {
-        return !records.isEmpty();
+    /** The size of the records that were not taken yet. */
+    synchronized long newBytes() {
+        return newBytes;
     }
 
     synchronized boolean hasReads() {

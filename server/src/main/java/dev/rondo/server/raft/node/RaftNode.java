@@ -112,7 +112,7 @@ public final class RaftNode {
 
     /** Messages of other nodes have arrived. */
     public void receive(List<GroupMessage> messages) {
-        long bytes = messages.stream().mapToLong(GroupMessage::sizeBytes).sum();
+        long bytes = GroupMessage.sizeBytes(messages);
         if (receivedBytes.get() < MAX_RECEIVED_BYTES) {
             receivedBytes.addAndGet(bytes);
             later(() -> {
@@ -292,7 +292,7 @@ public final class RaftNode {
         }
         nextTickNs = nowNs + options.tick().toNanos();
         for (GroupDriver driver : groups) {
-            if (driver != null && driver.group().tick()) {
+            if (driver != null && driver.tick()) {
                 touch(driver);
             }
         }

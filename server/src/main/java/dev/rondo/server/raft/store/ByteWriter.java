@@ -18,8 +18,16 @@ final class ByteWriter {
     /** The largest array that every JVM can have. */
     private static final int MAX_BYTES = Integer.MAX_VALUE - 8;
 
-    private byte[] bytes = new byte[INITIAL_BYTES];
+    private byte[] bytes;
     private int size;
+
+    ByteWriter() {
+        this(INITIAL_BYTES);
+    }
+
+    ByteWriter(long expectedBytes) {
+        bytes = new byte[(int) Math.min(MAX_BYTES, expectedBytes)];
+    }
 
     int size() {
         return size;

@@ -40,7 +40,7 @@ public final class PacketCodec {
 
     /** Returns the packet with these messages. */
     public static byte[] encode(List<GroupMessage> messages) {
-        ByteWriter out = new ByteWriter();
+        ByteWriter out = new ByteWriter(GroupMessage.sizeBytes(messages));
         out.writeByte(VERSION);
         Message previous = null;
         for (GroupMessage each : messages) {

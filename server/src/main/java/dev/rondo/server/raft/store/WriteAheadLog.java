@@ -115,6 +115,11 @@ public final class WriteAheadLog implements GroupStore {
         return taken;
     }
 
+    /** Whether the log has no groups. */
+    public boolean isEmpty() {
+        return index.groups().isEmpty();
+    }
+
     // ---- writing ----
 
     @Override

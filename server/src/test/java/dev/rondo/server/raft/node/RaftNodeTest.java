@@ -88,6 +88,18 @@ class RaftNodeTest {
     }
 
     @Test
+    void recordsGatherWhileAnEntryWaitsForItsMajority() {
+        SimulatedNode leader = leader();
+        long before = execute(leader, RaftGroup::lastIndex);
+        for (int i = 0; i < 10; i++) {
+            assertTrue(leader.machine().write(0, 0));
+            leader.run();
+        }
+        cluster.runUntil("answers", () -> cluster.history.writes() == 10);
+        assertEquals(before + 2, execute(leader, RaftGroup::lastIndex));
+    }
+
+    @Test
     void readsThatWaitShareAConfirmation() {
         SimulatedNode leader = leader();
         int before = cluster.messages();

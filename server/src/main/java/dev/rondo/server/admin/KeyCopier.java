@@ -5,6 +5,8 @@ import dev.rondo.server.persistence.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.AbstractPipeline;
 import redis.clients.jedis.Response;
@@ -23,6 +25,8 @@ import redis.clients.jedis.params.RestoreParams;
 final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     private static final int MAX_BATCH_KEYS = 1000;
     private static final int MAX_BATCH_BYTES = 8 << 20;
+    private static final int MAX_ATTEMPTS = 10;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A key that was sent; without a payload if it was removed. */
     private record Sent(byte[] key, long expireAtMs, byte @Nullable [] payload, Response<?> reply) {}
@@ -182,6 +186,9 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
                     | IllegalStateException e) {
                 // A pipeline does not follow slots that move, and has no replies of a node that dies.
                 sendAgain(sent);
+            } catch (JedisDataException e) {
+                requireUnconfirmed(e);
+                sendAgain(sent);
             }
             keys += sent.payload == null ? 0 : 1;
         } catch (JedisDataException e) {
@@ -192,7 +199,27 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         }
     }
 
+    /** Throws the error, unless it only says that other nodes have not confirmed the write. */
+    private static void requireUnconfirmed(JedisDataException error) {
+        if (!String.valueOf(error.getMessage()).matches("(NOQUORUM|CLUSTERDOWN) .*")) {
+            throw error;
+        }
+    }
+
     private void sendAgain(Sent sent) {
+        for (int attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
+            try {
+                sendAlone(sent);
+                return;
+            } catch (JedisDataException e) {
+                requireUnconfirmed(e);
+                LockSupport.parkNanos(RETRY_NS);
+            }
+        }
+        sendAlone(sent);
+    }
+
+    private void sendAlone(Sent sent) {
         if (sent.payload == null) {
             client.del(sent.key);
         } else {

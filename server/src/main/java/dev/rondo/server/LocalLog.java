@@ -17,7 +17,7 @@ record LocalLog(Storage storage) implements ReplicationCommands.LocalLog {
 
     @Override
     public long synced() {
-        return storage.appendLog().synced();
+        return storage.appendLog().isBeginning() ? -1 : storage.appendLog().synced();
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.OutputLimits;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.consensus.ClusterClock;
 import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.disk.AppendLog;
@@ -163,7 +164,9 @@ public final class RondoServer implements AutoCloseable {
         this.address = new ClusterAddress(config, addresses);
         this.directory = directory;
         this.seams = seams;
-        this.clock = seams.clock();
+        ClusterClock ofRaft =
+                ConfiguredCommits.isRaft(config) ? new ClusterClock(seams.clock(), System::nanoTime) : null;
+        this.clock = ofRaft == null ? seams.clock() : ofRaft;
         Observers observers = new Observers(clock);
         boolean clustered = config.get(Config.CLUSTER_ENABLED);
         Databases databases =
@@ -173,7 +176,7 @@ public final class RondoServer implements AutoCloseable {
         this.replayer = new Replayer(databases, () -> node.get().commands(), stats);
         this.storage = new Storage(config, directory.path(), databases, new SnapshotNeeds(), this::holdBack);
         this.cluster = clustered ? clusterService(databases) : null;
-        this.raft = cluster == null || !ConfiguredCommits.isRaft(config) ? null : raftCluster(cluster, databases);
+        this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft);
         this.departure = cluster == null || raft != null ? null : new Departure(cluster, databases.get(0));
         Users users = new Users();
         Clients clients = new Clients(clock, users);
@@ -282,7 +285,9 @@ public final class RondoServer implements AutoCloseable {
         List<CommandSpec> commands = new ArrayList<>(Commands.ofData(() -> config.get(Config.MAX_BULK_BYTES)));
         commands.addAll(Commands.ofNode(parts));
         commands.addAll(new ClusterCommands(
-                        cluster, this::stop, () -> node.get().observers().load().slots())
+                        cluster,
+                        this::leave,
+                        () -> node.get().observers().load().slots())
                 .commands());
         commands.addAll(
                 new RondoCommands(cluster, config, gateway == null ? List.of() : gateway.subcommands()).commands());
@@ -302,13 +307,13 @@ public final class RondoServer implements AutoCloseable {
 
     /** Connects the parts that only a cluster has with the other parts. */
     private void connect(ClusterService of, Info info) {
-        of.whenAskedToLeave(this::stop);
+        of.whenAskedToLeave(this::leave);
         Clients clients = node.get().clients();
         of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
         of.whenSettingsChange(new ClusterDirectives(config, of::change)::follow);
         scripts.functions().announceTo(news -> {
             of.replication().publish(ClusterMessages.library(news));
-            logLibrary(news, news.version(), true);
+            logLibrary(news, news.version());
         });
         of.replication().limitCopies(new SpareTimeRate(() -> config.get(Config.COPY_RATE), of::urgentForNs));
         new ClusterInfo(
@@ -403,7 +408,9 @@ public final class RondoServer implements AutoCloseable {
                 if (raft == null) {
                     loadSlots(cluster);
                 } else {
-                    raft.libraries().forEach(scripts.libraryChanges()::restore);
+                    raft.libraries()
+                            .open(scripts.functions()::news, scripts.libraryChanges()::follow)
+                            .forEach(scripts.libraryChanges()::restore);
                 }
                 cluster.join(address.bus(peers, node.get().access().users(), startNs), seams.tables());
                 cluster.reportPeers(peers::met);
@@ -456,7 +463,7 @@ public final class RondoServer implements AutoCloseable {
         if (logReplayer.failed() > 0) {
             log.warn("{} commands of the append-only log have failed", logReplayer.failed());
         }
-        scripts.functions().announceTo(news -> logLibrary(news, 0, true));
+        scripts.functions().announceTo(news -> logLibrary(news, 0));
         config.whenChanged(storage::follow);
     }
 
@@ -491,12 +498,8 @@ public final class RondoServer implements AutoCloseable {
     }
 
     /** Appends a change of a function library to the log, in a cluster with its version. */
-    private void logLibrary(LibraryNews news, long version, boolean waits) {
-        if (raft != null) {
-            raft.keep(scripts.functions().news());
-            return;
-        }
-        storage.appendLog().library(Ascii.bytes(news.name()), version, news.isDeletion() ? null : news.code(), waits);
+    private void logLibrary(LibraryNews news, long version) {
+        storage.appendLog().library(Ascii.bytes(news.name()), version, news.isDeletion() ? null : news.code());
     }
 
     /** The positions of a cluster node's slots, for its files. */
@@ -579,8 +582,7 @@ public final class RondoServer implements AutoCloseable {
             nodeInfo.sample();
         });
         if (raft != null) {
-            housekeeping.every(
-                    IDLE_CHECK_MS, () -> raft.keep(scripts.functions().news())); // changes of other nodes
+            housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes
         }
         scheduleExpiry(new Expirer(parts.databases(), clock::nowMs, new ExpiredKeys(parts)));
         housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
@@ -636,16 +638,16 @@ public final class RondoServer implements AutoCloseable {
         return storage.commits(cluster.replication().replicaMode(rules));
     }
 
-    private RaftCluster raftCluster(ClusterService of, Databases databases) throws StartException {
+    private RaftCluster raftCluster(ClusterService of, Databases databases, ClusterClock time) throws StartException {
         try {
             RaftCluster made = new RaftCluster(
                     of,
                     databases,
                     seams.effects().apply(replayer::apply),
                     new ConfiguredCommits(config),
-                    clock,
+                    time,
                     directory.path(),
-                    config.get(Config.JOIN).size(),
+                    address.otherSeeds(),
                     this::slotLeft,
                     this::holdBack,
                     this::stopRefused);
@@ -666,7 +668,7 @@ public final class RondoServer implements AutoCloseable {
                         .hardBytes(),
                 command -> node.get().commands().keysOf(command),
                 seams.effects().apply(replayer::apply),
-                new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version(), false)),
+                new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
                 ConfiguredCommits.isRaft(config)
                         ? Journal.NONE
                         : storage.slotLog(command -> node.get().commands().keysOf(command), history),
@@ -738,6 +740,17 @@ public final class RondoServer implements AutoCloseable {
     /** Stops the node on a new thread, because the stop may wait for the thread of the caller. */
     private void stop() {
         new Thread(this::close, "stop").start();
+    }
+
+    /** Like {@link #stop}, for a node that will not return. With Raft, other nodes first take its places. */
+    private void leave() {
+        Runnable leave = () -> {
+            if (raft != null) {
+                end(() -> raft.retire(Duration.ofSeconds(config.get(Config.LEAVE_TIMEOUT))));
+            }
+            close();
+        };
+        new Thread(leave, "leave").start();
     }
 
     /** Like {@link #stop}, but does not hand over the node's slots, and ends a handover that has already begun. */

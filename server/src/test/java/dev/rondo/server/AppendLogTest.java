@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -262,5 +263,34 @@ class AppendLogTest {
             }
         }
         assertTrue(Files.readString(file(".torn-0")).contains("DEL"));
+    }
+
+    @Test
+    void aStopCompletesALogThatHasJustBeenSwitchedOn() throws Exception {
+        try (RondoServer server = start("appendonly", "no", "rdb-key-save-delay", "100000000");
+                WireClient client = WireClient.to(server.port())) {
+            client.call("SET", "a", "1");
+            client.call("CONFIG", "SET", "appendonly", "yes");
+            await().until(() -> info(client, "current_save_keys_processed").equals("1"));
+            client.call("SET", "b", "2");
+            assertEquals(List.of(0L, 0L), client.call("WAITAOF", "1", "0", "50"));
+            client.call("CONFIG", "SET", "rdb-key-save-delay", "0");
+        }
+        try (RondoServer server = start();
+                WireClient client = WireClient.to(server.port())) {
+            assertEquals(List.of("1", "2"), client.call("MGET", "a", "b"));
+        }
+    }
+
+    @Test
+    void writesAreRefusedWhileTheLogCannotBeStarted() throws Exception {
+        Files.createFile(folder.resolve("appendonlydir"));
+        try (RondoServer server = start("appendonly", "no");
+                WireClient client = WireClient.to(server.port())) {
+            client.call("CONFIG", "SET", "appendonly", "yes");
+            await().until(() -> client.call("SET", "a", "1").toString().contains("MISCONF"));
+            client.call("CONFIG", "SET", "appendonly", "no");
+            assertEquals("OK", client.call("SET", "a", "1"));
+        }
     }
 }

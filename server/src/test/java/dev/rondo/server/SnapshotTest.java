@@ -167,6 +167,23 @@ class SnapshotTest {
     }
 
     @Test
+    void theLastSnapshotIsSavedIfOnlyAFunctionIsNewOrTheFileIsGone() throws Exception {
+        try (RondoServer server = start();
+                WireClient client = WireClient.to(server.port())) {
+            client.call("SET", "a", "1");
+            client.call("SAVE");
+            client.call("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 7 end)");
+        }
+        try (RondoServer server = start();
+                WireClient client = WireClient.to(server.port())) {
+            assertEquals(7L, client.call("FCALL", "f", "0"));
+            client.call("SAVE");
+            Files.delete(folder.resolve("dump.rdb"));
+        }
+        assertEquals("1", savedValue());
+    }
+
+    @Test
     void aDamagedFileIsNotLoadedAndNotReplaced() throws Exception {
         byte[] damaged = Ascii.bytes("REDIS0010 this is no file");
         Files.write(folder.resolve("dump.rdb"), damaged);

@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +41,7 @@ public final class LogReader {
         default void note(SlotNote note) throws IOException {}
     }
 
-    private static final byte[] SNAPSHOT_MAGIC = Ascii.bytes("REDIS");
+    private static final int MAGIC_BYTES = 6;
     private static final int NONE = -1;
 
     private final Path path;
@@ -67,7 +66,8 @@ public final class LogReader {
      */
     public static boolean beginsWithSnapshot(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return Arrays.equals(in.readNBytes(SNAPSHOT_MAGIC.length), SNAPSHOT_MAGIC);
+            String magic = Ascii.string(in.readNBytes(MAGIC_BYTES));
+            return magic.startsWith("REDIS") || magic.equals("VALKEY");
         }
     }
 
@@ -187,26 +187,30 @@ public final class LogReader {
     private LogEnd end(long start, UnreadableException e) throws IOException {
         in.position(start);
         boolean isCut = e.isCut() || start == blockEnd && in.peek() != '*';
-        if (!isCut || wasOnDisk(start)) {
+        BlockHeader witness = witness(start);
+        if (BlockHeader.AFTER_LOSS.equals(witness)) {
+            return LogEnd.atLoss(path, start, in.size() - start);
+        }
+        if (!isCut || witness != null) {
             throw new LogDamagedException(path, start, e.getMessage());
         }
         return new LogEnd(path, start, in.size() - start, e.getMessage());
     }
 
-    /** Whether any later header says that the byte at this offset was on disk when the header was written. */
-    private boolean wasOnDisk(long offset) throws IOException {
+    /** The first later header that says that the byte at this offset was on disk, or may be lost; null if none does. */
+    private @Nullable BlockHeader witness(long offset) throws IOException {
         in.position(offset + 1);
         for (int next = in.read(); next != LogInput.END; next = in.read()) {
             if (next == '#') {
                 long start = in.position() - 1;
                 BlockHeader header = headerAt(start);
                 if (header != null && start - header.unsynced() > offset) {
-                    return true;
+                    return header;
                 }
                 in.position(start + 1);
             }
         }
-        return false;
+        return null;
     }
 
     private @Nullable BlockHeader headerAt(long start) throws IOException {

@@ -25,6 +25,7 @@ public final class ServedSlots {
      * Visits each slot of the database that holds keys, and commits the changes. The slot is locked during the visit.
      */
     public void each(Keyspace of, Consumer<Slot> visitor) {
+        call.seenAll(); // this node can stop serving slots before their visit
         for (Slot each = of.nextWithKeys(0); each != null; each = of.nextWithKeys(each.index() + 1)) {
             visitOne(each, visitor);
         }
@@ -33,6 +34,7 @@ public final class ServedSlots {
 
     /** Visits the slots that match {@code wanted}. The predicate runs without the lock of the slot. */
     public void each(Keyspace of, Predicate<Slot> wanted, Consumer<Slot> visitor) {
+        call.seenAll();
         for (int i = 0; i < KeySlot.SLOTS; i++) {
             Slot each = of.slot(i);
             if (wanted.test(each)) {

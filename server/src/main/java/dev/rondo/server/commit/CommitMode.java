@@ -96,4 +96,14 @@ public interface CommitMode {
             }
         };
     }
+
+    /**
+     * Waits until the function libraries of this node are as safe as an acknowledged write. Must not be called on an
+     * event loop.
+     *
+     * @return the error for the client if they are not; otherwise null
+     */
+    default @Nullable String confirmLibraries() {
+        return null;
+    }
 }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,21 +65,26 @@ final class CheckpointCopies {
     private final Function<MemberId, @Nullable NodeId> nodes;
     private final LongSupplier nanoTime;
     private final Executor files;
+    private final Predicate<Path> isSound;
     private final Map<Integer, Snapshot> offered = new ConcurrentHashMap<>();
     private final Map<Integer, Long> requestedAtNs = new ConcurrentHashMap<>();
     private final Map<Integer, Copy> copies = new HashMap<>(); // confined to the thread for files
+    private final Map<Integer, Snapshot> checked = new HashMap<>(); // the same
 
     /**
      * Creates an object without copies.
      *
      * @param files runs tasks one after the other
+     * @param isSound checks a file before another node begins to copy it
      */
     CheckpointCopies(
             CheckpointFolder folder,
             Lane lane,
             Function<MemberId, @Nullable NodeId> nodes,
             LongSupplier nanoTime,
-            Executor files) {
+            Executor files,
+            Predicate<Path> isSound) {
+        this.isSound = isSound;
         this.folder = folder;
         this.lane = lane;
         this.nodes = nodes;
@@ -158,6 +163,7 @@ final class CheckpointCopies {
                 }
             });
             copies.values().removeIf(copy -> copy.answer.isDone());
+            checked.keySet().removeIf(group -> !isCopied(group));
         });
     }
 
@@ -177,7 +183,13 @@ final class CheckpointCopies {
     }
 
     private void send(NodeId to, int group, Snapshot snapshot, long offset) {
-        try (FileChannel file = FileChannel.open(folder.file(group, snapshot), StandardOpenOption.READ)) {
+        Path path = folder.file(group, snapshot);
+        boolean isReplaced = !snapshot.equals(offered.get(group));
+        if (isReplaced || !snapshot.equals(checked.get(group)) && !isSound.test(path)) {
+            return;
+        }
+        checked.put(group, snapshot);
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
             long size = file.size();
             ByteBuffer part = ByteBuffer.allocate((int) Math.max(0, Math.min(PART_BYTES, size - offset)));
             while (part.hasRemaining() && file.read(part, offset + part.position()) >= 0) {
@@ -193,8 +205,6 @@ final class CheckpointCopies {
             out.writeLong(offset);
             out.write(part.array());
             lane.send(to, Lane.Kind.CHECKPOINT_PART, bytes.toByteArray());
-        } catch (NoSuchFileException replaced) {
-            log.debug("Checkpoint {} of group {} was replaced while {} copied it", snapshot, group, to.hex());
         } catch (IOException e) {
             log.warn("Checkpoint {} of group {} can't be sent", snapshot, group, e);
         }

@@ -34,6 +34,12 @@ final class CheckpointFolder {
         }
     }
 
+    /** The error for a file that can't be read, with the remedy. */
+    static IOException damaged(Path file, IOException cause) {
+        return new IOException(
+                file + " is damaged or missing; give this node an empty folder, so that it joins anew", cause);
+    }
+
     /** The file of a checkpoint. */
     Path file(int group, Snapshot checkpoint) {
         return folder.resolve(group + "-" + checkpoint.index() + "-" + checkpoint.term() + ".rdb");

@@ -18,8 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
@@ -28,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,18 +61,6 @@ final class GroupHost implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int WRITE_TIMEOUT_S = 10;
 
-    /** What INFO shows of a group. */
-    private record Figures(RaftGroup.Role role, long term, long commitIndex, long logBytes, @Nullable MemberId leader) {
-        static Figures of(RaftGroup raft) {
-            return new Figures(raft.role(), raft.term(), raft.commitIndex(), raft.logBytes(), raft.leader());
-        }
-
-        String text() {
-            return "role=" + role.name().toLowerCase(Locale.ROOT) + ",term=" + term + ",index=" + commitIndex
-                    + ",log_bytes=" + logBytes + ",leader=" + (leader == null ? "?" : leader);
-        }
-    }
-
     /** The circumstances in which the members and the leader of a group were right. */
     private record Settled(Members members, List<MemberId> known, GroupPlan plan) {}
 
@@ -93,7 +78,7 @@ final class GroupHost implements AutoCloseable {
     private final AtomicReferenceArray<@Nullable List<MemberId>> needed = new AtomicReferenceArray<>(SlotGroups.GROUPS);
 
     private final @Nullable LeaderTerm[] terms = new LeaderTerm[SlotGroups.GROUPS]; // at the last tick
-    private final AtomicReferenceArray<@Nullable Figures> figures = new AtomicReferenceArray<>(SlotGroups.GROUPS);
+    private final GroupFigures figures = new GroupFigures();
     /** By group; for the raft thread. */
     private final @Nullable Settled[] settled = new Settled[SlotGroups.GROUPS];
 
@@ -151,7 +136,7 @@ final class GroupHost implements AutoCloseable {
             LongSupplier nanoTime)
             throws IOException {
         WriteAheadLog store = WriteAheadLog.open(folder.resolve("log"), cluster, number);
-        Identities identities = new Identities(folder.resolve("departures"), store.self());
+        Identities identities = new Identities(folder.resolve("departures"), store.self(), store.isEmpty());
         return new GroupHost(cluster, store, identities, options, network, slots, checkpointer, served, nanoTime);
     }
 
@@ -192,56 +177,16 @@ final class GroupHost implements AutoCloseable {
                 IntStream.range(0, SlotGroups.GROUPS)
                         .filter(group -> served.of(group) != null)
                         .count());
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            Figures known = figures.get(group);
-            if (known != null) {
-                text.field("raft_group" + group, known.text());
-            }
-        }
+        figures.describe(text);
     }
 
     /** Adds the metrics of the groups that this node is a member of. */
     void addTo(Metrics metrics) {
-        metrics.gauges("rondo_raft_groups", "Raft groups of this node by its role", values -> {
-                    for (RaftGroup.Role role : RaftGroup.Role.values()) {
-                        long groups =
-                                figures().filter(each -> each.role() == role).count();
-                        values.add(groups, "role", role.name().toLowerCase(Locale.ROOT));
-                    }
-                })
-                .gauge(
-                        "rondo_raft_groups_without_leader",
-                        "Raft groups of this node that know no leader",
-                        figures().filter(each -> each.leader() == null).count())
-                .gauge(
-                        "rondo_raft_log_bytes",
-                        "Changes in the log that no checkpoint has",
-                        figures().mapToLong(Figures::logBytes).sum())
-                .gauges(
-                        "rondo_raft_term",
-                        "Term of each Raft group; it grows with each election",
-                        values -> perGroup(values, Figures::term))
-                .gauges(
-                        "rondo_raft_commit_index",
-                        "Last change of each Raft group that this node knows to be committed",
-                        values -> perGroup(values, Figures::commitIndex))
-                .times(
-                        "rondo_raft_fsync_duration_seconds",
-                        "Time until the disk has confirmed writes of the Raft log",
-                        store.fsyncs()::addTo);
-    }
-
-    private Stream<Figures> figures() {
-        return IntStream.range(0, SlotGroups.GROUPS).mapToObj(figures::get).filter(Objects::nonNull);
-    }
-
-    private void perGroup(Metrics.Values values, ToLongFunction<Figures> figure) {
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            Figures known = figures.get(group);
-            if (known != null) {
-                values.add(figure.applyAsLong(known), "group", Integer.toString(group));
-            }
-        }
+        figures.addTo(metrics);
+        metrics.times(
+                "rondo_raft_fsync_duration_seconds",
+                "Time until the disk has confirmed writes of the Raft log",
+                store.fsyncs()::addTo);
     }
 
     /** The number of other nodes that have a group's committed changes, or will get them. */
@@ -308,8 +253,7 @@ final class GroupHost implements AutoCloseable {
         List<List<NodeId>> groups = roster.groups(FRESH_NS);
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             int number = group;
-            Figures last = figures.get(group);
-            if (last != null && last.role() == RaftGroup.Role.LEADER && served.of(group) == null) {
+            if (figures.isLeader(group) && served.of(group) == null) {
                 decline(group, roster.ready(group, FRESH_NS));
             }
             List<NodeId> others = groups.get(group);
@@ -320,16 +264,12 @@ final class GroupHost implements AutoCloseable {
             boolean hasToLeave = notCounted[group] > LOOKS_BEFORE_LEAVING;
 
             node.execute(group, raft -> {
-                        figures.set(number, Figures.of(raft));
-                        return hasToLeave
-                                && raft.role() != RaftGroup.Role.LEADER
-                                && !raft.members().all().isEmpty();
-                    })
-                    .thenAccept(leaves -> {
-                        if (leaves) {
-                            writer.execute(() -> leave(number)); // the raft thread does not wait for the disk
-                        }
-                    });
+                figures.read(number, raft);
+                if (hasToLeave && !raft.isLed() && !raft.members().all().isEmpty()) {
+                    writer.execute(() -> leave(number, raft.self())); // the raft thread does not wait for the disk
+                }
+                return true;
+            });
         }
     }
 
@@ -353,14 +293,18 @@ final class GroupHost implements AutoCloseable {
                 });
     }
 
-    private void leave(int group) {
+    /** Leaves a group as this member. With a slow disk, it can be asked twice, and must not leave as the next one. */
+    private void leave(int group, MemberId member) {
+        if (!isSelf(group, member)) {
+            return;
+        }
         try {
             identities.leave(group);
         } catch (IOException e) {
             log.warn("This node can't leave group {} yet", group, e);
             return;
         }
-        node.forget(group).thenRun(() -> figures.set(group, null));
+        node.forget(group).thenRun(() -> figures.forget(group));
     }
 
     /** The plan for the nodes that count; null if this node does not know them yet. */
@@ -369,6 +313,9 @@ final class GroupHost implements AutoCloseable {
             return null;
         }
         Set<Long> nodes = roster.counted(REPLACE_NS);
+        if (nodes.isEmpty()) {
+            return null; // this node has stood still for minutes
+        }
         if (plan == null || !plan.isFor(nodes)) {
             plan = GroupPlan.of(nodes);
         }

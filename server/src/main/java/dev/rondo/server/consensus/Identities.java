@@ -24,11 +24,12 @@ final class Identities {
     private volatile List<Integer> departures = Collections.nCopies(SlotGroups.GROUPS, 0);
 
     /**
-     * Reads the file, if there is one.
+     * Reads the file, or creates it.
      *
      * @param first the identity in groups that the node has never left
+     * @param isNew whether the log has no groups. Otherwise the file must exist, or old identities could vote again
      */
-    Identities(Path file, MemberId first) throws IOException {
+    Identities(Path file, MemberId first, boolean isNew) throws IOException {
         this.file = file;
         this.first = first;
         if (Files.exists(file)) {
@@ -42,11 +43,16 @@ final class Identities {
             if (departures.size() != SlotGroups.GROUPS) {
                 throw damaged(null);
             }
+        } else if (isNew) {
+            write(departures);
+        } else {
+            throw damaged(null);
         }
     }
 
     private IOException damaged(@Nullable Throwable cause) {
-        return new IOException(file + " is damaged; give this node an empty folder, so that it joins anew", cause);
+        return new IOException(
+                file + " is damaged or missing; give this node an empty folder, so that it joins anew", cause);
     }
 
     /** The identity in a group. */
@@ -63,6 +69,10 @@ final class Identities {
     synchronized void leave(int group) throws IOException {
         List<Integer> next = new ArrayList<>(departures);
         next.set(group, next.get(group) + 1);
+        write(next);
+    }
+
+    private void write(List<Integer> next) throws IOException {
         String line = next.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
         SecretFile.replace(file, line.getBytes(StandardCharsets.US_ASCII));
         departures = List.copyOf(next);

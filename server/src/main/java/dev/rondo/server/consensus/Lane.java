@@ -16,7 +16,15 @@ interface Lane {
         /** A part of a checkpoint. */
         CHECKPOINT_PART,
         /** A message about a transaction over several slots. */
-        TRANSACTION;
+        TRANSACTION,
+        /** The time of a node. See {@link ClusterClock}. */
+        TIME,
+        /** The function libraries of a node. See {@link LibraryCopies}. */
+        LIBRARIES,
+        /** Says that the libraries are on disk. */
+        LIBRARIES_KEPT,
+        /** Says that the sender leaves the cluster for good. */
+        RETIRING;
 
         private static final Kind[] ALL = values();
 

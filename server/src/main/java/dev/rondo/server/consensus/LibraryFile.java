@@ -1,5 +1,6 @@
 package dev.rondo.server.consensus;
 
+import dev.rondo.server.script.FunctionLibraries;
 import dev.rondo.server.script.LibraryNews;
 import dev.rondo.server.security.SecretFile;
 import java.io.ByteArrayInputStream;
@@ -7,10 +8,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -25,40 +32,64 @@ final class LibraryFile {
         this.file = file;
     }
 
-    /** Replaces the file if the libraries have changed, and returns when that is on disk. */
-    synchronized void write(List<LibraryNews> libraries) throws IOException {
-        if (libraries.equals(written)) {
-            return;
+    /** Adds the changes that are newer than those in the file, and returns when they are on disk. */
+    synchronized void add(List<LibraryNews> changes) throws IOException {
+        List<LibraryNews> all = new ArrayList<>(written);
+        all.addAll(changes);
+        all.sort(LibraryNews.LATEST_FIRST);
+        Set<String> names = new HashSet<>();
+        List<LibraryNews> latest = new ArrayList<>();
+        int deletions = 0;
+        for (LibraryNews each : all) {
+            if (names.add(each.name()) && (!each.isDeletion() || ++deletions <= FunctionLibraries.MAX_DELETIONS)) {
+                latest.add(each);
+            }
         }
-        ByteArrayOutputStream content = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(content);
-        out.writeInt(libraries.size());
-        for (LibraryNews each : libraries) {
-            out.writeUTF(each.name());
-            out.writeLong(each.version());
-            out.writeInt(each.code().length);
-            out.write(each.code());
+        Collections.reverse(latest);
+        if (!latest.equals(written)) {
+            SecretFile.replace(file, encode(latest));
+            written = List.copyOf(latest);
         }
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
-        new DataOutputStream(whole).writeLong(checksum(content.toByteArray()));
-        content.writeTo(whole);
-        SecretFile.replace(file, whole.toByteArray());
-        written = List.copyOf(libraries);
     }
 
     /** Returns the libraries; none if there is no file. */
-    List<LibraryNews> read() throws IOException {
-        if (!Files.exists(file)) {
-            return List.of();
+    synchronized List<LibraryNews> read() throws IOException {
+        if (Files.exists(file)) {
+            byte[] bytes = Files.readAllBytes(file);
+            try {
+                written = decode(bytes);
+            } catch (IOException e) {
+                throw new IOException(file + " is damaged; delete it to get the functions from the other nodes", e);
+            }
         }
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file)));
-        long checksum = in.readLong();
-        byte[] content = in.readAllBytes();
-        if (checksum(content) != checksum) {
-            throw new IOException("the function libraries in " + file
-                    + " are damaged; delete the file to get them from the other nodes");
+        return written;
+    }
+
+    /** The content of a file with these libraries. */
+    static byte[] encode(List<LibraryNews> libraries) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeInt(libraries.size());
+            for (LibraryNews each : libraries) {
+                out.writeUTF(each.name());
+                out.writeLong(each.version());
+                out.writeInt(each.code().length);
+                out.write(each.code());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        in = new DataInputStream(new ByteArrayInputStream(content));
+        byte[] content = bytes.toByteArray();
+        ByteBuffer whole = ByteBuffer.allocate(Long.BYTES + content.length);
+        return whole.putLong(checksum(content)).put(content).array();
+    }
+
+    /** The reverse of {@link #encode}. */
+    static List<LibraryNews> decode(byte[] bytes) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        if (in.readLong() != checksum(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length))) {
+            throw new IOException("function libraries have a wrong checksum");
+        }
         List<LibraryNews> libraries = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             libraries.add(new LibraryNews(in.readUTF(), in.readLong(), in.readNBytes(in.readInt()), true));

@@ -5,11 +5,11 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.SlotAuthority;
-import dev.rondo.server.command.Clock;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.consensus.transaction.NotedEffects;
 import dev.rondo.server.consensus.transaction.Transactions;
+import dev.rondo.server.disk.SlotsFile;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.raft.GroupMessage;
@@ -18,7 +18,6 @@ import dev.rondo.server.raft.node.NodeOptions;
 import dev.rondo.server.raft.store.PacketCodec;
 import dev.rondo.server.replication.EffectApplier;
 import dev.rondo.server.replication.SlotChanges;
-import dev.rondo.server.script.LibraryNews;
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.stats.Info;
 import dev.rondo.server.stats.InfoSection;
@@ -26,6 +25,7 @@ import dev.rondo.server.stats.Metrics;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -39,6 +39,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** News that are older do not count. */
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
     /** Clients are not sent to a leader that was silent for longer. */
-    private static final long SILENT_NS = TimeUnit.SECONDS.toNanos(2);
+    static final long SILENT_NS = TimeUnit.SECONDS.toNanos(2);
     /** Clients must wait before further writes while more bytes than this wait for a majority. */
     private static final long MAX_WAITING_BYTES = 64L << 20;
     /** A larger write or transaction is refused. The log and the network handle each change as a whole. */
@@ -77,13 +78,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private static final int MARK_DIGITS = 16;
     /** The bus sends larger messages in parts. */
-    private static final int LARGE_BYTES = 32 * 1024;
+    private static final int LARGE_BYTES = 56 * 1024;
 
     private static final News NOTHING = new News("", null, List.of(), 0, List.of());
 
     private final ClusterService service;
     private final ClusterFile file;
-    private final LibraryFile libraries;
+    private final LibraryCopies libraries;
+    private final ClusterClock clock;
     private final Roster roster;
     private final ServedGroups served = new ServedGroups();
     private final Patience patience = new Patience(System::nanoTime);
@@ -116,6 +118,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private final AtomicBoolean isTickDue = new AtomicBoolean();
     private volatile boolean isKnown; // whether every group has a leader
+    private volatile boolean isRetiring;
 
     // All fields below belong to the timer thread.
     private long tableEpoch;
@@ -139,7 +142,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             Databases databases,
             EffectApplier applier,
             CommitRules rules,
-            Clock clock,
+            ClusterClock clock,
             Path folder,
             int seeds,
             Consumer<Slot> slotLeft,
@@ -157,8 +160,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         Path raft = folder.resolve(FOLDER);
         this.checkpoints = new CheckpointFolder(raft.resolve("checkpoints"));
         this.file = new ClusterFile(raft);
-        this.libraries = new LibraryFile(raft.resolve("libraries"));
-        this.copies = new CheckpointCopies(checkpoints, this::send, roster::node, System::nanoTime, files);
+        this.libraries = new LibraryCopies(
+                service.self().id(), new LibraryFile(raft.resolve("libraries")), roster, this::send, files);
+        this.clock = clock;
+        this.copies =
+                new CheckpointCopies(checkpoints, this::send, roster::node, System::nanoTime, files, this::isSound);
         EffectApplier effects = new NotedEffects(applier);
         SlotChanges changes = new SlotChanges(effects);
         this.commits = new RaftCommits(
@@ -172,6 +178,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 clock::nowMs,
                 transactionThread);
         commits.transactions(transactions);
+        commits.libraries(libraries);
         this.slots = new ReplicatedSlots(
                 databases,
                 service.replication().states(),
@@ -248,18 +255,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         return behind == 0 ? null : behind + " of " + groups.size() + " Raft groups lack members.";
     }
 
-    /** The function libraries that this node has kept. */
-    public List<LibraryNews> libraries() throws IOException {
-        return libraries.read();
-    }
-
-    /** Keeps these function libraries on disk. */
-    public void keep(List<LibraryNews> all) {
-        try {
-            libraries.write(all);
-        } catch (IOException e) {
-            log.error("The function libraries can't be kept on disk; the next change tries again", e);
-        }
+    /** Keeps the function libraries on disk. */
+    public LibraryCopies libraries() {
+        return libraries;
     }
 
     /** Decides when the clients' replies may leave. */
@@ -300,11 +298,13 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 ? NOTHING
                 : running.news(founders(), roster.heardOf(SILENT_NS), roster.seen(GroupHost.REMEMBER_NS));
         roster.heard(service.self().id(), own);
-        byte[] message = own.toBytes();
-        members().stream()
-                .map(Member::id)
-                .filter(id -> !id.equals(service.self().id()))
-                .forEach(id -> send(id, Lane.Kind.NEWS, message));
+        clock.tick();
+        sendToAll(Lane.Kind.TIME, clock.reading());
+        sendToAll(Lane.Kind.NEWS, own.toBytes());
+        if (isRetiring) {
+            roster.retires(service.self().id());
+            sendToAll(Lane.Kind.RETIRING, new byte[0]);
+        }
         List<NodeId> others = service.reachable().stream()
                 .map(Member::id)
                 .filter(id -> !id.equals(service.self().id()))
@@ -358,6 +358,17 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private void fail(IOException e) {
         log.error("This node can't be a member of the Raft groups", e);
         stop.accept(String.valueOf(e.getMessage()));
+    }
+
+    /** Checks a checkpoint before another node gets it. Stops this node if it is damaged: a restart would fail too. */
+    private boolean isSound(Path checkpoint) {
+        try {
+            SlotsFile.check(checkpoint);
+            return true;
+        } catch (IOException e) {
+            fail(CheckpointFolder.damaged(checkpoint, e));
+            return false;
+        }
     }
 
     private List<MemberId> founders() {
@@ -424,6 +435,13 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
+    private void sendToAll(Lane.Kind kind, byte[] body) {
+        members().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(service.self().id()))
+                .forEach(id -> send(id, kind, body));
+    }
+
     private void sendOfTransaction(NodeId to, byte[] body) {
         if (to.equals(service.self().id())) {
             transactions.received(to, body);
@@ -472,7 +490,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             ByteBuffer message = ByteBuffer.wrap(buffer, offset, length);
             Lane.Kind kind = Lane.Kind.of(message.get());
             long theirs = message.getLong();
-            boolean isBeginning = kind == Lane.Kind.NEWS && (theirs == 0 || clusterMark == 0);
+            boolean isBeginning =
+                    (kind == Lane.Kind.NEWS || kind == Lane.Kind.TIME) && (theirs == 0 || clusterMark == 0);
             if (theirs != clusterMark && !isBeginning) {
                 strangers.happened(from.hex());
                 return;
@@ -490,6 +509,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case CHECKPOINT_REQUEST -> copies.requested(from, body);
                 case CHECKPOINT_PART -> copies.received(from, body);
                 case TRANSACTION -> transactions.received(from, body);
+                case TIME -> clock.heard(from, body);
+                case LIBRARIES -> libraries.received(from, body);
+                case LIBRARIES_KEPT -> libraries.kept(from, body);
+                case RETIRING -> roster.retires(from);
             }
         } catch (IOException | RuntimeException e) {
             log.warn("A message of {} about the Raft groups can't be used", from.hex(), e);
@@ -582,8 +605,31 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
         @Override
         public void failed(Throwable cause) {
-            log.error("The Raft log has failed", cause);
-            stop.accept("the Raft log has failed: " + cause.getMessage());
+            Throwable reason = cause;
+            while (!(reason instanceof IOException) && reason.getCause() != null) {
+                reason = reason.getCause();
+            }
+            log.error("This node stops, because its Raft log has failed: {}", reason.getMessage());
+            stop.accept("the Raft log has failed: " + reason.getMessage());
+        }
+    }
+
+    /**
+     * Lets other nodes take this node's places in the groups, if there are enough of them. Returns when they have, or
+     * after the timeout. Meanwhile, clients are still served.
+     */
+    public void retire(Duration timeout) {
+        NodeId self = service.self().id();
+        isRetiring = true;
+        roster.retires(self);
+        long endNs = System.nanoTime() + timeout.toNanos();
+        while (roster.groups(SILENT_NS).stream().anyMatch(members -> members.isEmpty() || members.contains(self))) {
+            if (System.nanoTime() - endNs > 0 || roster.present(SILENT_NS).size() <= Placement.COPIES) {
+                log.warn("This node stops while Raft groups still count on it. Until they have other members, the loss"
+                        + " of one more node can stop them");
+                return;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
         }
     }
 

@@ -13,6 +13,7 @@ import dev.rondo.server.raft.node.LeaderTerm;
 import dev.rondo.server.replication.SlotChanges;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftCommits implements CommitMode {
     private static final Logger log = LoggerFactory.getLogger(RaftCommits.class);
-    private static final String UNKNOWN_OUTCOME =
+    static final String UNKNOWN_OUTCOME =
             "NOQUORUM The write was applied here, but no majority has confirmed it in time: it may or may not last.";
     private static final String UNCONFIRMED_KEYSPACE =
             "CLUSTERDOWN No majority has confirmed in time that this node still serves its slots";
@@ -62,6 +63,7 @@ final class RaftCommits implements CommitMode {
     private final CommitFigures figures = new CommitFigures();
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
     private volatile @Nullable SlotTransactions transactions; // null until they are there
+    private volatile @Nullable LibraryCopies libraries; // the same
 
     /**
      * @param replicas the number of other nodes that have a copy of a slot
@@ -156,6 +158,16 @@ final class RaftCommits implements CommitMode {
         return rules.allowsSeveralSlots() ? transactions : null;
     }
 
+    /** Sets what brings function libraries to the other nodes. */
+    void libraries(LibraryCopies copies) {
+        libraries = copies;
+    }
+
+    @Override
+    public @Nullable String confirmLibraries() {
+        return Objects.requireNonNull(libraries).confirm();
+    }
+
     /** Called when writes are committed, reads are confirmed, or terms are over. */
     void progressed() {
         for (Runnable loop : loops) {
@@ -204,6 +216,8 @@ final class RaftCommits implements CommitMode {
                 LeaderTerm term = served.of(group);
                 if (term != null) {
                     add(term, term.proposed(), UNASKED, EVERY_SLOT);
+                } else if (!whereabouts.isElsewhere(SlotGroups.first(group))) {
+                    add(null, 0, UNASKED, EVERY_SLOT); // a client that asks all nodes would miss these keys
                 }
             }
         }
@@ -363,6 +377,9 @@ final class RaftCommits implements CommitMode {
 
         /** Whether a later write of the same request is committed. Then this node was the leader during the read. */
         private boolean isConfirmedByWrite(int read, int next) {
+            if (seen.slots[read] == EVERY_SLOT) {
+                return false; // the request may have skipped slots after that write
+            }
             for (int i = read + 1; i < next; i++) {
                 if (seen.reads[i] == 0 && seen.terms[i] == seen.terms[read] && isMet(i)) {
                     return true;

@@ -15,6 +15,7 @@ import dev.rondo.server.replication.SlotState.Phase;
 import dev.rondo.server.replication.SlotStates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -136,10 +137,11 @@ final class ReplicatedSlots implements Machine {
         isLoaded(group, false);
         slots.forEach(ReplicatedSlots::empty);
         if (checkpoint.index() > 0) {
+            Path file = checkpoints.file(group, checkpoint);
             try {
-                SlotsFile.read(checkpoints.file(group, checkpoint), databases, slots, wallClockMs.getAsLong());
+                SlotsFile.read(file, databases, slots, wallClockMs.getAsLong());
             } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                throw new UncheckedIOException(CheckpointFolder.damaged(file, e));
             }
             slots.forEach(slot -> locked(slot, () -> slot.forEach(entry -> slot.touched(entry.key()))));
         }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** What this node has heard of the other nodes and of the leaders of the groups. Thread-safe. */
 final class Roster {
     private static final int HEX_DIGITS = 16;
+    /** A node that leaves says so several times within this time. */
+    private static final long RETIRING_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** The newest message of a node. */
     private record Heard(News news, long atNs) {}
@@ -35,6 +37,9 @@ final class Roster {
     private final Map<Long, NodeId> nodes = new HashMap<>();
     /** When each member of the cluster was last heard, by this node or another one. */
     private final Map<Long, Long> seenNs = new HashMap<>();
+
+    /** When nodes have last said that they leave for good. They count again if they go on without saying so. */
+    private final Map<Long, Long> retiredNs = new HashMap<>();
 
     private final long startedNs;
     private final @Nullable Leader[] leaders = new Leader[SlotGroups.GROUPS];
@@ -76,6 +81,16 @@ final class Roster {
         }
     }
 
+    /** A node leaves the cluster for good, so that the groups need not wait for its return. */
+    synchronized void retires(NodeId node) {
+        retiredNs.put(number(node), nanoTime.getAsLong());
+    }
+
+    private boolean isRetired(long node) {
+        Long atNs = retiredNs.get(node);
+        return atNs != null && seenNs.getOrDefault(node, atNs) - atNs < RETIRING_NS;
+    }
+
     /**
      * The leaders that were heard within the last {@code maxAgeNs} nanoseconds, for nodes that can't hear them. Without
      * this node, which tells of itself.
@@ -101,7 +116,8 @@ final class Roster {
         long nowNs = nanoTime.getAsLong();
         return heard.values().stream()
                 .filter(each -> nowNs - each.atNs <= maxAgeNs)
-                .filter(each -> each.news.member() != null)
+                .filter(each -> each.news.member() != null
+                        && !isRetired(each.news.member().node()))
                 .map(each -> new News.Seen(
                         Objects.requireNonNull(each.news.member()).node(),
                         TimeUnit.NANOSECONDS.toMillis(nowNs - each.atNs) + 1))
@@ -112,7 +128,7 @@ final class Roster {
      * The numbers of the nodes that count in the {@link GroupPlan}. All nodes must agree on them, or they would move
      * the groups back and forth. So a node counts if any node has heard it within the last {@code maxAgeNs}
      * nanoseconds. After a restart of the whole cluster, the members of the groups count too, because they may still
-     * come.
+     * come. A node that {@linkplain #retires retires} does not count, if enough others do.
      */
     synchronized Set<Long> counted(long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
@@ -129,6 +145,9 @@ final class Roster {
                     .filter(node -> !seenNs.containsKey(node))
                     .forEach(counted::add);
         }
+        if (counted.stream().filter(node -> !isRetired(node)).count() >= Placement.COPIES) {
+            counted.removeIf(this::isRetired);
+        }
         return counted;
     }
 
@@ -136,6 +155,17 @@ final class Roster {
     synchronized boolean areAllLed(long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
         return Arrays.stream(leaders).allMatch(leader -> leader != null && nowNs - leader.atNs <= maxAgeNs);
+    }
+
+    /** Whether some nodes include the leader and a majority of each group. Silent leaders do not count. */
+    synchronized boolean haveAllGroups(Set<NodeId> some, long maxAgeNs) {
+        Set<Long> numbers = some.stream().map(Roster::number).collect(Collectors.toSet());
+        return areAllLed(maxAgeNs)
+                && Arrays.stream(leaders).allMatch(leader -> {
+                    long followers =
+                            leader.others.stream().filter(numbers::contains).count();
+                    return numbers.contains(leader.node) && 2 * (1 + followers) > 1 + leader.others.size();
+                });
     }
 
     /** The newest message of a node; null if none came within the last {@code maxAgeNs} nanoseconds. */

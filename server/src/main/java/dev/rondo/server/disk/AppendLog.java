@@ -34,6 +34,7 @@ public final class AppendLog implements SlotLog.Target {
     private static final long MAX_UNWRITTEN_BYTES = 64L << 20;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final LogFailure NOT_STARTED = new LogFailure("its first base file could not be written", true);
     private static final byte[] FUNCTION = Ascii.bytes("FUNCTION");
     private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long ROOM_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -49,6 +50,7 @@ public final class AppendLog implements SlotLog.Target {
 
     private volatile @Nullable LogWriter writer; // null while the log is off
     private volatile boolean mustSync; // whether replies wait for the disk
+    private volatile boolean isInUse; // whether a restart would load what the writer writes
     private volatile boolean isOver; // the node stops
 
     private volatile long baseBytes; // size of the log after the last rewrite or load
@@ -184,11 +186,10 @@ public final class AppendLog implements SlotLog.Target {
     /**
      * Appends a change of a function library.
      *
-     * @param waits whether a client waits for the change, and so for the disk if the configuration says so
      * @param version the version of the change in a cluster; otherwise 0
      * @param code null if the library was deleted
      */
-    public void library(byte[] name, long version, byte @Nullable [] code, boolean waits) {
+    public void library(byte[] name, long version, byte @Nullable [] code) {
         LogWriter present = writer;
         if (present == null) {
             return;
@@ -217,9 +218,12 @@ public final class AppendLog implements SlotLog.Target {
                 return version;
             }
         });
-        if (waits && mustSync && !present.flush(TIMEOUT)) {
-            log.error("The change of the function library {} may not be on disk", Ascii.string(name));
-        }
+    }
+
+    /** Waits until all that was appended is on disk, if replies must wait for that. Returns false if it is not. */
+    boolean confirm() {
+        LogWriter present = writer;
+        return present == null || !mustSync || present.flush(TIMEOUT);
     }
 
     /** The position up to which everything is on disk. If the log is off, nobody has to wait. */
@@ -230,6 +234,9 @@ public final class AppendLog implements SlotLog.Target {
 
     /** Why the log can't be written now; null if it can. */
     @Nullable LogFailure failure() {
+        if (rewrites.failedInARow() > 0 && isBeginning()) {
+            return NOT_STARTED;
+        }
         LogWriter present = writer;
         return present == null ? null : present.failure();
     }
@@ -282,8 +289,9 @@ public final class AppendLog implements SlotLog.Target {
         return writer;
     }
 
-    /** Switches the log on or off. */
+    /** Switches the log on or off. A restart does not use a new log before {@link #beginsAnew}. */
     void writer(@Nullable LogWriter next) {
+        isInUse = false;
         writer = next;
     }
 
@@ -297,6 +305,8 @@ public final class AppendLog implements SlotLog.Target {
     void beginsAnew(long bytes, long position) {
         baseBytes = bytes;
         basePosition = position;
+        isInUse = true;
+        changed();
     }
 
     // ---- the start and the end ----
@@ -324,8 +334,8 @@ public final class AppendLog implements SlotLog.Target {
      */
     void replay(LogReader.Consumer consumer) throws IOException {
         if (files.read(consumer)) {
-            baseBytes = files.bytes();
             writer = newWriter(files.last());
+            beginsAnew(files.bytes(), 0);
         } else {
             log.warn("The append-only log had a failure before the node ended, so it is written anew");
         }
@@ -347,7 +357,7 @@ public final class AppendLog implements SlotLog.Target {
     /** Writes everything to disk, and switches the log off. */
     private synchronized void close() {
         LogWriter last = writer;
-        writer = null;
+        writer(null);
         if (last != null && !last.close(TIMEOUT)) {
             log.error("The last writes may not be in the append-only log");
         }
@@ -363,6 +373,11 @@ public final class AppendLog implements SlotLog.Target {
     @Override
     public boolean isOn() {
         return writer != null;
+    }
+
+    /** Whether the configuration asks for a log that has no base file yet. A restart would not find the keys. */
+    public boolean isBeginning() {
+        return config.get(Config.APPEND_ONLY) && !(isInUse && isOn());
     }
 
     /** Whether the log can't be written now. */

@@ -49,6 +49,11 @@ final class LogCommits implements CommitMode {
     }
 
     @Override
+    public @Nullable String confirmLibraries() {
+        return log.confirm() ? null : NOT_ON_DISK;
+    }
+
+    @Override
     public CommitLedger newLedger(Runnable progress) {
         log.whenChanged(progress);
         return new Ledger(inner.newLedger(progress));

@@ -58,9 +58,9 @@ final class LogFiles {
      */
     synchronized boolean read(LogReader.Consumer consumer) throws IOException {
         List<LogEnd> ends = Objects.requireNonNull(directory).readIncrements(consumer);
-        for (LogEnd end : ends) {
-            if (end.isTorn()) {
-                cut(end);
+        for (int i = ends.size() - 1; i >= 0; i--) { // in this order, a crash in between leaves no gap
+            if (ends.get(i).isTorn()) {
+                cut(ends.get(i));
             }
         }
         return ends.stream().noneMatch(LogEnd::isAtLoss);

@@ -254,14 +254,17 @@ public final class LogRewrites {
 
     /**
      * Waits until the disk has the ends of the scripts that the new base shows in part. Until then, a restart needs the
-     * older files. A log that has failed confirms nothing, and needs the new base in any case.
+     * older files. A log that has lost data confirms nothing, and needs the new base in any case.
      */
     private void awaitScripts(LogWriter writer) throws IOException, InterruptedException {
         while (listener.isBaseHalfDone()) {
             TimeUnit.MILLISECONDS.sleep(SCRIPT_POLL_MS);
         }
-        if (hasCutScripts && !writer.flush(FLUSH_TIMEOUT) && writer.failure() == null) {
-            throw new IOException("the disk has not confirmed the end of a script in time");
+        if (hasCutScripts && !writer.flush(FLUSH_TIMEOUT)) {
+            LogFailure failure = writer.failure();
+            if (failure == null || !failure.needsNewBase()) {
+                throw new IOException("the disk has not confirmed the end of a script in time");
+            }
         }
     }
 

@@ -90,6 +90,15 @@ public final class SlotsFile {
         }
     }
 
+    /** Throws if the file can't be read, or has a wrong checksum. */
+    public static void check(Path file) throws IOException {
+        try (InputStream stream = Files.newInputStream(file)) {
+            RdbFileReader.read(stream, Files.size(file), (key, value, expireAtMs) -> {});
+        } catch (RdbFormatException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
     /**
      * Fills empty slots.
      *

@@ -95,7 +95,7 @@ public final class Snapshots {
 
         @Override
         public void end(Path complete, SnapshotWriter.Result result) throws IOException {
-            Path file = folder.resolve(config.get(Config.DB_FILENAME));
+            Path file = file();
             Files.move(complete, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
             Folders.force(folder);
             savedChanges = result.changes();
@@ -175,11 +175,11 @@ public final class Snapshots {
     }
 
     private boolean isOutdated() {
-        return savedChanges != source.changes() || saves.get() == 0 && hasKeys();
+        return savedChanges != source.changes() || saves.get() == 0 || !Files.exists(file());
     }
 
-    private boolean hasKeys() {
-        return databases.existing().stream().anyMatch(keyspace -> keyspace.keysAndCopies() > 0);
+    private Path file() {
+        return folder.resolve(config.get(Config.DB_FILENAME));
     }
 
     // ---- state ----

@@ -354,19 +354,23 @@ public final class Storage {
     /** Saves the keys when no client can change them any more, if the node saves its keys at all. Ends the log. */
     public void close() throws IOException {
         try {
-            if (savesAtEnd()) {
+            writer.cancel();
+            while (savesAtEnd()
+                    && appendLog.isBeginning()
+                    && !appendLog.rewrites().run()) {
+                writer.cancel(); // another file was begun in between
+            }
+            if (savesAtEnd() && config.savesKeys()) {
                 snapshots.saveLast();
-            } else {
-                writer.cancel();
             }
         } finally {
             appendLog.end();
         }
     }
 
-    /** Whether {@link #close} saves the keys. */
+    /** Whether {@link #close} saves the keys: to a snapshot, or to the first base file of a log. */
     public boolean savesAtEnd() {
-        return !isLoading && savesAtEnd && config.savesKeys();
+        return !isLoading && savesAtEnd && (config.savesKeys() || appendLog.isBeginning());
     }
 
     /** Decides that {@link #close} does not save the keys. */

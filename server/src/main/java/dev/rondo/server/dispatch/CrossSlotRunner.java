@@ -303,7 +303,7 @@ final class CrossSlotRunner {
         }
     }
 
-    private static void watch(Transaction transaction, Set<Key> keys, Keyspace copies, ReplyWriter reply) {
+    private void watch(Transaction transaction, Set<Key> keys, Keyspace copies, ReplyWriter reply) {
         if (transaction.isOpen()) {
             reply.error("ERR WATCH inside MULTI is not allowed");
             return;
@@ -312,9 +312,9 @@ final class CrossSlotRunner {
         reply.ok();
     }
 
-    private static long version(Keyspace copies, byte[] key) {
+    private long version(Keyspace copies, byte[] key) {
         Entry entry = copies.slotOf(key).find(key);
-        return entry == null ? 0 : entry.version();
+        return entry == null || entry.isExpired(execution.nowMs()) ? 0 : entry.version();
     }
 
     /** Whether a watched key has changed, or may have changed on another node. All watched slots are reserved. */

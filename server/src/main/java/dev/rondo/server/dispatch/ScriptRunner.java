@@ -537,6 +537,19 @@ public final class ScriptRunner {
         }
     }
 
+    /**
+     * Counts a change of the function libraries, and waits until it is as safe as other writes.
+     *
+     * @throws CommandException if it is not
+     */
+    public void commitLibraries() {
+        call.stats().changes++;
+        String error = node.commitMode().confirmLibraries();
+        if (error != null) {
+            throw new CommandException(error);
+        }
+    }
+
     // ---- commands of scripts ----
 
     CommandTable table() {

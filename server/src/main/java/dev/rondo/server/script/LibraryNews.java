@@ -13,7 +13,7 @@ import java.util.Comparator;
  */
 public record LibraryNews(String name, long version, byte[] code, boolean isForeign) {
     /** The order is the same on every node, even for changes that two nodes made in the same millisecond. */
-    static final Comparator<LibraryNews> LATEST_FIRST = Comparator.comparingLong(LibraryNews::version)
+    public static final Comparator<LibraryNews> LATEST_FIRST = Comparator.comparingLong(LibraryNews::version)
             .thenComparing(LibraryNews::name)
             .thenComparing(LibraryNews::code, Arrays::compareUnsigned)
             .reversed();

@@ -10,6 +10,8 @@ import dev.rondo.server.process.DataDirectory;
 import dev.rondo.server.process.KnownPeers;
 import dev.rondo.server.security.Users;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -75,6 +77,13 @@ public final class ClusterAddress {
                             + " name it with --cluster-announce-ip");
         }
         return announced;
+    }
+
+    /** The number of nodes that {@code join} names, without this node's own address. */
+    public int otherSeeds() throws StartException {
+        Set<String> seeds = new HashSet<>(config.get(Config.JOIN));
+        seeds.remove(busHost() + ":" + busPort());
+        return seeds.size();
     }
 
     private int busPort() throws StartException {

@@ -281,4 +281,9 @@ class LogReaderTest {
         assertFalse(LogReader.beginsWithSnapshot(Files.write(path, Ascii.bytes(SET))));
         assertTrue(LogReader.beginsWithSnapshot(Files.write(path, Ascii.bytes("REDIS0011"))));
     }
+
+    @Test
+    void aBaseFileOfValkeyIsASnapshot() throws IOException {
+        assertTrue(LogReader.beginsWithSnapshot(Files.writeString(folder.resolve("base"), "VALKEY080")));
+    }
 }

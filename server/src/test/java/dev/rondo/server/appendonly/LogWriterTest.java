@@ -10,9 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -311,5 +313,21 @@ class LogWriterTest {
         }
         String text = Ascii.string(file.bytes()).replaceAll("#[^\n]*\r\n", "");
         assertEquals("*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n", text);
+    }
+
+    @Test
+    void whatAFailedForceHasDroppedIsNotDamage() throws IOException {
+        try (LogWriter writer = Logs.writer(file, SyncPolicy.ALWAYS)) {
+            append(writer, 0, "SET a 1");
+            assertTrue(writer.flush(Logs.TIMEOUT));
+            file.failToForce(true);
+            append(writer, 0, "SET b 2");
+        }
+        byte[] left = file.bytes();
+        int synced = file.onDisk().length;
+        Arrays.fill(left, synced, synced + 20, (byte) 0);
+        LogEnd end = LogReader.read(Files.write(folder.resolve("left"), left), unit -> {});
+        assertEquals(synced, end.size());
+        assertTrue(end.isAtLoss());
     }
 }

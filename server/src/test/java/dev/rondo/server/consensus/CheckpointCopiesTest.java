@@ -49,6 +49,7 @@ class CheckpointCopiesTest {
     private final Map<MemberId, CheckpointFolder> folders = new HashMap<>();
     private Executor files = Runnable::run;
     private CheckpointCopies receiver;
+    private boolean isSound = true;
 
     private static NodeId id(MemberId member) {
         return new NodeId(Long.toString(member.node()).repeat(40));
@@ -63,7 +64,12 @@ class CheckpointCopiesTest {
             nodes.put(
                     id(member),
                     new CheckpointCopies(
-                            folder, sending, CheckpointCopiesTest::id, () -> nowNs, task -> files.execute(task)));
+                            folder,
+                            sending,
+                            CheckpointCopiesTest::id,
+                            () -> nowNs,
+                            task -> files.execute(task),
+                            file -> isSound));
         }
         receiver = nodes.get(id(RECEIVER));
     }
@@ -312,5 +318,14 @@ class CheckpointCopiesTest {
         assertFalse(leader.isCopied(GROUP + 1));
         nowNs += TimeUnit.SECONDS.toNanos(10);
         assertFalse(leader.isCopied(GROUP));
+    }
+
+    @Test
+    void aDamagedCheckpointIsNotPassedOn() throws IOException {
+        offer(LEADER, 10, SMALL);
+        isSound = false;
+        CompletableFuture<Snapshot> copy = fetch(LEADER, 10);
+        deliverAll();
+        assertFalse(copy.isDone());
     }
 }

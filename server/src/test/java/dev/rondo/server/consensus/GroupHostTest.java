@@ -3,6 +3,7 @@ package dev.rondo.server.consensus;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.Databases;
@@ -71,8 +72,8 @@ class GroupHostTest {
             roster = new Roster(id, GroupHostTest.this::nanoTime);
             Path folder = parent.resolve(Integer.toString(number));
             CheckpointFolder checkpoints = new CheckpointFolder(folder.resolve("checkpoints"));
-            CheckpointCopies copies =
-                    new CheckpointCopies(checkpoints, (to, kind, body) -> {}, roster::node, System::nanoTime, loader);
+            CheckpointCopies copies = new CheckpointCopies(
+                    checkpoints, (to, kind, body) -> {}, roster::node, System::nanoTime, loader, file -> true);
             ReplicatedSlots slots = new ReplicatedSlots(
                     databases,
                     PlainStates.of(databases.get(0)),
@@ -285,7 +286,14 @@ class GroupHostTest {
         fourth.close();
         skippedNs = TimeUnit.MINUTES.toNanos(6);
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> nodes.stream().mapToInt(Node::copies).sum() == copies && isSettled());
+                .untilAsserted(() -> assertTrue(
+                        nodes.stream().mapToInt(Node::copies).sum() == copies && isSettled(), this::describe));
+    }
+
+    private String describe() {
+        InfoText text = new InfoText();
+        nodes.forEach(node -> node.host.describe(text));
+        return text.toString();
     }
 
     /** A crash has interrupted the departure before the checkpoint was deleted. */
@@ -294,7 +302,7 @@ class GroupHostTest {
         Path folder = Files.createDirectories(parent.resolve("1"));
         Path checkpoint = Files.createDirectories(folder.resolve("checkpoints")).resolve("0-9-2.rdb");
         Files.writeString(checkpoint, "content");
-        new Identities(folder.resolve("departures"), new MemberId(1, 1)).leave(0);
+        new Identities(folder.resolve("departures"), new MemberId(1, 1), true).leave(0);
         start(1);
         Node only = nodes.get(0);
         await().until(() -> only.led().size() == SlotGroups.GROUPS - 1);

@@ -18,7 +18,7 @@ class IdentitiesTest {
     Path folder;
 
     private Identities open() throws IOException {
-        return new Identities(folder.resolve("departures"), FIRST);
+        return new Identities(folder.resolve("departures"), FIRST, true);
     }
 
     @Test
@@ -45,5 +45,13 @@ class IdentitiesTest {
             IOException failure = assertThrows(IOException.class, this::open);
             assertTrue(failure.getMessage().contains("is damaged"));
         }
+    }
+
+    @Test
+    void aNodeWithGroupsNeedsTheFile() throws IOException {
+        Path file = folder.resolve("departures");
+        assertThrows(IOException.class, () -> new Identities(file, FIRST, false));
+        open();
+        assertEquals(FIRST, new Identities(file, FIRST, false).in(0));
     }
 }

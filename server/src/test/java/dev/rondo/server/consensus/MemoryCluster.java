@@ -137,8 +137,8 @@ final class MemoryCluster {
             this.member = new MemberId(number, 1);
             this.id = new NodeId(Integer.toHexString(number).repeat(40));
             this.checkpoints = new CheckpointFolder(folder.resolve(member.toString()));
-            this.copies =
-                    new CheckpointCopies(checkpoints, this::send, MemoryCluster.this::idOf, () -> nowNs, work::add);
+            this.copies = new CheckpointCopies(
+                    checkpoints, this::send, MemoryCluster.this::idOf, () -> nowNs, work::add, file -> true);
             this.checkpointer = new Checkpointer(checkpoints, copies, databases.get(0), work::add);
             Replayer replayer = new Replayer(databases, () -> table, new CommandStats(table.size()));
             SlotChanges changes = new SlotChanges(replayer::apply);
@@ -237,11 +237,11 @@ final class MemoryCluster {
         }
     }
 
-    /** Clients find no other node. */
+    /** Clients find no other node for the group. */
     private static final class Nowhere implements RaftCommits.Whereabouts {
         @Override
         public boolean isElsewhere(int slot) {
-            return false;
+            return SlotGroups.of(slot) != GROUP;
         }
 
         @Override

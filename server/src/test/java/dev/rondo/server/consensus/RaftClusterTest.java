@@ -84,7 +84,7 @@ class RaftClusterTest {
                 databases,
                 NO_EFFECTS,
                 RaftCommitsTest.RULES,
-                Clock.system(),
+                new ClusterClock(Clock.system(), System::nanoTime),
                 folder,
                 0,
                 slot -> {},

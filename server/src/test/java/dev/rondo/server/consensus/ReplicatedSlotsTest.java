@@ -69,7 +69,8 @@ class ReplicatedSlotsTest {
                 new SlotChanges((any, version, nowMs, command) -> false),
                 served,
                 folder,
-                new CheckpointCopies(folder, (to, kind, body) -> {}, member -> null, () -> 0, background::add),
+                new CheckpointCopies(
+                        folder, (to, kind, body) -> {}, member -> null, () -> 0, background::add, file -> true),
                 member -> member.equals(LEADER) ? NODE_OF_LEADER : null,
                 left::add,
                 () -> {},

@@ -257,4 +257,17 @@ class RosterTest {
                 table.ranges(),
                 "a node that is no member any more serves nothing");
     }
+
+    @Test
+    void aNodeThatRetiresCountsOnlyWhileTooFewOthersDo() {
+        Stream.of(SELF, ONE, TWO).forEach(node -> roster.heard(node, news(node)));
+        roster.retires(ONE);
+        assertEquals(numbers(SELF, ONE, TWO), roster.counted(MAX_AGE_NS));
+        roster.heard(THREE, news(THREE));
+        assertEquals(numbers(SELF, TWO, THREE), roster.counted(MAX_AGE_NS));
+
+        nowNs += 10_000 * MS;
+        Stream.of(SELF, ONE, TWO, THREE).forEach(node -> roster.heard(node, news(node)));
+        assertEquals(numbers(SELF, ONE, TWO, THREE), roster.counted(MAX_AGE_NS), "it was started again");
+    }
 }

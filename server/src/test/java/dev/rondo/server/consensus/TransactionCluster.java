@@ -344,7 +344,8 @@ final class TransactionCluster {
                     changes,
                     served,
                     checkpoints,
-                    new CheckpointCopies(checkpoints, (to, kind, body) -> {}, any -> null, () -> nowNs, this::later),
+                    new CheckpointCopies(
+                            checkpoints, (to, kind, body) -> {}, any -> null, () -> nowNs, this::later, file -> true),
                     any -> null,
                     slot -> {},
                     commits::progressed,

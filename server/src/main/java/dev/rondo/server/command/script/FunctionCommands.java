@@ -143,15 +143,22 @@ public final class FunctionCommands {
             replaces = true;
         }
         try {
-            call.reply().bulk(libraries.load(call.argument(call.count() - 1), replaces));
+            String name = libraries.load(call.argument(call.count() - 1), replaces);
+            commit(call);
+            call.reply().bulk(name);
         } catch (ScriptException e) {
             throw new CommandException("ERR " + e.getMessage());
         }
     }
 
+    private static void commit(Call call) {
+        ScriptRun.of(call).runner().commitLibraries();
+    }
+
     private void delete(Call call) {
         try {
             libraries.delete(Ascii.string(call.argument(2)));
+            commit(call);
         } catch (ScriptException e) {
             throw new CommandException("ERR " + e.getMessage());
         }
@@ -168,6 +175,7 @@ public final class FunctionCommands {
             throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
         }
         libraries.flush();
+        commit(call);
         call.reply().ok();
     }
 
@@ -194,6 +202,7 @@ public final class FunctionCommands {
         }
         try {
             libraries.restore(FunctionPayload.parse(payload), how);
+            commit(call);
         } catch (FunctionPayload.FormatException | ScriptException e) {
             throw new CommandException("ERR " + e.getMessage());
         }

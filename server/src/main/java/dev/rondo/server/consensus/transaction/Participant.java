@@ -40,7 +40,6 @@ final class Participant {
     private final MemoryUse memory;
     private final LoggedSlots slots;
     private final LongSupplier nanoTime;
-    private final LongSupplier wallClockMs;
     private final Executor thread;
     private final Map<Integer, SlotHolder> holders = new ConcurrentHashMap<>(); // by slot; some may be outdated
     private final Set<Waiting> waiting = new HashSet<>();
@@ -54,19 +53,12 @@ final class Participant {
         }
     });
 
-    Participant(
-            Groups groups,
-            Databases databases,
-            LoggedSlots slots,
-            LongSupplier nanoTime,
-            LongSupplier wallClockMs,
-            Executor thread) {
+    Participant(Groups groups, Databases databases, LoggedSlots slots, LongSupplier nanoTime, Executor thread) {
         this.groups = groups;
         this.keyspace = databases.get(0);
         this.memory = databases.memory();
         this.slots = slots;
         this.nanoTime = nanoTime;
-        this.wallClockMs = wallClockMs;
         this.thread = thread;
     }
 
@@ -167,13 +159,16 @@ final class Participant {
         return reservation;
     }
 
-    /** Copies the keys that exist. Returns null if they are too large. */
+    /**
+     * Copies the keys that exist. Returns null if they are too large. A request that finds a copy expired deletes the
+     * key, so that a leader with a slower clock can't show it again.
+     */
     private @Nullable List<KeyCopy> copies(List<byte[]> keys) {
         List<KeyCopy> copies = new ArrayList<>();
         long bytes = 0;
         for (byte[] key : keys) {
             Entry entry = keyspace.slotOf(key).find(key);
-            if (entry != null && !entry.isExpired(wallClockMs.getAsLong())) {
+            if (entry != null) {
                 bytes += Footprint.of(entry);
                 if (bytes > Transactions.MAX_BYTES) {
                     return null;

@@ -52,7 +52,7 @@ public final class Transactions implements SlotTransactions {
         this.groups = groups;
         this.executor = executor;
         this.slots = new LoggedSlots(effects, groups, commits, wallClockMs, this::later);
-        this.participant = new Participant(groups, databases, slots, nanoTime, wallClockMs, this::later);
+        this.participant = new Participant(groups, databases, slots, nanoTime, this::later);
         this.finisher = new Finisher(groups, keyspace, slots, nanoTime);
         this.coordinator = new Coordinator(groups, keyspace, slots, finisher, nanoTime, this::later);
     }

@@ -1,0 +1,146 @@
+package dev.rondo.server.consensus;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.server.command.Clock;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time by which keys expire. It is that of this machine's clock, unless most other nodes contradict it. A leader
+ * with a clock that is an hour ahead would otherwise delete every key with less than an hour to live. Thread-safe.
+ *
+ * <table>
+ *   <caption>The time of this node</caption>
+ *   <tr><td>most clocks agree with its own</td><td>its own</td></tr>
+ *   <tr><td>most clocks agree with another one</td><td>that one</td></tr>
+ *   <tr><td>there is no majority</td><td>counts on from the last majority that any node has known</td></tr>
+ * </table>
+ *
+ * <p>All times are kept as offsets: Unix time minus the monotonic time of this JVM, in milliseconds.
+ */
+public final class ClusterClock implements Clock {
+    /** Clocks agree if they differ by at most this time. It includes the delay of a message. */
+    static final long TOLERANCE_MS = 2000;
+
+    private static final Logger log = LoggerFactory.getLogger(ClusterClock.class);
+    private static final long FRESH_MS = 1000;
+    private static final long UNCONFIRMED = 0;
+
+    /**
+     * What another node has said.
+     *
+     * @param machine the offset of its machine's clock
+     * @param confirmed the offset of the time that it uses, if a majority has ever confirmed that
+     */
+    private record Reading(long machine, OptionalLong confirmed, long heardAtMs) {}
+
+    private final Clock machine;
+    private final LongSupplier nanoTime;
+    private volatile long offsetMs; // changed under the monitor of this, which also guards the next fields
+    private final Map<NodeId, Reading> readings = new HashMap<>();
+    private boolean isConfirmed;
+    private boolean isWrong;
+
+    /** Begins with the time of this machine. */
+    public ClusterClock(Clock machine, LongSupplier nanoTime) {
+        this.machine = machine;
+        this.nanoTime = nanoTime;
+        this.offsetMs = machine.nowMs() - monotonicMs();
+    }
+
+    @Override
+    public long nowMs() {
+        return corrected(machine.nowMs());
+    }
+
+    @Override
+    public long nowMicros() {
+        long micros = machine.nowMicros();
+        return corrected(micros / 1000) * 1000 + micros % 1000;
+    }
+
+    /** Also catches a clock that has jumped since the last tick. */
+    private long corrected(long machineMs) {
+        long expectedMs = monotonicMs() + offsetMs;
+        return agree(machineMs, expectedMs) ? machineMs : expectedMs;
+    }
+
+    private long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong());
+    }
+
+    private static boolean agree(long oneMs, long otherMs) {
+        return Math.abs(oneMs - otherMs) <= TOLERANCE_MS;
+    }
+
+    /** The message for the other nodes. */
+    synchronized byte[] reading() {
+        ByteBuffer message = ByteBuffer.allocate(2 * Long.BYTES).putLong(machine.nowMs());
+        return message.putLong(isConfirmed ? nowMs() : UNCONFIRMED).array();
+    }
+
+    /** Takes the {@link #reading} of another node. */
+    synchronized void heard(NodeId from, byte[] reading) {
+        ByteBuffer message = ByteBuffer.wrap(reading);
+        long atMs = monotonicMs();
+        long machineMs = message.getLong();
+        long usedMs = message.getLong();
+        OptionalLong confirmed = usedMs == UNCONFIRMED ? OptionalLong.empty() : OptionalLong.of(usedMs - atMs);
+        readings.put(from, new Reading(machineMs - atMs, confirmed, atMs));
+    }
+
+    /** Compares the clocks. Must be called several times a second. */
+    synchronized void tick() {
+        long atMs = monotonicMs();
+        long own = machine.nowMs() - atMs;
+        readings.values().removeIf(each -> atMs - each.heardAtMs > FRESH_MS);
+        OptionalLong found = trusted(own);
+        if (found.isPresent()) {
+            // A message that was late shows an earlier time. So another node's clock never sets the time back.
+            boolean mayGoBack = !isConfirmed || found.getAsLong() == own;
+            offsetMs = mayGoBack ? found.getAsLong() : Math.max(offsetMs, found.getAsLong());
+            isConfirmed = true;
+        } else if (!isConfirmed) {
+            offsetMs = own;
+        }
+        report(own);
+    }
+
+    /** The offset of a clock that most clocks agree with, if possible this machine's. Empty if none is known. */
+    private OptionalLong trusted(long own) {
+        List<Long> clocks = new ArrayList<>(List.of(own));
+        readings.values().forEach(each -> clocks.add(each.machine));
+        for (long clock : clocks) {
+            long votes = clocks.stream().filter(other -> agree(clock, other)).count();
+            if (votes > 1 && 2 * votes > clocks.size()) {
+                return OptionalLong.of(clock);
+            }
+        }
+        return isConfirmed
+                ? OptionalLong.empty()
+                : readings.values().stream()
+                        .flatMapToLong(each -> each.confirmed.stream())
+                        .min();
+    }
+
+    private void report(long own) {
+        boolean wasWrong = isWrong;
+        isWrong = !agree(own, offsetMs);
+        if (isWrong && !wasWrong) {
+            log.warn(
+                    "The clock of this machine is {} s {} the cluster. Keys expire by the time of the cluster",
+                    Math.round(Math.abs(own - offsetMs) / 1000.0),
+                    own > offsetMs ? "ahead of" : "behind");
+        } else if (wasWrong && !isWrong) {
+            log.info("The clock of this machine agrees with the cluster again");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.rondo.server.consensus;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.server.script.LibraryNews;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the function libraries to the disks of the other nodes, before a client gets the reply to a change. The change
+ * is acknowledged if the leader and a majority of each group have it. Thread-safe.
+ */
+public final class LibraryCopies {
+    private static final Logger log = LoggerFactory.getLogger(LibraryCopies.class);
+    /** Longer than a dead node counts as present. */
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
+
+    private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final NodeId self;
+    private final LibraryFile file;
+    private final Roster roster;
+    private final Lane lane;
+    private final Executor files;
+    private volatile Supplier<List<LibraryNews>> present = List::of;
+    private volatile Consumer<LibraryNews> follow = news -> {};
+
+    private long request; // the number of the last one; guarded by this, like the next field
+    private final Set<NodeId> keepers = new HashSet<>(); // the nodes that have answered it
+
+    /** @param files runs the tasks that wait for the disk */
+    LibraryCopies(NodeId self, LibraryFile file, Roster roster, Lane lane, Executor files) {
+        this.self = self;
+        this.file = file;
+        this.roster = roster;
+        this.lane = lane;
+        this.files = files;
+    }
+
+    /**
+     * Connects the libraries of this node. Must be called before the node joins the bus.
+     *
+     * @param libraries returns the last change of each library
+     * @param changes applies a change before any later call of a function. Must not block
+     * @return the libraries on disk
+     */
+    public List<LibraryNews> open(Supplier<List<LibraryNews>> libraries, Consumer<LibraryNews> changes)
+            throws IOException {
+        present = libraries;
+        follow = changes;
+        return file.read();
+    }
+
+    /** Writes the present libraries to disk, if they have changed. Returns false if that fails. */
+    public boolean keep() {
+        try {
+            file.add(present.get());
+            return true;
+        } catch (IOException e) {
+            log.error("The function libraries can't be written to disk", e);
+            return false;
+        }
+    }
+
+    /** Waits until the other nodes have the libraries. Returns an error if too few do. For one thread at a time. */
+    @Nullable String confirm() {
+        try {
+            return keep() && spread(LibraryFile.encode(present.get())) ? null : RaftCommits.UNKNOWN_OUTCOME;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the node stops
+            return RaftCommits.UNKNOWN_OUTCOME;
+        }
+    }
+
+    private synchronized boolean spread(byte[] libraries) throws InterruptedException {
+        request = ThreadLocalRandom.current().nextLong(); // an answer to an earlier process must not count
+        keepers.clear();
+        keepers.add(self);
+        ByteBuffer message = ByteBuffer.allocate(Long.BYTES + libraries.length);
+        message.putLong(request).put(libraries);
+        long startNs = System.nanoTime();
+        long sendAtNs = startNs;
+        while (!(missing().isEmpty() && areSafe()) && System.nanoTime() - startNs < TIMEOUT_NS) {
+            if (System.nanoTime() - sendAtNs >= 0) {
+                missing().forEach(node -> lane.send(node, Lane.Kind.LIBRARIES, message.array()));
+                sendAtNs = System.nanoTime() + REPEAT_NS;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, sendAtNs - System.nanoTime());
+        }
+        return areSafe();
+    }
+
+    /** The nodes that are there and have not answered. Each of them could become a leader. */
+    private List<NodeId> missing() {
+        return roster.present(RaftCluster.SILENT_NS).stream()
+                .map(roster::node)
+                .filter(node -> node != null && !keepers.contains(node))
+                .toList();
+    }
+
+    private boolean areSafe() {
+        return roster.haveAllGroups(keepers, RaftCluster.SILENT_NS);
+    }
+
+    /** Another node has sent its libraries. */
+    void received(NodeId from, byte[] message) throws IOException {
+        List<LibraryNews> libraries = LibraryFile.decode(Arrays.copyOfRange(message, Long.BYTES, message.length));
+        libraries.forEach(follow);
+        files.execute(() -> {
+            try {
+                file.add(libraries);
+                lane.send(from, Lane.Kind.LIBRARIES_KEPT, Arrays.copyOf(message, Long.BYTES));
+            } catch (IOException e) {
+                log.error("The function libraries of {} can't be written to disk", from.hex(), e);
+            }
+        });
+    }
+
+    /** Another node has the libraries on disk. */
+    synchronized void kept(NodeId by, byte[] message) {
+        if (ByteBuffer.wrap(message).getLong() == request) {
+            keepers.add(by);
+            notifyAll();
+        }
+    }
+}

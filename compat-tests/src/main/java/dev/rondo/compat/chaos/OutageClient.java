@@ -1,15 +1,20 @@
 package dev.rondo.compat.chaos;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.AbstractPipeline;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
+import redis.clients.jedis.Response;
 
 /**
  * A client that counts keys up, and deletes them now and then, until its cluster ends. Then each key must have the
@@ -21,7 +26,8 @@ final class OutageClient {
     private static final int DELETIONS = 4; // one of so many writes
     private static final int FIRST_WRITES = 20;
     private static final int TIMEOUT_MS = 1000;
-    private static final int READ_ATTEMPTS = 10;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration READ_INTERVAL = Duration.ofMillis(400);
     private static final long JOIN_TIMEOUT_MS = 60_000;
 
     private final String prefix;
@@ -45,13 +51,13 @@ final class OutageClient {
                 .toList();
     }
 
-    private static RedisClusterClient connect(int port, int attempts) {
+    private static RedisClusterClient connect(int port) {
         return RedisClusterClient.builder()
                 .nodes(java.util.Set.of(new HostAndPort("127.0.0.1", port)))
                 .clientConfig(DefaultJedisClientConfig.builder()
                         .timeoutMillis(TIMEOUT_MS)
                         .build())
-                .maxAttempts(attempts)
+                .maxAttempts(1) // a repeated write could arrive after the next one
                 .build();
     }
 
@@ -65,8 +71,7 @@ final class OutageClient {
 
     private void run(int port) {
         int count = 0;
-        // A repeated write could arrive after the next one.
-        try (RedisClusterClient client = connect(port, 1)) {
+        try (RedisClusterClient client = connect(port)) {
             while (!isStopped) {
                 int key = random.nextInt(KEYS);
                 String value = random.nextInt(DELETIONS) == 0 ? null : Integer.toString(++number);
@@ -102,20 +107,39 @@ final class OutageClient {
         return writes;
     }
 
-    /** Returns a sentence for each key with a value that it must not have. */
-    List<String> check(int port) {
+    /** Returns a sentence for each key with a value that it must not have. Waits until all keys can be read. */
+    static List<String> check(List<OutageClient> clients, int port) {
+        List<String> keys = clients.stream()
+                .flatMap(client -> IntStream.range(0, KEYS).mapToObj(key -> client.prefix + key))
+                .toList();
+        Iterator<@Nullable String> values = Awaitility.await()
+                .atMost(READ_TIMEOUT)
+                .pollInterval(READ_INTERVAL)
+                .ignoreExceptions()
+                .until(() -> read(keys, port), all -> true)
+                .iterator();
         List<String> violations = new ArrayList<>();
-        try (RedisClusterClient client = connect(port, READ_ATTEMPTS)) {
-            for (int key = 0; key < KEYS; key++) {
-                String found = client.get(prefix + key);
-                if (!Objects.equals(found, acknowledged[key]) && !Objects.equals(found, sent[key])) {
-                    violations.add(
-                            prefix + key + " is " + found + " instead of " + acknowledged[key] + " or " + sent[key]);
-                }
-                acknowledged[key] = found;
-                sent[key] = found;
-            }
-        }
+        clients.forEach(client -> client.check(values, violations));
         return violations;
+    }
+
+    private static List<@Nullable String> read(List<String> keys, int port) {
+        try (RedisClusterClient client = connect(port);
+                AbstractPipeline pipeline = client.pipelined()) {
+            List<Response<String>> replies = keys.stream().map(pipeline::get).toList();
+            pipeline.sync();
+            return replies.stream().map(Response::get).toList();
+        }
+    }
+
+    private void check(Iterator<@Nullable String> values, List<String> violations) {
+        for (int key = 0; key < KEYS; key++) {
+            String found = values.next();
+            if (!Objects.equals(found, acknowledged[key]) && !Objects.equals(found, sent[key])) {
+                violations.add(prefix + key + " is " + found + " instead of " + acknowledged[key] + " or " + sent[key]);
+            }
+            acknowledged[key] = found;
+            sent[key] = found;
+        }
     }
 }

@@ -35,6 +35,7 @@ final class Outages implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int MIN_LOAD_MS = 200;
     private static final int MAX_LOAD_MS = 3000;
+    private static final int MAX_SINGLE_LOAD_MS = 400;
     private static final int MAX_DELAY_MS = 3000;
     private static final Duration HELD_BACK = Duration.ofSeconds(12);
     private static final Duration QUIET = Duration.ofMillis(500);
@@ -121,6 +122,9 @@ final class Outages implements Callable<Integer> {
             for (int round = 1; round <= times && violations.isEmpty(); round++) {
                 List<ServerProcess> order = new ArrayList<>(cluster.nodes());
                 Collections.shuffle(order, random);
+                if (isSingle) {
+                    Collections.swap(order, 0, order.indexOf(cluster.anyPrimary(random)));
+                }
                 Last last = last(random, old);
                 List<ServerProcess> victims = isSingle ? order.subList(0, 1) : order;
                 int writes = load(cluster, clients, victims, random, last);
@@ -140,16 +144,18 @@ final class Outages implements Callable<Integer> {
                     old = null;
                 }
                 long startNs = System.nanoTime();
-                if (isSingle) {
-                    cluster.awaitServed();
-                    violations.addAll(check(cluster, clients));
-                }
                 start(victims, random, last);
-                cluster.awaitOk();
-                violations.addAll(check(cluster, clients));
+                if (isSingle) { // the others answer while it starts; the next kill need not wait for a balance
+                    violations.addAll(OutageClient.check(clients, order.get(1).port()));
+                    order.get(0).awaitPong();
+                } else {
+                    cluster.awaitOk();
+                    violations.addAll(
+                            OutageClient.check(clients, cluster.anyNode().port()));
+                }
                 System.out.printf(
                         Locale.ROOT,
-                        "%3d %-10s %5d writes, whole again after %.1f s%n",
+                        "%3d %-10s %5d writes, back after %.1f s%n",
                         round,
                         last.name().toLowerCase(Locale.ROOT).replace('_', ' '),
                         writes,
@@ -176,17 +182,13 @@ final class Outages implements Callable<Integer> {
         return old == null || random.nextBoolean() ? Last.HELD_BACK : Last.OLD_FOLDER;
     }
 
-    private static List<String> check(RondoCluster cluster, List<OutageClient> clients) {
-        int port = cluster.anyNode().port();
-        return clients.stream().flatMap(client -> client.check(port).stream()).toList();
-    }
-
     /** Lets the clients write, and kills the victims. Returns the number of acknowledged writes. */
-    private static int load(
+    private int load(
             RondoCluster cluster, List<OutageClient> clients, List<ServerProcess> victims, Random random, Last last) {
         clients.forEach(client -> client.start(cluster.anyNode().port()));
         LockSupport.parkNanos(
-                Duration.ofMillis(random.nextInt(MIN_LOAD_MS, MAX_LOAD_MS)).toNanos());
+                Duration.ofMillis(random.nextInt(MIN_LOAD_MS, isSingle ? MAX_SINGLE_LOAD_MS : MAX_LOAD_MS))
+                        .toNanos());
         clients.forEach(OutageClient::awaitFirstWrites);
         if (last == Last.OLD_FOLDER) {
             clients.forEach(OutageClient::stop); // the replicas must have what the lost folder has

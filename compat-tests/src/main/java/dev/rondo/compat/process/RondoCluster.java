@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -241,6 +242,14 @@ public final class RondoCluster implements AutoCloseable {
 
     public ServerProcess primaryOf(String key) {
         return ownersOf(key).get(0);
+    }
+
+    /** A random one of the nodes that serve slots. Waits until all slots are served. */
+    public ServerProcess anyPrimary(Random random) {
+        Awaitility.await().atMost(FORMATION_TIMEOUT).pollDelay(Duration.ZERO).until(() -> sum(SERVED) == SLOTS);
+        List<ServerProcess> primaries =
+                alive().stream().filter(node -> count(SERVED, node) > 0).toList();
+        return primaries.get(random.nextInt(primaries.size()));
     }
 
     /** The first replica of the key's slot. */

@@ -117,10 +117,10 @@ public record Report(
     }
 
     private void serviceAfterFaults(StringBuilder text) {
-        faults.stream()
-                .mapToDouble(fault -> probes.servedAgainMs(fault))
-                .max()
-                .ifPresent(ms -> line(text, "from the end of a fault until all probes were served: max %.0f ms", ms));
+        Map<FaultKind, Long> longest = new EnumMap<>(FaultKind.class);
+        faults.forEach(fault -> longest.merge(fault.kind(), Math.round(probes.servedAgainMs(fault)), Math::max));
+        line(text, "from the end of a fault until all probes were served:");
+        longest.forEach((kind, ms) -> line(text, "  %s: max %d ms", kind.words(), ms));
     }
 
     private static double longestGapMs(List<Op> accepted, Fault fault) {

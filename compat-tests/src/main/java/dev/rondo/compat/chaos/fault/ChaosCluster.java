@@ -164,6 +164,20 @@ public final class ChaosCluster implements AutoCloseable {
         process(place).awaitExit(LEAVE_TIMEOUT);
     }
 
+    /** Asks the node to leave for good, and waits until it has exited. */
+    void leave(int place) {
+        if (!isRaft) {
+            stop(place);
+            return;
+        }
+        setMember(place, false);
+        Reply reply = process(place).ask("CLUSTER", "LEAVE");
+        if (reply.isError()) {
+            throw new IllegalStateException("node " + place + " does not leave: " + reply);
+        }
+        process(place).awaitExit(LEAVE_TIMEOUT);
+    }
+
     /** Restarts a killed or stopped node with its old folder, and waits until it answers. */
     public void restart(int place) {
         restart(List.of(place));

@@ -63,11 +63,12 @@ public enum FaultKind {
 
     /**
      * The faults after which a cluster with this commit mode can be whole again. Without Raft, the nodes keep nothing
-     * on disk by default. With Raft, a node that has left is replaced only after minutes.
+     * on disk by default.
      */
     public static Set<FaultKind> allFor(String mode) {
-        return EnumSet.complementOf(
-                mode.equals("raft") ? EnumSet.of(LEAVE) : EnumSet.of(KILL_ALL, POWER_CUT, FULL_DISK));
+        return mode.equals("raft")
+                ? EnumSet.allOf(FaultKind.class)
+                : EnumSet.complementOf(EnumSet.of(KILL_ALL, POWER_CUT, FULL_DISK));
     }
 
     /** The name as words of a sentence. */

@@ -144,7 +144,7 @@ public final class Scheduler implements Agenda {
             case LEAVE -> {
                 int victim = anyMember();
                 fault.strikes(Set.of(victim), "node " + victim);
-                cluster.stop(victim);
+                cluster.leave(victim);
             }
             case CLOCK_JUMP -> clockJump(fault);
             case ISOLATE, HALVES, BRIDGE, RING, ONE_WAY -> split(fault);

@@ -22,7 +22,7 @@ public record Entry(long index, long term, Content content) {
         return new Position(index, term);
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return OVERHEAD_BYTES + (content instanceof Command command ? command.bytes.length : 0);
     }
 }

@@ -172,12 +172,13 @@ final class Applier {
             }
             return false;
         }
-        if (isGathering && tail.isEmpty() && group.role() == RaftGroup.Role.FOLLOWER) {
+        List<Entry> entries = group.committedAfter(appliedIndex, maxBytesAtOnce);
+        if (isGathering && tail.isEmpty() && group.role() == RaftGroup.Role.FOLLOWER && hasRoom(entries)) {
             return false; // no reply waits for a follower, and many records at once cost less each
         }
         List<byte[]> records = new ArrayList<>();
         long lastIndex = appliedIndex;
-        for (Entry entry : group.committedAfter(appliedIndex, maxBytesAtOnce)) {
+        for (Entry entry : entries) {
             if (tail.isEmpty()) {
                 if (entry.content() instanceof Entry.Command command) {
                     Records.split(command.bytes(), records);
@@ -194,6 +195,15 @@ final class Applier {
         }
         appliedIndex = lastIndex;
         return appliedIndex < group.commitIndex();
+    }
+
+    /** Whether these are all entries that wait for the machine, and it could take more at once. */
+    private boolean hasRoom(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.sizeBytes();
+        }
+        return bytes < maxBytesAtOnce && appliedIndex + entries.size() == group.commitIndex();
     }
 
     /** A tick has passed. Returns whether {@link #advance} may have something to do. */

@@ -48,6 +48,9 @@ final class GroupDriver {
     /** The state that this node was waiting for when it last declined to lead. */
     private @Nullable Object declinedSource;
 
+    /** The last entries that found no room. The answer tells the leader where to go on, sooner than its timeout. */
+    private @Nullable Message postponed;
+
     private boolean isFetching;
     private boolean isEnded;
     /** Whether the node will call {@link #step} soon. Changed only by the node. */
@@ -83,7 +86,9 @@ final class GroupDriver {
      * again, and holds back its clients if it has no other majority.
      */
     void receive(Message message) {
-        if (!(message instanceof Message.AppendRequest) || !applier.isFull()) {
+        if (message instanceof Message.AppendRequest && applier.isFull()) {
+            postponed = message;
+        } else {
             group.receive(message);
         }
     }
@@ -118,6 +123,10 @@ final class GroupDriver {
      * @return whether there is more to do at once
      */
     boolean step() {
+        if (postponed != null && !applier.isFull()) {
+            group.receive(postponed);
+            postponed = null;
+        }
         if (serving != null && mayServe(serving)) {
             if (isEntryDue(serving)) {
                 log(serving);

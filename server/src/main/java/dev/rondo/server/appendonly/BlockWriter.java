@@ -293,7 +293,7 @@ final class BlockWriter {
         if (writeFailure == null) {
             writeFailure = new LogFailure("the append-only file could not be written: " + reason(error), false);
             failures.incrementAndGet();
-            log.error("The append-only file can't be written. This is tried again every second", error);
+            log.error("The append-only file can't be written. This is tried again twice a second", error);
         }
     }
 

@@ -31,7 +31,8 @@ public final class LogWriter implements AutoCloseable {
     private static final int NO_DATABASE = -1;
 
     private static final int MAX_SPARE_BLOCKS = 16;
-    private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A write waits for the next sync and for its end. Both together should take at most a second. */
+    private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Minimum time between two writes, if no reply waits for them. Each write costs about as much as a command. */
     private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(2);
 

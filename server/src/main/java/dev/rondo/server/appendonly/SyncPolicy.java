@@ -4,7 +4,7 @@ package dev.rondo.server.appendonly;
 public enum SyncPolicy {
     /** After each write. All commands that have piled up until then share it. */
     ALWAYS,
-    /** Once a second. */
+    /** Twice a second, so that a write is on disk within a second. */
     EVERYSEC,
     /** When the operating system decides. */
     NO

@@ -13,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -33,6 +35,8 @@ final class DiskBench implements Callable<Integer> {
     private static final double STABLE = 1.01;
 
     private static final int MAX_RUNS = 10;
+    /** The lines in the logs of redis-server and of Rondo. */
+    private static final Pattern LOADED = Pattern.compile("(?:DB loaded from disk:|Loaded .* in) ([\\d.]+) s");
 
     @Option(names = "--rounds", description = "how often each measurement is repeated (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
@@ -94,12 +98,9 @@ final class DiskBench implements Callable<Integer> {
     private void measure(ServerProcess server, Figures figures, Path folder) {
         figures.add("SAVE, s", seconds(() -> expectOk(server.ask("SAVE"))));
         figures.add("dump.rdb, MB", megabytes(folder.resolve("dump.rdb")));
-        server.ask("CONFIG", "SET", "appendonly", "no");
-        figures.add("SET/s without a log", write(server).requestsPerSecond());
-        figures.add("p99 without a log, ms", write(server).p99Ms());
         server.ask("CONFIG", "SET", "appendonly", "yes");
         awaitRewrite(server);
-        figures.add("SET/s with appendfsync everysec", write(server).requestsPerSecond());
+        write(server); // a restarted JVM compiles
         figures.add("p99 with appendfsync everysec, ms", writeUntilMemoryIsStable(server));
         double before = server.residentBytes();
         server.ask("BGREWRITEAOF");
@@ -116,9 +117,32 @@ final class DiskBench implements Callable<Integer> {
                         .run(server.port(), false, "SET", DEPTH, REQUESTS / 4)
                         .requestsPerSecond());
         server.ask("CONFIG", "SET", "appendfsync", "everysec");
+        double withLog = speed(server);
         server.ask("CONFIG", "SET", "appendonly", "no");
+        double withoutLog = speed(server);
+        figures.add("SET/s with appendfsync everysec", withLog);
+        figures.add("SET/s without a log", withoutLog);
+        figures.add("SET/s with everysec / without a log", withLog / withoutLog);
         server.stop();
         figures.add("start with all keys, s", seconds(server::restart));
+        figures.add("of which loading, s", loadSeconds(server));
+    }
+
+    /** The time that the server has logged for its last load. */
+    private static double loadSeconds(ServerProcess server) {
+        return LOADED.matcher(server.output())
+                .results()
+                .mapToDouble(found -> Double.parseDouble(found.group(1)))
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+    }
+
+    /** SETs a second. A first run does not count, since the JVM compiles again after a change of the settings. */
+    private double speed(ServerProcess server) {
+        write(server);
+        return Measurement.median(DoubleStream.generate(() -> write(server).requestsPerSecond())
+                .limit(3)
+                .toArray());
     }
 
     private Measurement write(ServerProcess server) {

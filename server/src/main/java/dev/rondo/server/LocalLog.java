@@ -7,7 +7,7 @@ import dev.rondo.server.disk.Storage;
 record LocalLog(Storage storage) implements ReplicationCommands.LocalLog {
     @Override
     public boolean isOn() {
-        return storage.appendLog().isOn();
+        return storage.appendLog().isOn() || storage.appendLog().isBeginning();
     }
 
     @Override

@@ -274,6 +274,7 @@ class AppendLogTest {
             await().until(() -> info(client, "current_save_keys_processed").equals("1"));
             client.call("SET", "b", "2");
             assertEquals(List.of(0L, 0L), client.call("WAITAOF", "1", "0", "50"));
+            assertEquals(0L, client.call("WAIT", "0", "0"), "it does not wait for the disk");
             client.call("CONFIG", "SET", "rdb-key-save-delay", "0");
         }
         try (RondoServer server = start();

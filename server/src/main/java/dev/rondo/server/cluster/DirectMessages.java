@@ -31,7 +31,7 @@ public final class DirectMessages {
         authority = other;
     }
 
-    /** Sets the receiver of the messages that other nodes send with {@link #toGateway}. */
+    /** Sets the receiver of the messages that other nodes send with {@link #toGateway}. It must not block. */
     public void whenToldByGateway(Consumer<byte[]> receiver) {
         gateway = receiver;
     }

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * append-only file of this node. Replicas don't tell what they have on disk, so none of them ever satisfies WAITAOF.
  */
 public final class ReplicationCommands {
+    /** The position of a request that does not wait for the disk. */
+    private static final long ANY_POSITION = Long.MIN_VALUE;
+
     /** The append-only log of this node. Thread-safe. */
     public interface LocalLog {
         boolean isOn();
@@ -36,7 +39,7 @@ public final class ReplicationCommands {
         /** The position after everything that was appended. */
         long position();
 
-        /** The position up to which everything is on disk; a very high one if the log is off. */
+        /** The position up to which everything is on disk; very high if the log is off, -1 while it has no base. */
         long synced();
 
         /** Adds an action that runs when more is on disk. It must not block. */
@@ -199,7 +202,7 @@ public final class ReplicationCommands {
         Progress progress = cluster == null || copies >= 0
                 ? null
                 : cluster.replication().progress(written == null ? new BitSet() : written);
-        Goal goal = new Goal(progress, copies, replicas, 0);
+        Goal goal = new Goal(progress, copies, replicas, ANY_POSITION);
         await(call, goal, timeoutMs, reply -> reply.integer(goal.reached()));
     }
 
@@ -221,7 +224,7 @@ public final class ReplicationCommands {
             throw new CommandException("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
         }
         long position = log.position();
-        await(call, new Goal(null, 0, replicas, local > 0 ? position : 0), timeoutMs, reply -> {
+        await(call, new Goal(null, 0, replicas, local > 0 ? position : ANY_POSITION), timeoutMs, reply -> {
             reply.array(2);
             reply.integer(log.isOn() && log.synced() >= position ? 1 : 0);
             reply.integer(0);

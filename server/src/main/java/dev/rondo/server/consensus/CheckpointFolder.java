@@ -35,7 +35,7 @@ final class CheckpointFolder {
     }
 
     /** The error for a file that can't be read, with the remedy. */
-    static IOException damaged(Path file, IOException cause) {
+    static IOException damaged(Path file, Exception cause) {
         return new IOException(
                 file + " is damaged or missing; give this node an empty folder, so that it joins anew", cause);
     }

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterClock implements Clock {
     /** Clocks agree if they differ by at most this time. It includes the delay of a message. */
     static final long TOLERANCE_MS = 2000;
+    /** Ticks instead of a time, because a pause of this node must not count. */
+    static final int MAX_DISPUTED_TICKS = 100;
 
     private static final Logger log = LoggerFactory.getLogger(ClusterClock.class);
     private static final long FRESH_MS = 1000;
@@ -48,6 +50,7 @@ public final class ClusterClock implements Clock {
     private final Map<NodeId, Reading> readings = new HashMap<>();
     private boolean isConfirmed;
     private boolean isWrong;
+    private int disputedTicks; // in a row, in which most clocks have contradicted this node's time
 
     /** Begins with the time of this machine. */
     public ClusterClock(Clock machine, LongSupplier nanoTime) {
@@ -103,9 +106,10 @@ public final class ClusterClock implements Clock {
         long own = machine.nowMs() - atMs;
         readings.values().removeIf(each -> atMs - each.heardAtMs > FRESH_MS);
         OptionalLong found = trusted(own);
+        disputedTicks = found.isEmpty() || agree(found.getAsLong(), offsetMs) ? 0 : disputedTicks + 1;
         if (found.isPresent()) {
-            // A message that was late shows an earlier time. So another node's clock never sets the time back.
-            boolean mayGoBack = !isConfirmed || found.getAsLong() == own;
+            // A message that was late shows an earlier time. So other clocks set the time back only if they insist.
+            boolean mayGoBack = !isConfirmed || found.getAsLong() == own || disputedTicks >= MAX_DISPUTED_TICKS;
             offsetMs = mayGoBack ? found.getAsLong() : Math.max(offsetMs, found.getAsLong());
             isConfirmed = true;
         } else if (!isConfirmed) {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class GroupHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GroupHost.class);
     /** A member that was away for longer is replaced if there is another node. */
-    private static final long REPLACE_NS = TimeUnit.MINUTES.toNanos(5);
+    static final long REPLACE_NS = TimeUnit.MINUTES.toNanos(5);
 
     /**
      * How long nodes tell each other when they last heard a node. A node that starts later must learn that the others

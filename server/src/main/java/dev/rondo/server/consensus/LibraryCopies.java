@@ -5,10 +5,11 @@ import dev.rondo.server.script.LibraryNews;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,8 +37,14 @@ public final class LibraryCopies {
     private volatile Supplier<List<LibraryNews>> present = List::of;
     private volatile Consumer<LibraryNews> follow = news -> {};
 
-    private long request; // the number of the last one; guarded by this, like the next field
-    private final Set<NodeId> keepers = new HashSet<>(); // the nodes that have answered it
+    private volatile Request request = new Request(); // the last one
+
+    /** Libraries that were sent, and the nodes that have them. */
+    private static final class Request {
+        final long number = ThreadLocalRandom.current().nextLong(); // answers to an earlier process must not count
+        final Set<NodeId> keepers = ConcurrentHashMap.newKeySet();
+        final Semaphore answers = new Semaphore(0);
+    }
 
     /** @param files runs the tasks that wait for the disk */
     LibraryCopies(NodeId self, LibraryFile file, Roster roster, Lane lane, Executor files) {
@@ -83,34 +90,36 @@ public final class LibraryCopies {
         }
     }
 
-    private synchronized boolean spread(byte[] libraries) throws InterruptedException {
-        request = ThreadLocalRandom.current().nextLong(); // an answer to an earlier process must not count
-        keepers.clear();
-        keepers.add(self);
+    private boolean spread(byte[] libraries) throws InterruptedException {
+        Request sent = new Request();
+        sent.keepers.add(self);
+        request = sent;
         ByteBuffer message = ByteBuffer.allocate(Long.BYTES + libraries.length);
-        message.putLong(request).put(libraries);
+        message.putLong(sent.number).put(libraries);
         long startNs = System.nanoTime();
         long sendAtNs = startNs;
-        while (!(missing().isEmpty() && areSafe()) && System.nanoTime() - startNs < TIMEOUT_NS) {
-            if (System.nanoTime() - sendAtNs >= 0) {
-                missing().forEach(node -> lane.send(node, Lane.Kind.LIBRARIES, message.array()));
+        while (!(missing(sent).isEmpty() && isSafe(sent)) && System.nanoTime() - startNs < TIMEOUT_NS) {
+            if (!sent.answers.tryAcquire(sendAtNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                missing(sent).forEach(node -> lane.send(node, Lane.Kind.LIBRARIES, message.array()));
                 sendAtNs = System.nanoTime() + REPEAT_NS;
             }
-            TimeUnit.NANOSECONDS.timedWait(this, sendAtNs - System.nanoTime());
         }
-        return areSafe();
+        return isSafe(sent);
     }
 
     /** The nodes that are there and have not answered. Each of them could become a leader. */
-    private List<NodeId> missing() {
+    private List<NodeId> missing(Request sent) {
         return roster.present(RaftCluster.SILENT_NS).stream()
                 .map(roster::node)
-                .filter(node -> node != null && !keepers.contains(node))
+                .filter(node -> node != null && !sent.keepers.contains(node))
                 .toList();
     }
 
-    private boolean areSafe() {
-        return roster.haveAllGroups(keepers, RaftCluster.SILENT_NS);
+    /** Also requires most of all nodes, since a new leader names the members of its group only after a moment. */
+    private boolean isSafe(Request sent) {
+        return roster.haveAllGroups(sent.keepers, RaftCluster.SILENT_NS)
+                && 2 * sent.keepers.size()
+                        > roster.counted(GroupHost.REPLACE_NS).size();
     }
 
     /** Another node has sent its libraries. */
@@ -128,10 +137,10 @@ public final class LibraryCopies {
     }
 
     /** Another node has the libraries on disk. */
-    synchronized void kept(NodeId by, byte[] message) {
-        if (ByteBuffer.wrap(message).getLong() == request) {
-            keepers.add(by);
-            notifyAll();
+    void kept(NodeId by, byte[] message) {
+        Request sent = request;
+        if (ByteBuffer.wrap(message).getLong() == sent.number && sent.keepers.add(by)) {
+            sent.answers.release();
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.consensus.transaction.NotedEffects;
 import dev.rondo.server.consensus.transaction.Transactions;
+import dev.rondo.server.disk.LoadException;
 import dev.rondo.server.disk.SlotsFile;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
@@ -99,6 +100,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final ExecutorService loader = Executors.newFixedThreadPool(LOADERS, daemon("raft-loader"));
     private final ExecutorService replayer = Executors.newFixedThreadPool(REPLAYERS, daemon("raft-replayer"));
     private final ExecutorService files = Executors.newSingleThreadExecutor(daemon("raft-copies"));
+    private final ExecutorService libraryThread = Executors.newSingleThreadExecutor(daemon("raft-libraries"));
     private final ExecutorService transactionThread = Executors.newSingleThreadExecutor(daemon("slot-transactions"));
     private final Transactions transactions;
     private final LargeMessages largeMessages;
@@ -161,7 +163,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.checkpoints = new CheckpointFolder(raft.resolve("checkpoints"));
         this.file = new ClusterFile(raft);
         this.libraries = new LibraryCopies(
-                service.self().id(), new LibraryFile(raft.resolve("libraries")), roster, this::send, files);
+                service.self().id(), new LibraryFile(raft.resolve("libraries")), roster, this::send, libraryThread);
         this.clock = clock;
         this.copies =
                 new CheckpointCopies(checkpoints, this::send, roster::node, System::nanoTime, files, this::isSound);
@@ -365,10 +367,12 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         try {
             SlotsFile.check(checkpoint);
             return true;
-        } catch (IOException e) {
+        } catch (LoadException e) {
             fail(CheckpointFolder.damaged(checkpoint, e));
-            return false;
+        } catch (IOException e) {
+            log.warn("{} can't be read now", checkpoint, e);
         }
+        return false;
     }
 
     private List<MemberId> founders() {
@@ -651,6 +655,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         transactionThread.shutdown();
         largeMessages.close();
         files.shutdown();
+        libraryThread.shutdown();
         loader.shutdown();
         replayer.shutdown();
     }

@@ -38,7 +38,7 @@ final class Roster {
     /** When each member of the cluster was last heard, by this node or another one. */
     private final Map<Long, Long> seenNs = new HashMap<>();
 
-    /** When nodes have last said that they leave for good. They count again if they go on without saying so. */
+    /** When each node last said that it retires. It counts again if it is still heard {@link #RETIRING_NS} later. */
     private final Map<Long, Long> retiredNs = new HashMap<>();
 
     private final long startedNs;

@@ -53,7 +53,7 @@ final class LogFiles {
     /**
      * Reads the effects after the snapshot, and cuts off an incomplete end.
      *
-     * @return false if the log must begin anew, since the disk may lack what the system still shows of the files
+     * @return false if the log must be rewritten: after a failed sync, the page cache can show what the disk lacks
      * @throws IOException if a file is damaged; the message names the file and the offset
      */
     synchronized boolean read(LogReader.Consumer consumer) throws IOException {

@@ -6,10 +6,12 @@ import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.persistence.RdbFileReader;
 import dev.rondo.server.persistence.RdbFileWriter;
 import dev.rondo.server.persistence.RdbFormatException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -90,12 +92,16 @@ public final class SlotsFile {
         }
     }
 
-    /** Throws if the file can't be read, or has a wrong checksum. */
-    public static void check(Path file) throws IOException {
+    /**
+     * Reads a file without loading it.
+     *
+     * @throws LoadException if it is damaged or missing
+     */
+    public static void check(Path file) throws IOException, LoadException {
         try (InputStream stream = Files.newInputStream(file)) {
             RdbFileReader.read(stream, Files.size(file), (key, value, expireAtMs) -> {});
-        } catch (RdbFormatException e) {
-            throw new IOException(e.getMessage(), e);
+        } catch (RdbFormatException | EOFException | NoSuchFileException e) {
+            throw new LoadException(e.toString());
         }
     }
 

@@ -291,7 +291,7 @@ public final class Storage {
     }
 
     private static String seconds(long startNs) {
-        return String.format(Locale.ROOT, "%.1f", (System.nanoTime() - startNs) / 1e9);
+        return String.format(Locale.ROOT, "%.2f", (System.nanoTime() - startNs) / 1e9);
     }
 
     private void loadLog(LoadedContent content, long nowMs) throws StartException, IOException {
@@ -353,15 +353,23 @@ public final class Storage {
 
     /** Saves the keys when no client can change them any more, if the node saves its keys at all. Ends the log. */
     public void close() throws IOException {
+        writer.cancel();
         try {
-            writer.cancel();
+            if (savesAtEnd() && config.savesKeys()) {
+                snapshots.saveLast();
+            }
+        } finally {
+            endLog();
+        }
+    }
+
+    /** Completes a log that was just switched on, since the next start would load an older one, or none. */
+    private void endLog() throws IOException {
+        try {
             while (savesAtEnd()
                     && appendLog.isBeginning()
                     && !appendLog.rewrites().run()) {
                 writer.cancel(); // another file was begun in between
-            }
-            if (savesAtEnd() && config.savesKeys()) {
-                snapshots.saveLast();
             }
         } finally {
             appendLog.end();

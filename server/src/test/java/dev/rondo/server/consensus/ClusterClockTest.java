@@ -94,4 +94,16 @@ class ClusterClockTest {
         meet(one);
         assertEquals(HOUR_MS, one.errorMs());
     }
+
+    @Test
+    void aClockThatLosesItsMajorityIsOutvotedInTheEnd() {
+        Node ahead = new Node("3", HOUR_MS);
+        two.machineErrorMs = HOUR_MS;
+        meet(one, two, ahead);
+        two.machineErrorMs = 0;
+        for (int i = 0; i < ClusterClock.MAX_DISPUTED_TICKS; i++) {
+            meet(one, two, ahead);
+        }
+        assertEquals(List.of(0L, 0L, 0L), List.of(one.errorMs(), two.errorMs(), ahead.errorMs()));
+    }
 }

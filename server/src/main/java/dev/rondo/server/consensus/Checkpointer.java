@@ -11,24 +11,26 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes a checkpoint of a group when its log has grown. Thread-safe. */
 final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
-    /** The size of a group's log in memory that causes a checkpoint. */
-    private static final long MAX_LOG_BYTES = 8L << 20;
-    /** The same while another node copies the last checkpoint, since a new one lets the copy begin again. */
-    private static final long MAX_LOG_BYTES_WHILE_COPIED = 64L << 20;
 
+    private final LogBudget budget;
+    private final AtomicLongArray logBytes = new AtomicLongArray(SlotGroups.GROUPS); // at the last tick
     private final CheckpointFolder folder;
     private final CheckpointCopies copies;
     private final Keyspace keyspace;
     private final Executor writer;
     private final BitSet busy = new BitSet(); // groups with a checkpoint under way; guarded by itself
 
-    Checkpointer(CheckpointFolder folder, CheckpointCopies copies, Keyspace keyspace, Executor writer) {
+    Checkpointer(
+            CheckpointFolder folder, CheckpointCopies copies, Keyspace keyspace, Executor writer, LogBudget budget) {
+        this.budget = budget;
         this.copies = copies;
         this.folder = folder;
         this.keyspace = keyspace;
@@ -37,12 +39,15 @@ final class Checkpointer {
 
     /** Begins the checkpoints that are due. Must be called several times a second. */
     void tick(RaftNode node) {
+        long usedBytes =
+                IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             int number = group;
-            long most = copies.isCopied(group) ? MAX_LOG_BYTES_WHILE_COPIED : MAX_LOG_BYTES;
+            long most = budget.maxGroupBytes(usedBytes, copies.isCopied(group));
             if (!isBusy(group)) {
-                node.execute(group, RaftGroup::logBytes).thenAccept(bytes -> {
-                    if (bytes > most && begin(number)) {
+                node.execute(group, RaftGroup::logBytes).whenComplete((bytes, notMember) -> {
+                    logBytes.set(number, notMember == null ? bytes : 0);
+                    if (logBytes.get(number) > most && begin(number)) {
                         write(node, number);
                     }
                 });

@@ -15,7 +15,6 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.raft.GroupMessage;
 import dev.rondo.server.raft.MemberId;
-import dev.rondo.server.raft.node.NodeOptions;
 import dev.rondo.server.raft.store.PacketCodec;
 import dev.rondo.server.replication.EffectApplier;
 import dev.rondo.server.replication.SlotChanges;
@@ -210,14 +209,15 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private GroupHost open(String cluster) throws IOException {
         clusterMark = Long.parseUnsignedLong(cluster.substring(0, MARK_DIGITS), 16);
+        LogBudget budget = LogBudget.ofHeap();
         return GroupHost.open(
                 file.folder(),
                 cluster,
                 Roster.number(service.self().id()),
-                NodeOptions.DEFAULT,
+                budget.options(),
                 this::send,
                 slots,
-                new Checkpointer(checkpoints, copies, databases.get(0), loader),
+                new Checkpointer(checkpoints, copies, databases.get(0), loader, budget),
                 served,
                 System::nanoTime);
     }

@@ -15,6 +15,8 @@ import java.util.TreeMap;
 final class RaftLog {
     /** The term of an entry that is not in the log. */
     private static final long UNKNOWN = -1;
+    /** What the objects of an entry take besides its {@link Entry#sizeBytes}. This is half of a small entry. */
+    static final long OBJECT_BYTES = 64;
 
     private final Set<Rule> rules;
     private Snapshot start;
@@ -56,7 +58,7 @@ final class RaftLog {
 
     /** The size of all entries in memory. */
     long sizeBytes() {
-        return sizeBytes;
+        return sizeBytes + OBJECT_BYTES * entries.size();
     }
 
     /** The members in force: those of the newest list in the log, committed or not (thesis 4.1). */

@@ -95,7 +95,7 @@ class GroupHostTest {
                     NodeOptions.DEFAULT,
                     GroupHostTest.this::deliver,
                     slots,
-                    new Checkpointer(checkpoints, copies, databases.get(0), loader),
+                    new Checkpointer(checkpoints, copies, databases.get(0), loader, LogBudget.ofHeap()),
                     served,
                     GroupHostTest.this::nanoTime);
         }

@@ -131,7 +131,6 @@ final class MemoryCluster {
         private final ServedGroups served = new ServedGroups();
         private final CheckpointCopies copies;
         private final CommitLedger ledger;
-        private final Checkpointer checkpointer;
 
         Node(int number) throws IOException {
             this.member = new MemberId(number, 1);
@@ -139,7 +138,6 @@ final class MemoryCluster {
             this.checkpoints = new CheckpointFolder(folder.resolve(member.toString()));
             this.copies = new CheckpointCopies(
                     checkpoints, this::send, MemoryCluster.this::idOf, () -> nowNs, work::add, file -> true);
-            this.checkpointer = new Checkpointer(checkpoints, copies, databases.get(0), work::add);
             Replayer replayer = new Replayer(databases, () -> table, new CommandStats(table.size()));
             SlotChanges changes = new SlotChanges(replayer::apply);
             RaftCommits commits = new RaftCommits(
@@ -223,8 +221,15 @@ final class MemoryCluster {
 
         /** Makes a checkpoint if the log has grown. */
         void makeCheckpoint() {
-            checkpointer.tick(raft);
-            MemoryCluster.this.run();
+            makeCheckpoint(LogBudget.ofHeap());
+        }
+
+        void makeCheckpoint(LogBudget budget) {
+            Checkpointer checkpointer = new Checkpointer(checkpoints, copies, databases.get(0), work::add, budget);
+            for (int tick = 0; tick < 2; tick++) { // the first one learns the size of all logs
+                checkpointer.tick(raft);
+                MemoryCluster.this.run();
+            }
         }
 
         /** Passes the leadership of the group to another node. */

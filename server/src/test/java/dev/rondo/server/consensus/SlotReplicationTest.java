@@ -152,4 +152,16 @@ class SlotReplicationTest {
         added.run("INCR", "{t}n");
         assertSameKeys(cluster);
     }
+
+    @Test
+    void aShortLogGetsACheckpointIfAllLogsTogetherTakeTooMuchMemory() throws IOException {
+        MemoryCluster.Node leader = new MemoryCluster(folder, 3).leader();
+        for (int i = 0; i < 3; i++) {
+            leader.run("SET", "{t}key", "x".repeat(1 << 20));
+        }
+        leader.makeCheckpoint(new LogBudget(4 << 20));
+        assertTrue(leader.ask(RaftGroup::logBytes) > 3 << 20);
+        leader.makeCheckpoint(new LogBudget(2 << 20));
+        assertTrue(leader.ask(RaftGroup::logBytes) < 1 << 20);
+    }
 }

@@ -342,7 +342,7 @@ class RaftGroupTest {
         long entryBytes = leader.committedAfter(9, 1).get(0).sizeBytes();
         group.member(1).checkpoint();
         leader.cutLog(10, 3 * entryBytes);
-        assertEquals(3 * entryBytes, leader.logBytes());
+        assertEquals(3 * (entryBytes + RaftLog.OBJECT_BYTES), leader.logBytes());
         assertEquals(7, leader.log().start().index());
         leader.cutLog(5, 0);
         assertEquals(7, leader.log().start().index());

@@ -287,8 +287,8 @@ public final class LogDirectory {
             replaceManifest(Manifest.EMPTY);
         }
         Manifest.Part part = manifest.nextIncrement(logName);
+        Files.deleteIfExists(temporary(part)); // the writer of a cancelled attempt may still have it open
         LogFile file = LogFile.open(temporary(part));
-        file.truncate(0);
         unnamed = part;
         return file;
     }

@@ -96,6 +96,7 @@ final class SnapshotWriter {
             throw new SnapshotCancelledException(e);
         } finally {
             if (!isDone) {
+                Thread.interrupted(); // the steps may have to wait for the disk
                 steps.failed();
             }
             synchronized (this) {

@@ -148,6 +148,17 @@ class LogDirectoryTest {
     }
 
     @Test
+    void theWriterOfACancelledBeginningCannotReachTheNextOne() throws IOException {
+        LogDirectory directory = open();
+        try (LogWriter late = Logs.writer(directory.beginAnew(), SyncPolicy.NO);
+                LogFile next = directory.beginAnew()) {
+            Logs.append(late, 0, "SET a 1");
+            assertTrue(late.flush(Logs.TIMEOUT));
+            assertEquals(0, next.size());
+        }
+    }
+
+    @Test
     void whatACrashHasLeftIsDeleted() throws IOException {
         open().addIncrement().close();
         Files.writeString(folder.resolve(NAME + ".1.base.rdb"), "old");

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +32,11 @@ final class DiskBench implements Callable<Integer> {
     private static final int CLIENTS = 50;
     private static final int REQUESTS = 400_000;
     private static final int DEPTH = 4;
-    /** Growth from one run to the next that counts as none. */
+    /** Growth of the memory that counts as none. */
     private static final double STABLE = 1.01;
 
-    private static final int MAX_RUNS = 10;
+    private static final int STABLE_RUNS = 3;
+    private static final int MAX_ATTEMPTS = 8;
     /** The lines in the logs of redis-server and of Rondo. */
     private static final Pattern LOADED = Pattern.compile("(?:DB loaded from disk:|Loaded .* in) ([\\d.]+) s");
 
@@ -149,17 +151,20 @@ final class DiskBench implements Callable<Integer> {
         return new RedisBenchmark(CLIENTS, dataBytes, keys).run(server.port(), false, "SET", DEPTH, REQUESTS);
     }
 
-    /** A young JVM takes more memory with every write, with or without a rewrite. Returns the last p99 in ms. */
+    /**
+     * A young JVM takes more memory in steps, with or without a rewrite. So this method writes until several runs
+     * together have taken no more. Returns the median of their p99 in ms.
+     */
     private double writeUntilMemoryIsStable(ServerProcess server) {
         double before;
-        double p99Ms;
-        int runs = 0;
+        double[] p99Ms = new double[STABLE_RUNS];
+        int attempts = 0;
         do {
             before = server.residentBytes();
-            p99Ms = write(server).p99Ms();
-            runs++;
-        } while (server.residentBytes() > STABLE * before && runs < MAX_RUNS);
-        return p99Ms;
+            Arrays.setAll(p99Ms, run -> write(server).p99Ms());
+            attempts++;
+        } while (server.residentBytes() > STABLE * before && attempts < MAX_ATTEMPTS);
+        return Measurement.median(p99Ms);
     }
 
     private static void awaitRewrite(ServerProcess server) {

@@ -23,7 +23,6 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.consensus.ClusterClock;
 import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.console.Console;
-import dev.rondo.server.disk.AppendLog;
 import dev.rondo.server.disk.LoadException;
 import dev.rondo.server.disk.SnapshotSource;
 import dev.rondo.server.disk.Storage;
@@ -471,8 +470,7 @@ public final class RondoServer implements AutoCloseable {
     private void loadSlots(ClusterService of) throws StartException {
         storage.load(new LoadedSlots(), history, clock.nowMs());
         config.whenChanged(storage::follow);
-        AppendLog log = storage.appendLog();
-        of.keepTables(directory.path(), log.isOn(), log::isOn, log::awaitRoom);
+        of.keepTables(directory.path(), new LoggedSlots(storage.appendLog()));
     }
 
     /** Takes what a cluster node has on disk besides the keys of a snapshot. */

@@ -32,9 +32,7 @@ class SlotLogTest {
 
     /** Copies the folder of a running node, as it is on disk at a crash. */
     private Path crashed() throws IOException, InterruptedException {
-        while (!Files.exists(folder.resolve("node").resolve("slot-table"))) {
-            Thread.sleep(10);
-        }
+        assertTrue(Files.exists(folder.resolve("node").resolve("slot-table")), "a node serves only with a kept table");
         while (true) {
             Path copy = Files.createTempDirectory(folder, "crash");
             try (Stream<Path> files = Files.walk(folder.resolve("node"))) {

@@ -87,6 +87,7 @@ public final class ClusterService implements AutoCloseable {
     private final ServingLease lease = new ServingLease();
     private final CompletableFuture<LeaseRenewal> leaseRenewal = new CompletableFuture<>();
     private SlotTable known = SlotTable.NONE; // from before the start
+    private Runnable keepFirstTable = () -> {};
     private volatile Runnable awaitDisk = () -> {};
     private volatile Runnable leaving = () -> {};
     private volatile Runnable notices = () -> {};
@@ -158,6 +159,7 @@ public final class ClusterService implements AutoCloseable {
                     lease, config.heartbeatTimeoutMs() * LEASE_PER_HEARTBEAT_TIMEOUT_NS, bus::doubtMembership));
         }
         acceptance.await(bus);
+        keepFirstTable.run();
         if (authority == null) {
             repeat(roles::requestMissing, RETRY_MS);
         }
@@ -209,25 +211,26 @@ public final class ClusterService implements AutoCloseable {
     }
 
     /**
-     * Makes this node keep the newest slot table in its data folder. Must be called before {@link #join}.
-     *
-     * @param isLoaded whether the node has loaded its slots from disk; then it begins with the table that it has kept
-     * @param keepsSlots whether the node keeps its slots on disk at the moment
-     * @param diskHasRoom returns when the disk has taken most of the changes; called before changes from other nodes
+     * Makes this node keep the newest slot table in its data folder. Must be called before {@link #join}. A node that
+     * has loaded its slots from disk begins with the table that it has kept.
      */
-    public void keepTables(Path folder, boolean isLoaded, BooleanSupplier keepsSlots, Runnable diskHasRoom)
-            throws StartException {
+    public void keepTables(Path folder, SlotDisk disk) throws StartException {
         KnownTable newest = KnownTable.load(folder);
-        known = isLoaded ? newest.table() : SlotTable.NONE;
-        awaitDisk = diskHasRoom;
-        heldSlots.areKept = keepsSlots;
-        repeat(
-                () -> {
-                    if (keepsSlots.getAsBoolean()) {
-                        newest.keep(table);
-                    }
-                },
-                TABLE_PERIOD_MS);
+        known = disk.isOn() ? newest.table() : SlotTable.NONE;
+        awaitDisk = disk::awaitRoom;
+        heldSlots.areKept = disk::isOn;
+        Runnable keep = () -> {
+            if (disk.isOn()) {
+                newest.keep(table);
+            }
+        };
+        keepFirstTable = () -> {
+            // After a crash, a slot counts as lost if the table has it and the log does not. And without the table,
+            // the node would not wait for other nodes. So both are on disk, in this order, before clients are served.
+            disk.flush();
+            keep.run();
+            repeat(keep, TABLE_PERIOD_MS);
+        };
     }
 
     /**

@@ -222,8 +222,13 @@ public final class AppendLog implements SlotLog.Target {
 
     /** Waits until all that was appended is on disk, if replies must wait for that. Returns false if it is not. */
     boolean confirm() {
+        return !mustSync || flush();
+    }
+
+    /** Waits until all that was appended is on disk, whatever the policy. Returns false if it is not. */
+    public boolean flush() {
         LogWriter present = writer;
-        return present == null || !mustSync || present.flush(TIMEOUT);
+        return present == null || present.flush(TIMEOUT);
     }
 
     /** The position up to which everything is on disk. If the log is off, nobody has to wait. */

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,9 @@ class RaftModeIT {
                 .until(() -> alone.ask("GET", key).toString().contains("CLUSTERDOWN"));
         Awaitility.await().atMost(SERVICE_RESUMES).until(() -> others.stream()
                 .anyMatch(node -> node.ask("SET", key, "others").equals(Reply.status("OK"))));
+        // If the first request to each group waited for an election, these would take more than a minute.
+        Awaitility.await().atMost(SERVICE_RESUMES).until(() -> IntStream.range(0, KEYS)
+                .allMatch(i -> alone.ask("GET", "key" + i).toString().contains("CLUSTERDOWN")));
 
         alone.ask("RONDO", "HEAL-ALL");
         cluster.awaitOk();

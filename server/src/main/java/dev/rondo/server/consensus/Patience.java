@@ -1,16 +1,24 @@
 package dev.rondo.server.consensus;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 
 /**
  * Decides how long requests wait for the next leader of a group. The time begins with the first of them. After that,
- * clients get errors, until there is a leader. Thread-safe.
+ * clients get errors, until there is a leader. Nobody waits while this node is cut off from most members of the group.
+ * Thread-safe.
  */
 final class Patience {
     /** Longer than most elections. */
     static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(1500);
+
+    /**
+     * A node is cut off after so many looks in a row without a majority. Looks count, and not time, since a node that
+     * has stood still has not read its messages yet.
+     */
+    static final int LOOKS = 5;
 
     private static final long NOBODY_WAITS = 0;
     private static final long IS_OVER = 1;
@@ -18,6 +26,8 @@ final class Patience {
     private final LongSupplier nanoTime;
     /** When the first request began to wait, by group. */
     private final AtomicLongArray beganAtNs = new AtomicLongArray(SlotGroups.GROUPS);
+    /** The number of looks in a row without a majority, by group; at most {@link #LOOKS}. */
+    private final AtomicIntegerArray lonelyLooks = new AtomicIntegerArray(SlotGroups.GROUPS);
 
     Patience(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -25,6 +35,9 @@ final class Patience {
 
     /** Whether a request to a group without a leader may wait. */
     boolean mayWait(int group) {
+        if (lonelyLooks.get(group) == LOOKS) {
+            return false;
+        }
         long nowNs = nanoTime.getAsLong() | 2; // never one of the special values
         if (beganAtNs.compareAndSet(group, NOBODY_WAITS, nowNs)) {
             return true;
@@ -36,6 +49,20 @@ final class Patience {
     /** The group has a leader. */
     void leaderFound(int group) {
         beganAtNs.set(group, NOBODY_WAITS);
+    }
+
+    /**
+     * Notes whether this node hears enough members of a group for an election. Called regularly, by one thread.
+     *
+     * @return whether the node is cut off from now on, so that the requests of the group must not wait any more
+     */
+    boolean looked(int group, boolean hearsMajority) {
+        int before = lonelyLooks.get(group);
+        if (hearsMajority && before == LOOKS) {
+            beganAtNs.set(group, NOBODY_WAITS); // an election may follow
+        }
+        lonelyLooks.set(group, hearsMajority ? 0 : Math.min(LOOKS, before + 1));
+        return !hearsMajority && before == LOOKS - 1;
     }
 
     /**

@@ -272,11 +272,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      * when this seems to take long.
      */
     public void start() throws InterruptedException {
-        timer.scheduleWithFixedDelay(
-                () -> Guard.run(log, "A regular task of the Raft groups failed", this::tick),
-                0,
-                TICK_MS,
-                TimeUnit.MILLISECONDS);
+        repeat(this::tick);
+        repeat(this::lookForMajorities);
         long remindAtNs = System.nanoTime() + REMINDER_NS;
         while (!isKnown && !timer.isShutdown()) {
             TimeUnit.MILLISECONDS.sleep(10);
@@ -293,6 +290,25 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     // ---- regular work, on the timer thread ----
+
+    private void repeat(Runnable task) {
+        timer.scheduleWithFixedDelay(
+                () -> Guard.run(log, "A regular task of the Raft groups failed", task),
+                0,
+                TICK_MS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    /** Ends the wait of requests for groups that can't elect a leader on this node's side of a split. */
+    private void lookForMajorities() {
+        boolean isCutOff = false;
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            isCutOff |= patience.looked(group, roster.mayHearMajority(group, FRESH_NS));
+        }
+        if (isCutOff) {
+            service.releaseParked();
+        }
+    }
 
     private void tick() {
         GroupHost running = host;

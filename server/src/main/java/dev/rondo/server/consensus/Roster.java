@@ -157,6 +157,23 @@ final class Roster {
         return Arrays.stream(leaders).allMatch(leader -> leader != null && nowNs - leader.atNs <= maxAgeNs);
     }
 
+    /**
+     * Whether the members of a group that were heard within the last {@code maxAgeNs} nanoseconds, by this node or by
+     * one that it hears, may be a majority. Half of the known members is enough: a member that lags is not known.
+     */
+    synchronized boolean mayHearMajority(int group, long maxAgeNs) {
+        Leader last = leaders[group];
+        if (last == null) {
+            return true;
+        }
+        long nowNs = nanoTime.getAsLong();
+        long heardMembers = Stream.concat(Stream.of(last.node), last.others.stream())
+                .map(seenNs::get)
+                .filter(atNs -> atNs != null && nowNs - atNs <= maxAgeNs)
+                .count();
+        return 2 * heardMembers >= 1 + last.others.size();
+    }
+
     /** Whether some nodes include the leader and a majority of each group. Silent leaders do not count. */
     synchronized boolean haveAllGroups(Set<NodeId> some, long maxAgeNs) {
         Set<Long> numbers = some.stream().map(Roster::number).collect(Collectors.toSet());

@@ -54,4 +54,29 @@ class PatienceTest {
         assertTrue(patience.mayWait(GROUP));
         assertFalse(patience.hasEnded());
     }
+
+    @Test
+    void nobodyWaitsWhileTheNodeIsCutOff() {
+        assertTrue(patience.mayWait(GROUP));
+        for (int i = 1; i < Patience.LOOKS; i++) {
+            assertFalse(patience.looked(GROUP, false));
+            assertTrue(patience.mayWait(GROUP));
+        }
+        assertTrue(patience.looked(GROUP, false));
+        assertFalse(patience.mayWait(GROUP));
+        assertTrue(patience.mayWait(OTHER));
+        assertFalse(patience.looked(GROUP, false), "it is told once");
+
+        nowNs += 2 * Patience.PATIENCE_NS;
+        patience.looked(GROUP, true);
+        assertTrue(patience.mayWait(GROUP), "for the election after the split");
+    }
+
+    @Test
+    void aNodeThatHasStoodStillIsNotCutOff() {
+        for (int i = 0; i < 2 * Patience.LOOKS; i++) {
+            assertFalse(patience.looked(GROUP, i % 2 == 0));
+            assertTrue(patience.mayWait(GROUP));
+        }
+    }
 }

@@ -270,4 +270,19 @@ class RosterTest {
         Stream.of(SELF, ONE, TWO, THREE).forEach(node -> roster.heard(node, news(node)));
         assertEquals(numbers(SELF, ONE, TWO, THREE), roster.counted(MAX_AGE_NS), "it was started again");
     }
+
+    @Test
+    void aMajorityIsHeardUntilTwoOfThreeMembersAreSilent() {
+        assertTrue(roster.mayHearMajority(0, MAX_AGE_NS), "nothing is known of the group");
+        roster.heard(ONE, news(ONE, led(0, 1, ONE, SELF, TWO)));
+        nowNs += MAX_AGE_NS;
+        roster.heard(SELF, news(SELF));
+        assertTrue(roster.mayHearMajority(0, MAX_AGE_NS));
+        nowNs += MS;
+        assertFalse(roster.mayHearMajority(0, MAX_AGE_NS));
+        roster.heard(THREE, news(THREE));
+        assertFalse(roster.mayHearMajority(0, MAX_AGE_NS), "that node is no member");
+        roster.heard(TWO, news(TWO));
+        assertTrue(roster.mayHearMajority(0, MAX_AGE_NS));
+    }
 }

@@ -12,6 +12,7 @@ import dev.rondo.server.raft.store.GroupStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupDriver {
     private static final Logger log = LoggerFactory.getLogger(GroupDriver.class);
+
+    private record Fetch(MemberId owner, CompletableFuture<Snapshot> answer) {}
 
     private final int number;
     private final RaftNode node;
@@ -51,7 +54,9 @@ final class GroupDriver {
     /** The last entries that found no room. The answer tells the leader where to go on, sooner than its timeout. */
     private @Nullable Message postponed;
 
-    private boolean isFetching;
+    /** The copy of a checkpoint that is under way. */
+    private @Nullable Fetch fetching;
+
     private boolean isEnded;
     /** Whether the node will call {@link #step} soon. Changed only by the node. */
     boolean isTouched;
@@ -183,29 +188,31 @@ final class GroupDriver {
         }
     }
 
-    /** Gets a checkpoint of another member. The group repeats its wish until it has one. */
+    /**
+     * Gets a checkpoint of another member. The group repeats its wish until it has one. A new leader replaces the owner
+     * of a copy that is under way, since that owner may be dead. Other members don't, or they could take turns forever.
+     */
     private void fetch(Snapshot wanted, MemberId owner) {
-        if (isFetching) {
+        if (fetching != null && (owner.equals(fetching.owner) || !owner.equals(group.leader()))) {
             return;
         }
         if (wanted.index() == 0) { // the empty state of a new group has no content
             fetched(wanted);
             return;
         }
-        isFetching = true;
-        machine.fetch(number, owner, wanted)
-                .whenComplete((snapshot, failure) -> later(() -> {
-                    isFetching = false;
-                    if (failure == null) {
-                        fetched(snapshot);
-                    } else {
-                        log.info(
-                                "Group {} has not got its checkpoint from {} yet: {}",
-                                number,
-                                owner,
-                                failure.toString());
-                    }
-                }));
+        Fetch begun = new Fetch(owner, machine.fetch(number, owner, wanted));
+        fetching = begun;
+        begun.answer.whenComplete((snapshot, failure) -> later(() -> {
+            if (!begun.equals(fetching)) {
+                return; // a later copy has replaced this one
+            }
+            fetching = null;
+            if (failure == null) {
+                fetched(snapshot);
+            } else {
+                log.info("Group {} has not got its checkpoint from {} yet: {}", number, owner, failure.toString());
+            }
+        }));
     }
 
     /** Replaces the log and the state together, so that nothing can meet only one of them. */

@@ -48,7 +48,7 @@ public interface Machine {
 
     /**
      * Gets the newest checkpoint of a group from another member, which is the one that was last passed to {@link #keep}
-     * there.
+     * there. A further call for the group replaces this one, whose result is then ignored.
      *
      * @param owner usually the leader
      * @param wanted the oldest checkpoint that is new enough

@@ -321,9 +321,18 @@ final class ListMachine implements Machine {
     @Override
     public CompletableFuture<Snapshot> fetch(int group, MemberId leader, Snapshot wanted) {
         CompletableFuture<Snapshot> fetched = new CompletableFuture<>();
+        cluster.begunFetches++;
+        ask(group, leader, wanted, fetched);
+        return fetched;
+    }
+
+    /** Asks again while the leader is down. So a fetch can end after a later one. */
+    private void ask(int group, MemberId leader, Snapshot wanted, CompletableFuture<Snapshot> fetched) {
         node.afterSomeTime(() -> {
             Content content = cluster.node(leader).keptContent(group);
-            if (content == null || content.snapshot.index() < wanted.index()) {
+            if (!cluster.node(leader).isUp()) {
+                ask(group, leader, wanted, fetched);
+            } else if (content == null || content.snapshot.index() < wanted.index()) {
                 fetched.completeExceptionally(new IllegalStateException("the leader has no such checkpoint"));
             } else {
                 contents.of(group).put(content.snapshot.index(), content);
@@ -331,7 +340,6 @@ final class ListMachine implements Machine {
                 fetched.complete(content.snapshot);
             }
         });
-        return fetched;
     }
 
     @Override

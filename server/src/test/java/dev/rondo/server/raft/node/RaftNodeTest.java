@@ -305,6 +305,28 @@ class RaftNodeTest {
         assertEquals(committed, leader.store.groups().get(0).snapshot().index());
     }
 
+    @Test
+    void aFollowerTurnsToTheNextLeaderIfTheFirstOneDiesDuringACopy() {
+        SimulatedNode old = leader();
+        SimulatedNode behind = follower();
+        behind.crash();
+        write(old, 10);
+        cluster.runFor(200); // the other follower applies them
+        cluster.nodes().stream()
+                .filter(SimulatedNode::isUp)
+                .forEach(node -> node.machine().checkpoint(0));
+        cluster.runUntil("two checkpoints", () -> cluster.checkpoints == 2);
+        behind.start();
+        cluster.runUntil("a copy begins", () -> cluster.begunFetches == 1);
+        old.crash();
+        cluster.runUntil("the next leader serves", 1000, () -> cluster.leader(0) != null);
+        write(leader(), 1);
+        old.start();
+        cluster.runFor(200); // the first copy ends too
+        write(leader(), 1);
+        cluster.runUntil("equal states", () -> cluster.isEqual(0));
+    }
+
     // ---- members ----
 
     @Test

@@ -49,6 +49,9 @@ final class SimulatedCluster {
 
     int checkpoints;
     int fetches;
+    /** How often nodes have asked another one for its checkpoint. */
+    int begunFetches;
+
     private int messages;
     private int packets;
 

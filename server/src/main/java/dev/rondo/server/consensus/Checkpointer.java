@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,8 +21,12 @@ import org.slf4j.LoggerFactory;
 /** Writes a checkpoint of a group when its log has grown. Thread-safe. */
 final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
+    /** The time without a further attempt after the disk has refused a checkpoint. */
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final LogBudget budget;
+    private final LongSupplier nanoTime;
+    private final AtomicLongArray pausedUntilNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray logBytes = new AtomicLongArray(SlotGroups.GROUPS); // at the last tick
     private final CheckpointFolder folder;
     private final CheckpointCopies copies;
@@ -29,12 +35,21 @@ final class Checkpointer {
     private final BitSet busy = new BitSet(); // groups with a checkpoint under way; guarded by itself
 
     Checkpointer(
-            CheckpointFolder folder, CheckpointCopies copies, Keyspace keyspace, Executor writer, LogBudget budget) {
+            CheckpointFolder folder,
+            CheckpointCopies copies,
+            Keyspace keyspace,
+            Executor writer,
+            LogBudget budget,
+            LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.budget = budget;
         this.copies = copies;
         this.folder = folder;
         this.keyspace = keyspace;
         this.writer = writer;
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            pausedUntilNs.set(group, nanoTime.getAsLong());
+        }
     }
 
     /** Begins the checkpoints that are due. Must be called several times a second. */
@@ -47,12 +62,16 @@ final class Checkpointer {
             if (!isBusy(group)) {
                 node.execute(group, RaftGroup::logBytes).whenComplete((bytes, notMember) -> {
                     logBytes.set(number, notMember == null ? bytes : 0);
-                    if (logBytes.get(number) > most && begin(number)) {
+                    if (logBytes.get(number) > most && !isPaused(number) && begin(number)) {
                         write(node, number);
                     }
                 });
             }
         }
+    }
+
+    private boolean isPaused(int group) {
+        return nanoTime.getAsLong() - pausedUntilNs.get(group) < 0;
     }
 
     private boolean isBusy(int group) {
@@ -95,14 +114,20 @@ final class Checkpointer {
             folder.finish(temporary, group, checkpoint.snapshot());
             return true;
         } catch (IOException e) {
-            log.error("The checkpoint of group {} can't be written; its log goes on growing", group, e);
+            log.error("The checkpoint of group {} can't be written; its log goes on growing: {}", group, e.toString());
+            pausedUntilNs.set(group, nanoTime.getAsLong() + PAUSE_NS);
+            delete(temporary); // it may have taken the last free space
             return false;
         }
     }
 
     private boolean delete(Checkpoint abandoned) {
+        return delete(folder.file(abandoned.group(), abandoned.snapshot()));
+    }
+
+    private static boolean delete(Path abandoned) {
         try {
-            return Files.deleteIfExists(folder.file(abandoned.group(), abandoned.snapshot()));
+            return Files.deleteIfExists(abandoned);
         } catch (IOException e) {
             log.warn("An abandoned checkpoint can't be deleted", e);
             return false;

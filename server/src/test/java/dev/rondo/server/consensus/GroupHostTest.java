@@ -88,6 +88,8 @@ class GroupHostTest {
                     replayer,
                     System::currentTimeMillis,
                     this);
+            Checkpointer checkpointer = new Checkpointer(
+                    checkpoints, copies, databases.get(0), loader, LogBudget.ofHeap(), System::nanoTime);
             host = GroupHost.open(
                     folder,
                     "cluster",
@@ -95,7 +97,7 @@ class GroupHostTest {
                     NodeOptions.DEFAULT,
                     GroupHostTest.this::deliver,
                     slots,
-                    new Checkpointer(checkpoints, copies, databases.get(0), loader, LogBudget.ofHeap()),
+                    checkpointer,
                     served,
                     GroupHostTest.this::nanoTime);
         }

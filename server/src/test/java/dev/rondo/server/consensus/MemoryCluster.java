@@ -24,6 +24,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.CommandStats;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +106,14 @@ final class MemoryCluster {
             nowNs += TICK_NS;
         }
         run();
+    }
+
+    /** Lets at least this time pass. */
+    void pass(Duration time) {
+        long endNs = nowNs + time.toNanos();
+        while (nowNs < endNs) {
+            settle();
+        }
     }
 
     /** Lets time pass until a node serves the group. */
@@ -225,7 +235,14 @@ final class MemoryCluster {
         }
 
         void makeCheckpoint(LogBudget budget) {
-            Checkpointer checkpointer = new Checkpointer(checkpoints, copies, databases.get(0), work::add, budget);
+            tick(checkpointer(budget, work::add));
+        }
+
+        Checkpointer checkpointer(LogBudget budget, Executor writer) {
+            return new Checkpointer(checkpoints, copies, databases.get(0), writer, budget, () -> nowNs);
+        }
+
+        void tick(Checkpointer checkpointer) {
             for (int tick = 0; tick < 2; tick++) { // the first one learns the size of all logs
                 checkpointer.tick(raft);
                 MemoryCluster.this.run();

@@ -1,0 +1,57 @@
+package dev.rondo.server.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.raft.RaftGroup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CheckpointerTest {
+    private static final int MEGABYTE = 1 << 20;
+    private static final LogBudget BUDGET = new LogBudget(MEGABYTE);
+
+    @TempDir
+    Path folder;
+
+    private MemoryCluster cluster;
+    private MemoryCluster.Node node;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = new MemoryCluster(folder, 1);
+        node = cluster.leader();
+    }
+
+    /** Makes the log of the key's group larger than twice the budget. */
+    private void fill(String key) {
+        node.run("SET", key, "x".repeat(3 * MEGABYTE));
+        cluster.run();
+    }
+
+    private boolean isCut() {
+        return node.ask(RaftGroup::logBytes) < MEGABYTE;
+    }
+
+    @Test
+    void aFailedCheckpointLeavesNoFileAndIsRepeatedAfterAPause() throws IOException {
+        Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
+        fill("{t}a");
+        Path obstacle =
+                node.checkpoints.file(MemoryCluster.GROUP, node.ask(raft -> raft.snapshotAt(raft.commitIndex())));
+        Files.createDirectory(obstacle);
+        node.tick(checkpointer);
+        assertFalse(Files.exists(node.checkpoints.temporary(MemoryCluster.GROUP, "own")));
+        Files.delete(obstacle);
+        node.tick(checkpointer);
+        assertFalse(isCut());
+        cluster.pass(Duration.ofSeconds(5));
+        node.tick(checkpointer);
+        assertTrue(isCut());
+    }
+}

@@ -8,7 +8,9 @@ import dev.rondo.server.raft.node.RaftNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,8 @@ final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
     /** The time without a further attempt after the disk has refused a checkpoint. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
+    /** The number of checkpoints that are written at the same time. */
+    private static final int MAX_WRITING = 2;
 
     private final LogBudget budget;
     private final LongSupplier nanoTime;
@@ -33,6 +37,8 @@ final class Checkpointer {
     private final Keyspace keyspace;
     private final Executor writer;
     private final BitSet busy = new BitSet(); // groups with a checkpoint under way; guarded by itself
+    private final Queue<Integer> waiting = new ArrayDeque<>(); // busy groups that have not begun; guarded by busy
+    private int writing; // the same
 
     Checkpointer(
             CheckpointFolder folder,
@@ -63,7 +69,7 @@ final class Checkpointer {
                 node.execute(group, RaftGroup::logBytes).whenComplete((bytes, notMember) -> {
                     logBytes.set(number, notMember == null ? bytes : 0);
                     if (logBytes.get(number) > most && !isPaused(number) && begin(number)) {
-                        write(node, number);
+                        writeNext(node);
                     }
                 });
             }
@@ -83,6 +89,9 @@ final class Checkpointer {
     private boolean begin(int group) {
         synchronized (busy) {
             boolean isFree = !busy.get(group);
+            if (isFree) {
+                waiting.add(group);
+            }
             busy.set(group);
             return isFree;
         }
@@ -94,9 +103,30 @@ final class Checkpointer {
         }
     }
 
+    /** A checkpoint gets its index only in its turn. So it also cuts what the log has gained while it waited. */
+    private void writeNext(RaftNode node) {
+        int group;
+        synchronized (busy) {
+            if (writing == MAX_WRITING || waiting.isEmpty()) {
+                return;
+            }
+            writing++;
+            group = waiting.remove();
+        }
+        write(node, group);
+    }
+
+    private void endTurn(RaftNode node) {
+        synchronized (busy) {
+            writing--;
+        }
+        writeNext(node);
+    }
+
     private void write(RaftNode node, int group) {
         node.beginCheckpoint(group)
                 .thenApplyAsync(checkpoint -> checkpoint != null && write(checkpoint) ? checkpoint : null, writer)
+                .whenComplete((written, failure) -> endTurn(node))
                 .thenCompose(written -> written == null
                         ? CompletableFuture.completedFuture(true)
                         : node.endCheckpoint(written).thenApplyAsync(counts -> counts || delete(written), writer))

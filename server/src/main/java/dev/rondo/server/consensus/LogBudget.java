@@ -24,19 +24,25 @@ record LogBudget(long totalBytes) {
 
     /**
      * The size above which a group needs a checkpoint. A busy group may exceed its share while others leave room.
+     * Groups that are being copied may do so until all logs exceed the budget by half.
      *
      * @param usedBytes the size of all logs
      * @param isCopied whether another node copies the group's last checkpoint
      */
     long maxGroupBytes(long usedBytes, boolean isCopied) {
         long bytes = usedBytes > totalBytes ? shareBytes() : MAX_GROUP_BYTES;
-        return isCopied ? TIMES_WHILE_COPIED * bytes : bytes;
+        boolean mayWait = isCopied && usedBytes <= totalBytes + totalBytes / 2;
+        return mayWait ? TIMES_WHILE_COPIED * bytes : bytes;
     }
 
-    /** The default options, except that a checkpoint leaves at most a quarter of a group's share in the log. */
+    /**
+     * The default options, with lower limits for a small budget. A checkpoint leaves at most a quarter of a group's
+     * share in the log. The entries that wait for the machine take at most twice the budget in all groups together.
+     */
     NodeOptions options() {
         NodeOptions usual = NodeOptions.DEFAULT;
         long keptBytes = Math.min(usual.keptLogBytes(), shareBytes() / 4);
-        return new NodeOptions(usual.groups(), usual.tick(), usual.raft(), keptBytes);
+        int unappliedBytes = (int) Math.min(usual.maxUnappliedBytes(), 2 * totalBytes / SlotGroups.GROUPS);
+        return new NodeOptions(usual.groups(), usual.tick(), usual.raft(), keptBytes, unappliedBytes);
     }
 }

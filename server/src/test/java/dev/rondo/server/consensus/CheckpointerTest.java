@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,9 +30,9 @@ class CheckpointerTest {
         node = cluster.leader();
     }
 
-    /** Makes the log of the key's group larger than twice the budget. */
-    private void fill(String key) {
-        node.run("SET", key, "x".repeat(3 * MEGABYTE));
+    /** Makes the log of the group larger than twice the budget. */
+    private void fill() {
+        node.run("SET", "{t}a", "x".repeat(3 * MEGABYTE));
         cluster.run();
     }
 
@@ -41,7 +43,7 @@ class CheckpointerTest {
     @Test
     void aFailedCheckpointLeavesNoFileAndIsRepeatedAfterAPause() throws IOException {
         Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
-        fill("{t}a");
+        fill();
         Path obstacle =
                 node.checkpoints.file(MemoryCluster.GROUP, node.ask(raft -> raft.snapshotAt(raft.commitIndex())));
         Files.createDirectory(obstacle);
@@ -52,6 +54,23 @@ class CheckpointerTest {
         assertFalse(isCut());
         cluster.pass(Duration.ofSeconds(5));
         node.tick(checkpointer);
+        assertTrue(isCut());
+    }
+
+    @Test
+    void aCheckpointAlsoCutsWhatWasWrittenWhileItWaited() {
+        for (int group = 0; group < 2; group++) { // these come first
+            node.found(group);
+            node.pad(group, MEGABYTE);
+        }
+        fill();
+        Queue<Runnable> writer = new ArrayDeque<>();
+        node.tick(node.checkpointer(BUDGET, writer::add));
+        fill();
+        while (!writer.isEmpty()) {
+            writer.remove().run();
+            cluster.run();
+        }
         assertTrue(isCut());
     }
 }

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -224,7 +225,23 @@ final class MemoryCluster {
 
         /** Runs an action with this node's part in the group. */
         <T extends @Nullable Object> T ask(Function<RaftGroup, T> action) {
-            CompletableFuture<T> answer = raft.execute(GROUP, action);
+            return ask(GROUP, action);
+        }
+
+        /** Starts another group, with this node as its only member. */
+        void found(int group) {
+            raft.found(group, new Members(List.of(member), List.of()));
+            pass(Duration.ofSeconds(2));
+        }
+
+        /** Lets the log of a group grow by a record that changes nothing here. No other node must get it. */
+        void pad(int group, int bytes) {
+            Objects.requireNonNull(served.of(group)).propose(new byte[bytes]);
+            MemoryCluster.this.run();
+        }
+
+        <T extends @Nullable Object> T ask(int group, Function<RaftGroup, T> action) {
+            CompletableFuture<T> answer = raft.execute(group, action);
             MemoryCluster.this.run();
             return answer.join();
         }

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class Applier {
-    /** How many parts of committed entries may wait for the machine before the member takes no more. */
-    private static final int MAX_WAITING_PARTS = 64;
-
     /** An entry that this node has executed as the leader. */
     private record Executed(Position position, int records, int bytes) {}
 
@@ -120,9 +117,8 @@ final class Applier {
         return isLoaded() && tail.isEmpty() && appliedIndex == group.commitIndex();
     }
 
-    /** Whether so many committed entries wait for the machine that the member must not take more of them. */
-    boolean isFull() {
-        int mostBytes = MAX_WAITING_PARTS * maxBytesAtOnce;
+    /** Whether the committed entries that wait for the machine are larger than this. */
+    boolean isBehindBy(int mostBytes) {
         if (group.logBytes() <= mostBytes || !hasCheckpoint()) {
             return false;
         }

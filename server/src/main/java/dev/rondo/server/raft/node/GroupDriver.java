@@ -91,11 +91,15 @@ final class GroupDriver {
      * again, and holds back its clients if it has no other majority.
      */
     void receive(Message message) {
-        if (message instanceof Message.AppendRequest && applier.isFull()) {
+        if (message instanceof Message.AppendRequest && isFull()) {
             postponed = message;
         } else {
             group.receive(message);
         }
+    }
+
+    private boolean isFull() {
+        return applier.isBehindBy(node.options().maxUnappliedBytes());
     }
 
     /** A tick has passed. Returns whether the group needs a step. */
@@ -128,7 +132,7 @@ final class GroupDriver {
      * @return whether there is more to do at once
      */
     boolean step() {
-        if (postponed != null && !applier.isFull()) {
+        if (postponed != null && !isFull()) {
             group.receive(postponed);
             postponed = null;
         }

@@ -1,0 +1,31 @@
+package dev.rondo.server.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.rondo.server.raft.node.NodeOptions;
+import org.junit.jupiter.api.Test;
+
+class LogBudgetTest {
+    private static final long MB = 1 << 20;
+    private final LogBudget budget = new LogBudget(64 * MB);
+
+    @Test
+    void aGroupExceedsItsShareOnlyWhileOthersLeaveRoom() {
+        assertEquals(8 * MB, budget.maxGroupBytes(64 * MB, false));
+        assertEquals(MB, budget.maxGroupBytes(65 * MB, false));
+    }
+
+    @Test
+    void copiesDelayCheckpointsUntilTheBudgetIsExceededByHalf() {
+        assertEquals(64 * MB, budget.maxGroupBytes(64 * MB, true));
+        assertEquals(8 * MB, budget.maxGroupBytes(96 * MB, true));
+        assertEquals(MB, budget.maxGroupBytes(97 * MB, true));
+    }
+
+    @Test
+    void aSmallBudgetLowersTheLimitsOfEachGroup() {
+        assertEquals(MB / 4, budget.options().keptLogBytes());
+        assertEquals(2 * MB, budget.options().maxUnappliedBytes());
+        assertEquals(NodeOptions.DEFAULT, new LogBudget(1024 * MB).options());
+    }
+}

@@ -16,6 +16,9 @@ public interface CommitMode {
             "NOREPLICAS The write was applied here, but another node has taken the slot over: it may or"
                     + " may not last.";
 
+    /** The error for a request that {@link #refusesWrite} has stopped. */
+    String LOG_FULL = "TRYAGAIN The Raft log of this slot is full until its next checkpoint; nothing was changed";
+
     /** The commit path for writes without a waiting client. */
     CommitPath path();
 
@@ -49,6 +52,11 @@ public interface CommitMode {
     default boolean mayWrite(Slot slot) {
         int least = rules().minReplicas();
         return least == 0 || replicas(slot) >= least;
+    }
+
+    /** Whether a request must not begin to write to the slot, because its log is full. Counts the request if so. */
+    default boolean refusesWrite(Slot slot) {
+        return false;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.consensus;
 
+import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.disk.SlotsFile;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.raft.RaftGroup;
@@ -11,7 +12,9 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -20,16 +23,23 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a checkpoint of a group when its log has grown. Thread-safe. */
+/** Writes a checkpoint of a group when its log has grown. Stops the group's writes if that fails. Thread-safe. */
 final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
     /** The time without a further attempt after the disk has refused a checkpoint. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
+    /** How long writes go on while a log is far too large. A single large write must not cause errors for others. */
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
     /** The number of checkpoints that are written at the same time. */
     private static final int MAX_WRITING = 2;
 
     private final LogBudget budget;
+    private final ServedGroups served;
     private final LongSupplier nanoTime;
+    private final RareWarning fullLogs =
+            new RareWarning(log, "Raft logs too full for writes, because a script or the disk delays checkpoints");
+    private final Set<Integer> failed = ConcurrentHashMap.newKeySet(); // groups whose last attempt has left no file
+    private final AtomicLongArray withinLimitAtNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray pausedUntilNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray logBytes = new AtomicLongArray(SlotGroups.GROUPS); // at the last tick
     private final CheckpointFolder folder;
@@ -46,7 +56,9 @@ final class Checkpointer {
             Keyspace keyspace,
             Executor writer,
             LogBudget budget,
+            ServedGroups served,
             LongSupplier nanoTime) {
+        this.served = served;
         this.nanoTime = nanoTime;
         this.budget = budget;
         this.copies = copies;
@@ -55,6 +67,7 @@ final class Checkpointer {
         this.writer = writer;
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             pausedUntilNs.set(group, nanoTime.getAsLong());
+            withinLimitAtNs.set(group, nanoTime.getAsLong());
         }
     }
 
@@ -65,25 +78,30 @@ final class Checkpointer {
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             int number = group;
             long most = budget.maxGroupBytes(usedBytes, copies.isCopied(group));
-            if (!isBusy(group)) {
-                node.execute(group, RaftGroup::logBytes).whenComplete((bytes, notMember) -> {
-                    logBytes.set(number, notMember == null ? bytes : 0);
-                    if (logBytes.get(number) > most && !isPaused(number) && begin(number)) {
-                        writeNext(node);
-                    }
-                });
-            }
+            node.execute(group, RaftGroup::logBytes).whenComplete((bytes, notMember) -> {
+                logBytes.set(number, notMember == null ? bytes : 0);
+                limit(number, budget.isFarExceeded(usedBytes, logBytes.get(number)));
+                if (logBytes.get(number) > most && !isPaused(number) && begin(number)) {
+                    writeNext(node);
+                }
+            });
+        }
+    }
+
+    /** Stops the writes of a group whose log is far too large, if its checkpoint has failed or takes long. */
+    private void limit(int group, boolean isTooLarge) {
+        long nowNs = nanoTime.getAsLong();
+        if (!isTooLarge) {
+            withinLimitAtNs.set(group, nowNs);
+        }
+        boolean isFull = isTooLarge && (failed.contains(group) || nowNs - withinLimitAtNs.get(group) > PATIENCE_NS);
+        if (served.markFull(group, isFull) && isFull) {
+            fullLogs.happened("group " + group + " with " + logBytes.get(group) + " bytes");
         }
     }
 
     private boolean isPaused(int group) {
         return nanoTime.getAsLong() - pausedUntilNs.get(group) < 0;
-    }
-
-    private boolean isBusy(int group) {
-        synchronized (busy) {
-            return busy.get(group);
-        }
     }
 
     private boolean begin(int group) {
@@ -139,13 +157,16 @@ final class Checkpointer {
         Path temporary = folder.temporary(group, "own");
         try {
             if (!SlotsFile.write(SlotGroups.slots(keyspace, group), temporary)) {
+                failed.add(group);
                 return false; // a script runs; the next tick tries again
             }
             folder.finish(temporary, group, checkpoint.snapshot());
+            failed.remove(group);
             return true;
         } catch (IOException e) {
             log.error("The checkpoint of group {} can't be written; its log goes on growing: {}", group, e.toString());
             pausedUntilNs.set(group, nanoTime.getAsLong() + PAUSE_NS);
+            failed.add(group);
             delete(temporary); // it may have taken the last free space
             return false;
         }

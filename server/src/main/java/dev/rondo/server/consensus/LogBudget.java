@@ -36,6 +36,14 @@ record LogBudget(long totalBytes) {
     }
 
     /**
+     * Whether a group's log must stop growing: all logs take twice the budget, and this one more than an equal part.
+     * Such a group always needs a checkpoint.
+     */
+    boolean isFarExceeded(long usedBytes, long groupBytes) {
+        return usedBytes > 2 * totalBytes && groupBytes > totalBytes / SlotGroups.GROUPS;
+    }
+
+    /**
      * The default options, with lower limits for a small budget. A checkpoint leaves at most a quarter of a group's
      * share in the log. The entries that wait for the machine take at most twice the budget in all groups together.
      */

@@ -217,7 +217,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 budget.options(),
                 this::send,
                 slots,
-                new Checkpointer(checkpoints, copies, databases.get(0), loader, budget, System::nanoTime),
+                new Checkpointer(checkpoints, copies, databases.get(0), loader, budget, served, System::nanoTime),
                 served,
                 System::nanoTime);
     }

@@ -133,6 +133,11 @@ final class RaftCommits implements CommitMode {
     }
 
     @Override
+    public boolean refusesWrite(Slot slot) {
+        return served.refuses(SlotGroups.of(slot.index()));
+    }
+
+    @Override
     public long maxRequestBytes() {
         return maxRequestBytes;
     }

@@ -2,12 +2,37 @@ package dev.rondo.server.consensus;
 
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.raft.node.LeaderTerm;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The groups that this node leads and serves. Changed by the raft thread, read by all threads. */
 final class ServedGroups {
     private final AtomicReferenceArray<@Nullable LeaderTerm> terms = new AtomicReferenceArray<>(SlotGroups.GROUPS);
+    private final AtomicLong fullLogs = new AtomicLong(); // a bit for each group
+    private final LongAdder refusals = new LongAdder();
+
+    /** Sets whether a group's log is too large for further writes. Returns whether that is a change. */
+    boolean markFull(int group, boolean isFull) {
+        long bit = 1L << group;
+        long before = fullLogs.getAndUpdate(bits -> isFull ? bits | bit : bits & ~bit);
+        return ((before & bit) != 0) != isFull;
+    }
+
+    /** Whether a request must be refused because the group's log is full. Counts it if so. */
+    boolean refuses(int group) {
+        boolean isFull = (fullLogs.get() & (1L << group)) != 0;
+        if (isFull) {
+            refusals.increment();
+        }
+        return isFull;
+    }
+
+    /** The number of requests that were refused because of a full log. */
+    long refusals() {
+        return refusals.sum();
+    }
 
     void begin(int group, LeaderTerm term) {
         terms.set(group, term);

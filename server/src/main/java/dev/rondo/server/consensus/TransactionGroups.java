@@ -47,6 +47,11 @@ final class TransactionGroups implements Groups {
     }
 
     @Override
+    public boolean refuses(int group) {
+        return served.refuses(group);
+    }
+
+    @Override
     public void diverged(int group) {
         LeaderTerm term = served.of(group);
         if (term != null) {

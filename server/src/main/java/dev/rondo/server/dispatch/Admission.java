@@ -213,9 +213,12 @@ final class Admission {
             return Verdict.SUSPENDED;
         }
         Verdict growth = admitGrowth(client, spec, use.grows(), reply);
-        return growth == Verdict.RUNS && use.writes() && !commitMode.mayWrite(slot)
-                ? reject(client, spec, reply, Errors.NOT_ENOUGH_REPLICAS)
-                : growth;
+        if (growth != Verdict.RUNS || !use.writes()) {
+            return growth;
+        } else if (!commitMode.mayWrite(slot)) {
+            return reject(client, spec, reply, Errors.NOT_ENOUGH_REPLICAS);
+        }
+        return commitMode.refusesWrite(slot) ? reject(client, spec, reply, CommitMode.LOG_FULL) : Verdict.RUNS;
     }
 
     /** Whether the client may use this node's copy of the slot. The replica port promises more than READONLY alone. */

@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotParkedException;
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.keyspace.Occupant;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
@@ -388,6 +389,10 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         }
         if (spec.is(Flag.WRITE) && !runner.mayWrite(first)) {
             return "-" + Errors.NOT_ENOUGH_REPLICAS;
+        }
+        boolean beginsToWrite = inScript && spec.is(Flag.WRITE) && writtenBytes == 0; // later writes may finish
+        if (beginsToWrite && !request.isOnCopies() && runner.refusesWrite(first)) {
+            return "-" + CommitMode.LOG_FULL;
         }
         home = home == null ? first : home;
         for (Slot slot : locks.all()) {

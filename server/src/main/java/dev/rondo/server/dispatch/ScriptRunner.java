@@ -589,6 +589,11 @@ public final class ScriptRunner {
         return node.commitMode().mayWrite(slot);
     }
 
+    /** Whether the log of the locked slot is full. */
+    boolean refusesWrite(Slot slot) {
+        return node.commitMode().refusesWrite(slot);
+    }
+
     void addSlots(SlotLocks to, byte[][] keys, CommandSpec spec, byte[][] arguments) {
         transactions.addSlots(to, call.keyspace(), keys, spec, arguments);
     }

@@ -3,6 +3,7 @@ package dev.rondo.server.consensus;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.command.IdleScript;
 import dev.rondo.server.raft.RaftGroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,5 +73,34 @@ class CheckpointerTest {
             cluster.run();
         }
         assertTrue(isCut());
+    }
+
+    private boolean refusesWrites() {
+        return node.commits.refusesWrite(node.databases.get(0).slot(SlotGroups.first(MemoryCluster.GROUP)));
+    }
+
+    @Test
+    void writesAreRefusedWhileAScriptPreventsTheCheckpointOfALargeLog() {
+        Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
+        fill();
+        IdleScript script = new IdleScript();
+        node.commands.begin(script, 1, "SET", "{t}b", "1");
+        node.tick(checkpointer);
+        node.tick(checkpointer);
+        assertTrue(refusesWrites());
+        node.commands.end(script);
+        node.tick(checkpointer);
+        assertFalse(refusesWrites());
+    }
+
+    @Test
+    void writesAreRefusedOnlyIfTheCheckpointOfALargeLogTakesLong() {
+        Checkpointer checkpointer = node.checkpointer(BUDGET, neverRun -> {});
+        fill();
+        node.tick(checkpointer);
+        assertFalse(refusesWrites());
+        cluster.pass(Duration.ofSeconds(3));
+        node.tick(checkpointer);
+        assertTrue(refusesWrites());
     }
 }

@@ -1,6 +1,8 @@
 package dev.rondo.server.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.raft.node.NodeOptions;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,13 @@ class LogBudgetTest {
         assertEquals(64 * MB, budget.maxGroupBytes(64 * MB, true));
         assertEquals(8 * MB, budget.maxGroupBytes(96 * MB, true));
         assertEquals(MB, budget.maxGroupBytes(97 * MB, true));
+    }
+
+    @Test
+    void onlyLargeLogsStopGrowingAtTwiceTheBudget() {
+        assertFalse(budget.isFarExceeded(128 * MB, 128 * MB));
+        assertFalse(budget.isFarExceeded(129 * MB, MB));
+        assertTrue(budget.isFarExceeded(129 * MB, 2 * MB));
     }
 
     @Test

@@ -138,6 +138,7 @@ final class MemoryCluster {
         final Databases databases = new Databases(1, Slot.Role.ABSENT);
         final CheckpointFolder checkpoints;
         final CommandRunner commands;
+        final RaftCommits commits;
         private final RaftNode raft;
         private final ServedGroups served = new ServedGroups();
         private final CheckpointCopies copies;
@@ -151,7 +152,7 @@ final class MemoryCluster {
                     checkpoints, this::send, MemoryCluster.this::idOf, () -> nowNs, work::add, file -> true);
             Replayer replayer = new Replayer(databases, () -> table, new CommandStats(table.size()));
             SlotChanges changes = new SlotChanges(replayer::apply);
-            RaftCommits commits = new RaftCommits(
+            this.commits = new RaftCommits(
                     served, changes, RaftCommitsTest.RULES, slot -> 0, new Nowhere(), () -> nowNs, MAX_REQUEST_BYTES);
             this.ledger = commits.newLedger(() -> {});
             this.commands = new CommandRunner(table, databases, ledger);
@@ -256,7 +257,7 @@ final class MemoryCluster {
         }
 
         Checkpointer checkpointer(LogBudget budget, Executor writer) {
-            return new Checkpointer(checkpoints, copies, databases.get(0), writer, budget, () -> nowNs);
+            return new Checkpointer(checkpoints, copies, databases.get(0), writer, budget, served, () -> nowNs);
         }
 
         void tick(Checkpointer checkpointer) {

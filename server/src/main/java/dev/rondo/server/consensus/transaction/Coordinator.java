@@ -2,6 +2,7 @@ package dev.rondo.server.consensus.transaction;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.SlotTransactions.Work;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.KeySlot;
@@ -122,6 +123,10 @@ final class Coordinator {
             work.refused(NOT_LEADER);
             return;
         }
+        if (groups.refuses(groups.of(home))) {
+            work.refused(CommitMode.LOG_FULL);
+            return;
+        }
         Attempt attempt = new Attempt(new TransactionId(home, term, ++lastNumber), work, isPatient, sinceNs);
         running.put(attempt.id, attempt);
         step(attempt, () -> {
@@ -190,7 +195,8 @@ final class Coordinator {
             step(attempt, () -> giveUp(attempt));
             begin(attempt.work, true, attempt.sinceNs);
         } else {
-            step(attempt, () -> refuse(attempt, TOO_LARGE));
+            String error = answer.reason() == Message.Refusal.LOG_FULL ? CommitMode.LOG_FULL : TOO_LARGE;
+            step(attempt, () -> refuse(attempt, error));
         }
     }
 

@@ -13,6 +13,9 @@ public interface Groups {
     /** A slot that this node serves; -1 if there is none. */
     int servedSlot();
 
+    /** Whether a request must be refused because the group's log on this node is full. Counts it if so. */
+    boolean refuses(int group);
+
     /** Lets the group's state be loaded again from its log, because a change of a slot has failed halfway. */
     void diverged(int group);
 

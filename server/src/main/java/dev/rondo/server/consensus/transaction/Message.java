@@ -9,9 +9,14 @@ sealed interface Message {
         /** Others use them, and the coordinator does not want to wait. */
         BUSY,
         /** The values of the keys are too large for a message. */
-        TOO_LARGE;
+        TOO_LARGE,
+        /** The log of the group has no room for a reservation. */
+        LOG_FULL;
 
         static Refusal of(int code) {
+            if (code == LOG_FULL.ordinal()) {
+                return LOG_FULL;
+            }
             return code == BUSY.ordinal() ? BUSY : TOO_LARGE;
         }
     }

@@ -102,7 +102,9 @@ final class Participant {
                 return; // the coordinator will ask the next leader
             }
             Occupant other = other(locks.all(), request.id());
-            if (other == null) {
+            if (groups.refuses(group)) {
+                refusal = Message.Refusal.LOG_FULL;
+            } else if (other == null) {
                 copies = copies(request.keys());
                 refusal = copies == null ? Message.Refusal.TOO_LARGE : null;
             } else if (request.mayWait()) {

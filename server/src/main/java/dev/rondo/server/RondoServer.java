@@ -154,6 +154,7 @@ public final class RondoServer implements AutoCloseable {
     private volatile Runnable afterwards = () -> {};
     private volatile boolean isServing;
     private volatile int exitCode;
+    private volatile @Nullable String stopReason; // null unless the node has stopped by itself
 
     private RondoServer(Config config, BindAddresses addresses, DataDirectory directory, Seams seams, long startNs)
             throws StartException {
@@ -384,6 +385,10 @@ public final class RondoServer implements AutoCloseable {
         } catch (StartException | RuntimeException | Error e) {
             exitCode = closing.get() ? exitCode : 1;
             close();
+            String reason = stopReason;
+            if (reason != null) {
+                throw new StartException(reason, e);
+            }
             throw e;
         }
     }
@@ -731,6 +736,7 @@ public final class RondoServer implements AutoCloseable {
     }
 
     private void stopRefused(String sentence) {
+        stopReason = sentence;
         exitCode = 1;
         stop();
     }

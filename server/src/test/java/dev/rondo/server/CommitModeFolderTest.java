@@ -1,12 +1,17 @@
 package dev.rondo.server;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.config.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +50,32 @@ class CommitModeFolderTest {
                 WireClient client = WireClient.to(node.port())) {
             assertEquals("1", client.call("GET", "a"));
         }
+    }
+
+    private List<Path> checkpoints() throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve("raft/checkpoints"))) {
+            return files.filter(file -> file.toString().endsWith(".rdb")).toList();
+        }
+    }
+
+    @Test
+    void aNodeWithACheckpointThatIsCutShortDoesNotStart() throws Exception {
+        try (RondoServer node = PlainNode.on(folder, raft());
+                WireClient client = WireClient.to(node.port())) {
+            String large = "x".repeat(9 << 20);
+            assertEquals("OK", client.call("SET", "a", large));
+            await().until(() -> !checkpoints().isEmpty());
+            Path first = checkpoints().get(0);
+            assertEquals("OK", client.call("SET", "a", large));
+            await().until(() -> !Files.exists(first)); // so the second one counts
+        }
+        Path file = checkpoints().get(0);
+        byte[] whole = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(whole, whole.length / 2));
+        StartException refusal = assertThrows(
+                StartException.class, () -> PlainNode.on(folder, raft()).close());
+        String sentence = file + " is damaged or missing; give this node an empty folder, so that it joins anew";
+        assertTrue(refusal.getMessage().endsWith(sentence), refusal::getMessage);
     }
 
     @Test

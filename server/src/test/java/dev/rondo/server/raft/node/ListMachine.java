@@ -28,7 +28,9 @@ final class ListMachine implements Machine {
     /** What a machine could do wrong. */
     enum Mistake {
         /** Executes commands after it was told to stop serving. */
-        SERVE_AFTER_THE_END
+        SERVE_AFTER_THE_END,
+        /** Applies a record again that the content of a checkpoint has already. */
+        APPLY_TWICE
     }
 
     /** The content of a checkpoint. */
@@ -231,7 +233,7 @@ final class ListMachine implements Machine {
         return states[group].applyingBytes;
     }
 
-    private static void apply(State state, List<byte[]> records) {
+    private void apply(State state, List<byte[]> records) {
         assertTrue(state.isLoaded, "there is no state to apply records to");
         assertNull(state.serving, "records of another leader come while the state is served");
         for (byte[] bytes : records) {
@@ -240,7 +242,7 @@ final class ListMachine implements Machine {
             int number = record.getInt();
             long value = record.getLong();
             assertTrue(number <= list.size() + 1, () -> "a gap before record " + number + " of " + list);
-            if (number == list.size() + 1) {
+            if (number == list.size() + 1 || cluster.setting.mistakes().contains(Mistake.APPLY_TWICE)) {
                 list.add(value);
             }
             assertEquals(value, list.get(number - 1), "the state has another record");

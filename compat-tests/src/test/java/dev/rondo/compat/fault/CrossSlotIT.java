@@ -1,5 +1,6 @@
 package dev.rondo.compat.fault;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,6 +8,9 @@ import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.ServerProcess;
 import dev.rondo.compat.wire.Reply;
 import dev.rondo.compat.wire.RespConnection;
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +24,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Transactions over the slots of several nodes, while nodes are killed. */
 class CrossSlotIT {
@@ -37,7 +42,71 @@ class CrossSlotIT {
     }
 
     @Test
-    void everyNodeRunsATransactionWithAnyKeys() {
+    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void everyNodeRunsATransactionWithAnyKeysAndItIsAtomicWheneverTheNodeDies() throws IOException {
+        runATransactionOnEveryNode();
+        for (int steps = 1; steps <= 4; steps++) {
+            killAfter(steps, true);
+        }
+        killAfter(4, false);
+    }
+
+    /** Types the first steps of a transaction into redis-cli, and kills the leader of the first key. */
+    private void killAfter(int steps, boolean awaitsLastReply) throws IOException {
+        String suffix = "-" + steps + "-" + awaitsLastReply;
+        List<String> keys = List.of("{key1}" + suffix, "{key2}" + suffix);
+        List<String> lines = List.of("MULTI", "SET " + keys.get(0) + " a", "SET " + keys.get(1) + " a", "EXEC");
+        List<String> replies = List.of("OK", "QUEUED", "QUEUED", "OK");
+        ServerProcess leader = cluster.primaryOf("key1");
+        Process cli = new ProcessBuilder("redis-cli", "-h", "127.0.0.1", "-p", Integer.toString(leader.port()))
+                .redirectErrorStream(true)
+                .start();
+        boolean isAnswered = false;
+        try (BufferedWriter keyboard = cli.outputWriter(UTF_8);
+                BufferedReader screen = cli.inputReader(UTF_8)) {
+            for (int step = 1; step <= steps; step++) {
+                keyboard.write(lines.get(step - 1) + "\n");
+                keyboard.flush();
+                if (step < steps || awaitsLastReply) {
+                    assertEquals(replies.get(step - 1), screen.readLine());
+                    isAnswered = step == lines.size();
+                }
+            }
+            leader.kill();
+            isAnswered |= !awaitsLastReply && "OK".equals(screen.readLine());
+        } finally {
+            cli.destroyForcibly();
+        }
+        cluster.restart(leader);
+        cluster.awaitOk();
+        boolean isThere = assertBothOrNeither(keys);
+        assertTrue(isThere || !isAnswered, "EXEC was answered");
+        assertTrue(!isThere || steps == lines.size(), "EXEC was not sent");
+    }
+
+    /** Returns whether the keys exist. The leaders decide that, and the copies on all nodes must follow. */
+    private boolean assertBothOrNeither(List<String> keys) {
+        List<Reply> values = Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> cluster.primaryOf(keys.get(0)).ask("MGET", keys.get(0), keys.get(1)),
+                        reply -> !reply.isError())
+                .asList();
+        assertEquals(values.get(0), values.get(1));
+        for (ServerProcess node : cluster.nodes()) {
+            try (RespConnection client = node.connect()) {
+                client.command("READONLY");
+                Awaitility.await()
+                        .pollDelay(Duration.ZERO)
+                        .untilAsserted(() -> assertEquals(
+                                values,
+                                List.of(client.command("GET", keys.get(0)), client.command("GET", keys.get(1)))));
+            }
+        }
+        return !values.get(0).isNil();
+    }
+
+    private void runATransactionOnEveryNode() {
         for (int i = 0; i < 3; i++) {
             String value = "from node " + i;
             try (RespConnection client = cluster.node(i).connect()) {

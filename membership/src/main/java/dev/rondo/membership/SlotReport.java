@@ -14,12 +14,14 @@ import java.util.BitSet;
  *     knows none or the coordinator has it already
  * @param holdings the slots that the node serves or has copies of, at {@code epoch} or later
  * @param settings the cluster's directives as the node knows them, has changed them, or is configured with them
+ * @param clusterId the {@linkplain SlotTable#clusterId cluster} that the node's data comes from; 0 if it was in none
  */
-public record SlotReport(Member member, long epoch, SlotTable table, Holdings holdings, ClusterSettings settings) {
+public record SlotReport(
+        Member member, long epoch, SlotTable table, Holdings holdings, ClusterSettings settings, long clusterId) {
 
-    /** A report without the cluster's directives. */
+    /** A report without the cluster's directives and id. */
     public SlotReport(Member member, long epoch, SlotTable table, Holdings holdings) {
-        this(member, epoch, table, holdings, ClusterSettings.NONE);
+        this(member, epoch, table, holdings, ClusterSettings.NONE, 0);
     }
 
     /** The slots served as primary, as a new set. */
@@ -42,6 +44,7 @@ public record SlotReport(Member member, long epoch, SlotTable table, Holdings ho
         }
         holdings.write(out);
         settings.write(out);
+        out.writeLong(clusterId);
     }
 
     /**
@@ -53,6 +56,6 @@ public record SlotReport(Member member, long epoch, SlotTable table, Holdings ho
         Member member = Member.read(in);
         long epoch = in.readLong();
         SlotTable table = in.readBoolean() ? SlotTable.read(in) : SlotTable.NONE;
-        return new SlotReport(member, epoch, table, Holdings.read(in), ClusterSettings.read(in));
+        return new SlotReport(member, epoch, table, Holdings.read(in), ClusterSettings.read(in), in.readLong());
     }
 }

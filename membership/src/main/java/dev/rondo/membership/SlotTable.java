@@ -52,6 +52,7 @@ public final class SlotTable {
      */
     public record Range(int first, int last, List<Member> owners) {}
 
+    private final long clusterId;
     private final long epoch;
     private final List<Member> members;
     private final Map<NodeId, Member> byId;
@@ -65,6 +66,7 @@ public final class SlotTable {
     private final List<Range> ranges;
 
     private SlotTable(
+            long clusterId,
             long epoch,
             List<Member> members,
             Map<NodeId, Member> byId,
@@ -73,6 +75,7 @@ public final class SlotTable {
             BitSet born,
             Map<List<NodeId>, BitSet> lost,
             ClusterSettings settings) {
+        this.clusterId = clusterId;
         this.epoch = epoch;
         this.members = members;
         this.byId = byId;
@@ -106,7 +109,12 @@ public final class SlotTable {
         return builder.build();
     }
 
-    /** The epoch: {@code view id << 20 | counter}, always growing; 0 = {@link #NONE}. */
+    /** A random number that the first table of a cluster gets, and all later ones inherit; 0 if it is unknown. */
+    public long clusterId() {
+        return clusterId;
+    }
+
+    /** The epoch, which grows with each table; 0 = {@link #NONE}. */
     public long epoch() {
         return epoch;
     }
@@ -225,10 +233,15 @@ public final class SlotTable {
 
     /** The same table with other settings. */
     public SlotTable with(ClusterSettings others) {
-        return new SlotTable(epoch, members, byId, owners, target, born, lost, others);
+        return new SlotTable(clusterId, epoch, members, byId, owners, target, born, lost, others);
     }
 
-    /** Whether the other table is equal except for its epoch, its settings and its born slots. */
+    /** The same table with another {@link #clusterId} and epoch. */
+    public SlotTable numbered(long newClusterId, long newEpoch) {
+        return new SlotTable(newClusterId, newEpoch, members, byId, owners, target, born, lost, settings);
+    }
+
+    /** Whether the other table is equal except for its numbers, its settings and its born slots. */
     public boolean sameOwners(SlotTable other) {
         return members.equals(other.members)
                 && lost.equals(other.lost)
@@ -253,6 +266,7 @@ public final class SlotTable {
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof SlotTable that
+                && clusterId == that.clusterId
                 && epoch == that.epoch
                 && born.equals(that.born)
                 && settings.equals(that.settings)
@@ -366,7 +380,7 @@ public final class SlotTable {
 
         /** The finished table; the builder must not be used afterwards. */
         public SlotTable build() {
-            return new SlotTable(epoch, members, Map.copyOf(byId), owners, target, born, lost, ClusterSettings.NONE);
+            return new SlotTable(0, epoch, members, Map.copyOf(byId), owners, target, born, lost, ClusterSettings.NONE);
         }
     }
 }

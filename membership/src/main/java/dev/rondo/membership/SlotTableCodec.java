@@ -16,7 +16,7 @@ import java.util.Map;
  * The binary form of a {@link SlotTable}. Stateless; any thread. It consists of:
  *
  * <ul>
- *   <li>format byte, epoch, members;
+ *   <li>format byte, cluster id, epoch, members;
  *   <li>the distinct owner lists, as member numbers;
  *   <li>runs of slots: length, number of the owners list, and number of the target list + 1, or 0 if both lists are
  *       equal;
@@ -30,12 +30,15 @@ final class SlotTableCodec {
     /** Maximum number of members of a table. */
     static final int MAX_MEMBERS = 4096;
 
-    private static final int FORMAT = 4;
+    private static final int FORMAT = 5;
+    /** The files of earlier builds have this format. */
+    private static final int FORMAT_WITHOUT_CLUSTER_ID = 4;
 
     private SlotTableCodec() {}
 
     static void write(SlotTable table, DataOutput out) throws IOException {
         out.writeByte(FORMAT);
+        out.writeLong(table.clusterId());
         out.writeLong(table.epoch());
         Map<NodeId, Integer> numbers = new HashMap<>();
         Wire.writeVarint(out, table.members().size());
@@ -124,9 +127,10 @@ final class SlotTableCodec {
 
     static SlotTable read(DataInput in) throws IOException {
         int format = in.readUnsignedByte();
-        if (format != FORMAT) {
+        if (format != FORMAT && format != FORMAT_WITHOUT_CLUSTER_ID) {
             throw new StreamCorruptedException("unknown slot table format " + format);
         }
+        long clusterId = format == FORMAT ? in.readLong() : 0;
         long epoch = in.readLong();
         int count = Wire.readBounded(in, MAX_MEMBERS, "member count");
         List<Member> members = new ArrayList<>(count);
@@ -140,7 +144,7 @@ final class SlotTableCodec {
                 Wire.readBits(in, SlotTable.SLOTS).stream().forEach(builder::born);
             }
             readLost(in, builder);
-            return builder.build().with(ClusterSettings.read(in));
+            return builder.build().numbered(clusterId, epoch).with(ClusterSettings.read(in));
         } catch (IllegalArgumentException e) {
             throw (IOException) new StreamCorruptedException("bad slot table: " + e.getMessage()).initCause(e);
         }

@@ -17,6 +17,6 @@ record LoggedSlots(AppendLog log) implements SlotDisk {
 
     @Override
     public void flush() {
-        log.flush(); // the log reports its failures itself
+        log.flush(); // a node with a failing disk still serves reads
     }
 }

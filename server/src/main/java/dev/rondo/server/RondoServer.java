@@ -776,7 +776,7 @@ public final class RondoServer implements AutoCloseable {
      *
      * <ol>
      *   <li>It hands over its slots, for at most leave-timeout. Meanwhile, it continues to serve clients.
-     *   <li>It stops serving, saves its keys if it has save points, leaves the cluster and releases the data folder.
+     *   <li>It stops serving, leaves the cluster, saves its keys if it has save points, and releases the data folder.
      * </ol>
      *
      * <p>Does nothing if the node is already closed or closing.
@@ -818,11 +818,11 @@ public final class RondoServer implements AutoCloseable {
         if (raft != null) {
             end(raft::close);
         }
-        saveLast();
         if (cluster != null) {
             end(() -> cluster.drain(drainTimeoutMs));
             end(() -> leave.accept(cluster));
         }
+        saveLast(); // only now, since other nodes have handed over slots and writes until here
         end(housekeeping::close);
         end(heap::close);
         end(watchdog::close);

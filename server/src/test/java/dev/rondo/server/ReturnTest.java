@@ -1,6 +1,8 @@
 package dev.rondo.server;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.config.Config;
@@ -31,6 +33,27 @@ class ReturnTest {
                 assertTrue(knowsTwoNodes(again.port()), "at once");
                 await().until(() -> knowsTwoNodes(second.port()));
             }
+        }
+    }
+
+    /** The slots of the new cluster would replace those from the disk. */
+    @Test
+    void aNodeWithDataDoesNotJoinAClusterThatWasBegunWithoutIt(@TempDir Path folder) throws StartException {
+        try (RondoServer first = PlainNode.on(folder, PlainNode.clusterOfOne("appendonly", "yes"));
+                WireClient client = new WireClient(first.port())) {
+            client.call("SET", "key", "on disk");
+        }
+        String[] empty = PlainNode.clusterOfOne("appendonly", "yes");
+        try (PlainNode other = new PlainNode(empty)) {
+            String[] joining = PlainNode.clusterOfOne("appendonly", "yes", "join", "127.0.0.1:" + empty[3]);
+            String message = assertThrows(StartException.class, () -> PlainNode.on(folder, joining))
+                    .getMessage();
+            assertTrue(message.contains("belongs to another cluster"), message);
+            assertEquals("OK", other.connect().call("SET", "key", "new"));
+        }
+        try (RondoServer again = PlainNode.on(folder, PlainNode.clusterOfOne("appendonly", "yes"));
+                WireClient client = new WireClient(again.port())) {
+            assertEquals("on disk", client.call("GET", "key"));
         }
     }
 

@@ -51,6 +51,8 @@ final class Coordinator {
     private static final int SILENT_ROUNDS = 5;
 
     private static final int MAX_EPOCH_STEP = 256;
+    /** What the epoch of a table with primaries grows by at least. */
+    private static final int SERVING_EPOCH_STEP = 64 * MAX_EPOCH_STEP;
 
     private static final long NS_PER_MS = 1_000_000;
     private static final long NS_PER_S = 1_000_000_000;
@@ -152,6 +154,12 @@ final class Coordinator {
         answered.clear();
         refused.retainAll(view);
         reports.keySet().retainAll(view);
+        if (mayLackData()) {
+            LOG.warn(
+                    "No other node answers. They may have a cluster's data on disk, so this node waits up to {} s"
+                            + " (restart-timeout) before it begins a new cluster",
+                    diskPatienceNs / NS_PER_S);
+        }
     }
 
     /** Sets the number of nodes that are known to be starting and are not in the view yet. */
@@ -217,13 +225,14 @@ final class Coordinator {
         }
         Map<Identity, String> refuse = new LinkedHashMap<>();
         List<SlotReport> admitted = admit(refuse);
+        refuseForeignData(admitted, refuse);
         ClusterSettings settings = ClusterSettings.agreed(
                 newest.settings(), admitted.stream().map(SlotReport::settings).toList());
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
         boolean complete = answered.size() == view.size();
         boolean isPatient = nowNs - viewNs < diskPatienceNs;
-        SlotTable next = TablePlanner.plan(
-                        nextEpoch(), newest, admitted, config.planning(settings, complete, isPatient))
+        SlotTable plan = TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient));
+        SlotTable next = plan.numbered(ClusterIds.next(admitted, newest, random), nextEpoch(plan))
                 .with(settings);
         noteAwaiting(isPatient, next);
         boolean someBehind = !planned && admitted.stream().anyMatch(r -> r.epoch() != newest.epoch());
@@ -242,9 +251,26 @@ final class Coordinator {
 
     /**
      * Uses random steps. Both sides of a split continue from the same epoch, and must not give two tables the same one.
+     *
+     * <p>A table without any primary takes a much smaller step. A node makes such tables while it waits for others after
+     * a restart. They must not overtake the tables that the others have made since this node's crash.
      */
-    private long nextEpoch() {
-        return Math.max(viewId << SlotTable.COUNTER_BITS, highestEpoch) + 1 + random.nextInt(MAX_EPOCH_STEP);
+    private long nextEpoch(SlotTable plan) {
+        boolean serves = plan.ranges().stream().anyMatch(range -> !range.owners().isEmpty());
+        long base =
+                serves ? Math.max(viewId << SlotTable.COUNTER_BITS, highestEpoch + SERVING_EPOCH_STEP) : highestEpoch;
+        return base + 1 + random.nextInt(MAX_EPOCH_STEP);
+    }
+
+    private void refuseForeignData(List<SlotReport> admitted, Map<Identity, String> refuse) {
+        List<SlotReport> foreign = admitted.stream()
+                .filter(report -> ClusterIds.isForeign(report, admitted, newest))
+                .toList();
+        for (SlotReport report : foreign) {
+            admitted.remove(report);
+            refused.add(Identity.of(report.member()));
+            refuse.put(Identity.of(report.member()), ClusterIds.REFUSAL);
+        }
     }
 
     /**
@@ -356,10 +382,18 @@ final class Coordinator {
      * share at once. Nodes that come later get it slot by slot.
      */
     private long birthNs() {
+        if (mayLackData()) {
+            return diskPatienceNs;
+        }
         if (awaited > 0) {
             return BIRTH_PATIENCE_NS;
         }
         return view.size() <= seeds ? BIRTH_QUIET_NS : 0;
+    }
+
+    /** Whether this node has an empty folder and is alone, while the nodes that it knows of may have data on disk. */
+    private boolean mayLackData() {
+        return diskPatienceNs > 0 && newest.epoch() == 0 && view.size() == 1 && seeds > 0;
     }
 
     /**

@@ -92,6 +92,9 @@ final class Membership implements AutoCloseable {
     /** The table that the listener follows, and the members that it was last notified of. */
     private SlotTable actedBy = SlotTable.NONE;
 
+    /** The cluster of the last table that has named this node, also before a restart. */
+    private long clusterId;
+
     private List<Member> told;
     private Map<String, String> toldSettings;
     private long answeredRound;
@@ -110,6 +113,7 @@ final class Membership implements AutoCloseable {
         this.identity = Identity.of(self);
         this.reachable = List.of(self);
         this.told = reachable;
+        this.clusterId = knownTable.clusterId();
         this.coordinator = new Coordinator(config, knownTable, new SplittableRandom());
         long aloneNs = config.heartbeatTimeoutMs() * ALONE_PER_HEARTBEAT_TIMEOUT_NS;
         this.membershipCheck = new MembershipCheck(identity, this::post, listener, this::apply, aloneNs);
@@ -365,6 +369,7 @@ final class Membership implements AutoCloseable {
             tellSettings();
             listener.tableChanged(actedBy, next);
             actedBy = next;
+            clusterId = next.member(identity.id()) == null ? clusterId : next.clusterId();
             mailbox.holdingsChanged();
         }
     }
@@ -406,7 +411,13 @@ final class Membership implements AutoCloseable {
 
     private void takeRefusal() {
         String sentence = mailbox.takeRefusal();
-        if (sentence != null && !refusedOnce) {
+        if (sentence != null) {
+            refused(sentence);
+        }
+    }
+
+    private void refused(String sentence) {
+        if (!refusedOnce) {
             refusedOnce = true;
             listener.refused(sentence);
         }
@@ -462,7 +473,7 @@ final class Membership implements AutoCloseable {
     }
 
     private SlotReport myReport(SlotTable with) {
-        return new SlotReport(self, actedBy.epoch(), with, listener.holdings(), settings);
+        return new SlotReport(self, actedBy.epoch(), with, listener.holdings(), settings, clusterId);
     }
 
     private void reportToMyself() {
@@ -493,7 +504,11 @@ final class Membership implements AutoCloseable {
         }
         step.refuse().forEach((member, sentence) -> {
             LOG.warn("refused node {}: {}", member.id(), sentence);
-            bus.post(member, MailKind.REFUSED, Mail.sentence(sentence));
+            if (member.equals(identity)) {
+                refused(sentence);
+            } else {
+                bus.post(member, MailKind.REFUSED, Mail.sentence(sentence));
+            }
         });
         if (step.publish() != null) {
             publish(step.publish());

@@ -2,6 +2,7 @@ package dev.rondo.membership.bus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.LostSlots;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.Samples;
+import dev.rondo.membership.RestoredCopies;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
 import java.util.BitSet;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -128,7 +131,7 @@ class CoordinatorTest {
     }
 
     private void answer(Coordinator coordinator, Member member, ClusterSettings settings, long nowNs) {
-        SlotReport report = new SlotReport(member, 0, SlotTable.NONE, Holdings.NONE, settings);
+        SlotReport report = new SlotReport(member, 0, SlotTable.NONE, Holdings.NONE, settings, 0);
         coordinator.report(Identity.of(member), report, coordinator.round(), ++number, nowNs);
     }
 
@@ -303,5 +306,66 @@ class CoordinatorTest {
         answer(coordinator, a, halves(), 2 * MS);
         answer(coordinator, b, halves(), 2 * MS);
         assertNull(published(coordinator.step(2 * MS)).member(c.id()));
+    }
+
+    /** Answers with copies of all slots from a disk that has this table. */
+    private void answerFromDisk(Coordinator coordinator, Member member, SlotTable kept) {
+        BitSet all = new BitSet();
+        all.set(0, SlotTable.SLOTS);
+        Holdings holdings = Holdings.NONE.withRestored(RestoredCopies.of(all, slot -> 1, slot -> 1));
+        SlotReport report = new SlotReport(member, 0, kept, holdings, ClusterSettings.NONE, kept.clusterId());
+        coordinator.report(Identity.of(member), report, coordinator.round(), ++number, 0);
+    }
+
+    /** A table in which these members own all slots. */
+    private static SlotTable ownedBy(long clusterId, long epoch, Member... members) {
+        SlotTable.Builder builder = SlotTable.builder(epoch, List.of(members));
+        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
+            builder.owners(slot, Stream.of(members).map(Member::id).toList());
+        }
+        return builder.build().numbered(clusterId, epoch);
+    }
+
+    @Test
+    void aNodeWithAnEmptyFolderWaitsForTheNodesThatItKnowsOf() {
+        BusConfig config = alone().withSeeds(List.of("127.0.0.1:17002")).withDiskPatience(60_000);
+        Coordinator coordinator = coordinator(config, SlotTable.NONE);
+        coordinator.lead(1, List.of(Identity.of(a)), 0);
+        answer(coordinator, a, SlotTable.NONE, 0);
+        assertNull(coordinator.step(59_999 * MS).publish());
+        assertNotEquals(0, published(coordinator.step(60_000 * MS)).clusterId());
+    }
+
+    @Test
+    void ofTwoDisksOfDifferentClustersTheOneWithTheOlderTableIsRefused() {
+        Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
+        coordinator.lead(1, both, 0);
+        answerFromDisk(coordinator, a, ownedBy(7, 100, a));
+        answerFromDisk(coordinator, b, ownedBy(8, 200, b));
+        Coordinator.Step step = coordinator.step(0);
+        assertEquals(Map.of(Identity.of(a), ClusterIds.REFUSAL), step.refuse());
+        assertEquals(List.of(b), published(step).members());
+        assertEquals(8, published(step).clusterId());
+    }
+
+    /** The numbers of the views begin again after a restart, so they do not order these tables. */
+    @Test
+    void tablesOfANodeThatWaitsDoNotOvertakeThoseOfNodesThatWentOn() {
+        SlotTable common = ownedBy(7, 9L << SlotTable.COUNTER_BITS, a, b);
+        Coordinator goesOn = coordinator(alone(), common);
+        goesOn.lead(3, List.of(Identity.of(b)), 0);
+        answer(goesOn, b, ownedBy(7, common.epoch(), b), 0);
+        long newer = published(goesOn.step(0)).epoch();
+
+        SlotTable kept = common;
+        for (int start = 0; start < 10; start++) {
+            Member again = new Member(a.id(), 100 + start, a.host(), a.port(), a.busPort(), a.zone(), a.weight());
+            Coordinator waits = coordinator(alone().withDiskPatience(60_000), kept);
+            waits.lead(1, List.of(Identity.of(again)), 0);
+            answerFromDisk(waits, again, kept);
+            kept = published(waits.step(0));
+            assertNull(kept.primary(0));
+        }
+        assertTrue(kept.epoch() < newer);
     }
 }

@@ -216,12 +216,16 @@ public final class ClusterService implements AutoCloseable {
      */
     public void keepTables(Path folder, SlotDisk disk) throws StartException {
         KnownTable newest = KnownTable.load(folder);
-        known = disk.isOn() ? newest.table() : SlotTable.NONE;
+        if (!disk.isOn()) {
+            newest.forget();
+        }
+        known = newest.table();
         awaitDisk = disk::awaitRoom;
         heldSlots.areKept = disk::isOn;
         Runnable keep = () -> {
-            if (disk.isOn()) {
-                newest.keep(table);
+            SlotTable now = table;
+            if (disk.isOn() && now.member(self.id()) != null) { // any other one may be that of another cluster
+                newest.keep(now);
             }
         };
         keepFirstTable = () -> {

@@ -48,9 +48,14 @@ final class KnownTable {
         } catch (IOException e) {
             throw new StartException(
                     "the slot table in " + file + " can't be read: " + e.getMessage()
-                            + "; if other nodes of the cluster have theirs, delete the file",
+                            + "; if other nodes of the cluster have theirs, delete the file and start this node last",
                     e);
         }
+    }
+
+    /** Ignores the table in the file, which belongs to data that was not loaded. The next table replaces it. */
+    void forget() {
+        kept = SlotTable.NONE;
     }
 
     /** The table in the file. */

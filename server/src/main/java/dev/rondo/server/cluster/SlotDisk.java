@@ -8,6 +8,6 @@ public interface SlotDisk {
     /** Returns when the disk has taken most of the changes. Called before changes from other nodes are applied. */
     void awaitRoom();
 
-    /** Waits until all changes so far are on disk, or until the disk has failed. */
+    /** Waits until all changes so far are on disk, but not for long if the disk fails. */
     void flush();
 }

@@ -563,6 +563,11 @@ public final class RondoServer implements AutoCloseable {
         }
 
         @Override
+        public long requests() {
+            return stats.sum(shard -> shard.processed);
+        }
+
+        @Override
         public long nowMs() {
             return clock.nowMs();
         }

@@ -2,31 +2,64 @@ package dev.rondo.server.disk;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
- * Lets a thread with much work take short breaks, so that the threads that serve clients need not wait for the
- * processor. If the thread wakes up late from a break, others wait for the processor. Then it works for only a quarter
- * of the time. Used by one thread.
+ * Lets a thread with much work take breaks while clients are busy, so that the threads that serve them need not wait for
+ * the processor. Then the thread works for a fifth of the time. Used by one thread.
+ *
+ * <p>The number of requests decides. How late the thread wakes up would say little: Linux lets a thread that has slept
+ * run at once, even if this interrupts another one.
  */
 final class Breaks {
-    private static final long WORK_NS = TimeUnit.MICROSECONDS.toNanos(250);
-    private static final long SHORT_NS = TimeUnit.MICROSECONDS.toNanos(20);
-    /** Timers alone make a thread less late than this. */
-    private static final long LATE_NS = TimeUnit.MICROSECONDS.toNanos(150);
+    static final long WORK_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    static final long BREAK_NS = 4 * WORK_NS;
+    /** Clients are busy if their requests come closer together than this: 20,000 in a second. */
+    static final long BUSY_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    private long beganNs = System.nanoTime();
+    private final LongSupplier requests;
+    private final LongSupplier nanoTime;
+    private final LongConsumer sleep;
+    private long beganNs; // of the work since the last look or break
+    private long lookedNs;
+    private long requestsBefore; // at the last look
+
+    /**
+     * @param requests returns the number of requests so far
+     * @param sleep takes nanoseconds
+     */
+    Breaks(LongSupplier requests, LongSupplier nanoTime, LongConsumer sleep) {
+        this.requests = requests;
+        this.nanoTime = nanoTime;
+        this.sleep = sleep;
+        this.beganNs = nanoTime.getAsLong();
+        this.lookedNs = beganNs;
+        this.requestsBefore = requests.getAsLong();
+    }
+
+    /** @param requests returns the number of requests so far */
+    static Breaks forClients(LongSupplier requests) {
+        return new Breaks(requests, System::nanoTime, LockSupport::parkNanos);
+    }
+
+    /** For work that somebody waits for. */
+    static Breaks none() {
+        return forClients(() -> 0);
+    }
 
     /** Called often during the work. Sleeps if it is time for a break. */
     void mayPause() {
-        long nowNs = System.nanoTime();
-        long workedNs = nowNs - beganNs;
-        if (workedNs < WORK_NS) {
+        long nowNs = nanoTime.getAsLong();
+        if (nowNs - beganNs < WORK_NS) {
             return;
         }
-        LockSupport.parkNanos(SHORT_NS);
-        if (System.nanoTime() - nowNs > SHORT_NS + LATE_NS) {
-            LockSupport.parkNanos(3 * workedNs);
+        long requestsNow = requests.getAsLong();
+        if ((requestsNow - requestsBefore) * BUSY_NS > nowNs - lookedNs) {
+            sleep.accept(BREAK_NS);
         }
-        beganNs = System.nanoTime();
+        requestsBefore = requestsNow;
+        lookedNs = nowNs;
+        beganNs = nanoTime.getAsLong();
     }
 }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class KeyspaceImage {
     /** Size of the encoded keys that are written together. A single value can be larger. */
     private static final int WRITTEN_BYTES = 1 << 16;
+    /** After so many bytes of copies in a row, clients change keys too fast for breaks: the copies would pile up. */
+    private static final long UNHURRIED_BYTES = 4 << 20;
 
     /**
      * The keys of one database.
@@ -102,11 +104,9 @@ final class KeyspaceImage {
      * Writes all keys.
      *
      * @param delayMicros time to wait after each key
-     * @param yields whether to leave the processor to clients, which takes longer
      */
-    void write(RdbFileWriter file, boolean compresses, int delayMicros, boolean yields) throws IOException {
-        Output output = new Output(file, new EncodedKeys(compresses, hasVersions));
-        Breaks breaks = new Breaks();
+    void write(RdbFileWriter file, boolean compresses, int delayMicros, Breaks breaks) throws IOException {
+        Output output = new Output(file, new EncodedKeys(compresses, hasVersions), breaks);
         for (DatabaseImage database : databases) {
             for (int i = 0; i < database.slots.size(); i++) {
                 SlotImage slot = database.slots.get(i);
@@ -117,9 +117,6 @@ final class KeyspaceImage {
                     database.slots.set(i, null); // it may have large values that were removed meanwhile
                     keysWritten.addAndGet(slot.keys());
                     LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos((long) delayMicros * slot.keys()));
-                    if (yields) {
-                        breaks.mayPause();
-                    }
                 }
             }
         }
@@ -131,9 +128,11 @@ final class KeyspaceImage {
     private final class Output implements SlotImage.Output {
         private final RdbFileWriter file;
         private final EncodedKeys encoded; // keys of the selected database
+        private final Breaks breaks;
         private @Nullable DatabaseImage selected;
 
-        Output(RdbFileWriter file, EncodedKeys encoded) {
+        Output(RdbFileWriter file, EncodedKeys encoded, Breaks breaks) {
+            this.breaks = breaks;
             this.file = file;
             this.encoded = encoded;
         }
@@ -151,11 +150,18 @@ final class KeyspaceImage {
         public void pass() throws IOException {
             DatabaseImage present = selected;
             writeIfEnough();
+            breaks.mayPause();
+            long copiedBytes = 0;
             for (DatabaseImage each : databases) {
                 for (EncodedKeys.Copy copy = each.copies.poll(); copy != null; copy = each.copies.poll()) {
                     select(each);
+                    int before = encoded.size();
                     encoded.add(copy);
+                    copiedBytes += encoded.size() - before;
                     writeIfEnough();
+                    if (copiedBytes < UNHURRIED_BYTES) {
+                        breaks.mayPause();
+                    }
                 }
             }
             if (present != null) {

@@ -48,7 +48,7 @@ public final class SlotsFile {
             RdbFileWriter writer = new RdbFileWriter(channel);
             writer.aux(CHANGES, changes.toString());
             writer.aux(NOTES, text(notes));
-            image.write(writer, false, 0, false);
+            image.write(writer, false, 0, Breaks.none());
             writer.finish();
             return true;
         } finally {

@@ -150,8 +150,9 @@ final class SnapshotWriter {
                 file.aux(SnapshotLoader.LIBRARIES, source.libraryVersions(libraries));
             }
             libraries.forEach(file::function);
-            boolean yields = purpose == Purpose.LOG_BASE; // a client or SHUTDOWN may wait for a snapshot
-            image.write(file, config.get(Config.RDB_COMPRESSION), config.get(Config.RDB_KEY_SAVE_DELAY), yields);
+            // A client or SHUTDOWN may wait for a snapshot.
+            Breaks breaks = purpose == Purpose.LOG_BASE ? Breaks.forClients(source::requests) : Breaks.none();
+            image.write(file, config.get(Config.RDB_COMPRESSION), config.get(Config.RDB_KEY_SAVE_DELAY), breaks);
             return file.finish();
         }
     }

@@ -47,6 +47,11 @@ class LogCommitsTest {
         }
 
         @Override
+        public long requests() {
+            return 0;
+        }
+
+        @Override
         public long changes() {
             return 0;
         }

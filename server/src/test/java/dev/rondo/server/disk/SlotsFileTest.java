@@ -201,7 +201,7 @@ class SlotsFileTest {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
-            image.write(writer, false, 0, false);
+            image.write(writer, false, 0, Breaks.none());
             writer.finish();
         }
         return file;

@@ -104,6 +104,14 @@ public final class Differences {
                     && model.equals(Reply.bulk("listpack"))
                     && candidate.equals(Reply.bulk("skiplist")));
 
+    private static final Known MINUS_ZERO = new Known(
+            "a sorted set that has the form of large ones only since Redis 7.2 keeps the sign of minus zero",
+            (command, model, candidate) -> command.name().matches("B?Z.*")
+                    && ReplyRule.sameTexts(
+                            model,
+                            candidate,
+                            (one, other) -> isSameScore(one, other) || one.equals("0") && other.equals("-0")));
+
     private static final Known SHORT_SCORES = new Known(
             "Redis 7.2 prints scores with as few digits as tell them apart, and rounds distances after multiplying",
             (command, model, candidate) -> command.name().matches("B?Z.*|GEO.*")
@@ -265,6 +273,7 @@ public final class Differences {
             MIN_RANK,
             REPEATED_MEMBERS,
             SHORT_SCORES,
+            MINUS_ZERO,
             IDLE_CONSUMERS,
             NEW_CONSUMERS,
             LAST_SEQUENCE,

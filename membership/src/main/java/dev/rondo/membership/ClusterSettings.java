@@ -82,6 +82,11 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         }
     }
 
+    /** Whether Raft groups decide who serves the slots. Then the tables of the coordinator only name the members. */
+    public boolean isRaft() {
+        return text(COMMIT_MODE, "").equals(RAFT);
+    }
+
     /** A copy with changes made at {@code nowMs}. Values that stay the same keep their versions. */
     public ClusterSettings changed(Map<String, String> texts, long nowMs) {
         SortedMap<String, Value> next = new TreeMap<>(values);

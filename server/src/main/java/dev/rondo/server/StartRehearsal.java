@@ -5,7 +5,7 @@ import dev.rondo.server.net.RespClient;
 import java.io.IOException;
 
 /**
- * Starts a cluster of two nodes on loopback, uses it and stops it, so that a JVM run with {@code
+ * Starts a cluster of two nodes and one with Raft on loopback, uses them and stops them, so that a JVM run with {@code
  * -XX:ArchiveClassesAtExit} records the classes that a start needs. The launcher does this after each build. With the
  * archive, nodes start in about half the time.
  */
@@ -20,17 +20,20 @@ final class StartRehearsal {
     public static void main(String[] args) throws IOException, StartException {
         try (LocalCluster cluster = LocalCluster.start(2)) {
             for (RondoServer node : cluster.nodes()) {
-                use(node);
+                use(node, ATTEMPTS);
             }
+        }
+        try (LocalCluster cluster = LocalCluster.start(1, "commit-mode raft")) {
+            use(cluster.nodes().get(0), 0);
         }
     }
 
-    private static void use(RondoServer server) throws IOException {
+    private static void use(RondoServer server, int attempts) throws IOException {
         try (RespClient client = RespClient.connect("127.0.0.1", server.port(), TIMEOUT_MS)) {
             client.command("HELLO", "2");
             client.command("CLUSTER", "SLOTS");
             client.command("INFO");
-            for (int i = 0; i < ATTEMPTS && !isCopied(client, "key" + i); i++) {
+            for (int i = 0; i < attempts && !isCopied(client, "key" + i); i++) {
                 client.command("PING");
             }
         }

@@ -51,7 +51,7 @@ final class Coordinator {
     private static final int SILENT_ROUNDS = 5;
 
     private static final int MAX_EPOCH_STEP = 256;
-    /** What the epoch of a table with primaries grows by at least. */
+    /** What the epoch grows by at least, unless all slots wait. */
     private static final int SERVING_EPOCH_STEP = 64 * MAX_EPOCH_STEP;
 
     private static final long NS_PER_MS = 1_000_000;
@@ -231,7 +231,10 @@ final class Coordinator {
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
         boolean complete = answered.size() == view.size();
         boolean isPatient = nowNs - viewNs < diskPatienceNs;
-        SlotTable plan = TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient));
+        SlotTable plan = settings.isRaft()
+                ? SlotTable.builder(0, admitted.stream().map(SlotReport::member).toList())
+                        .build()
+                : TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient));
         SlotTable next = plan.numbered(ClusterIds.next(admitted, newest, random), nextEpoch(plan))
                 .with(settings);
         noteAwaiting(isPatient, next);
@@ -252,13 +255,14 @@ final class Coordinator {
     /**
      * Uses random steps. Both sides of a split continue from the same epoch, and must not give two tables the same one.
      *
-     * <p>A table without any primary takes a much smaller step. A node makes such tables while it waits for others after
+     * <p>A table in which all slots wait takes a much smaller step. A node makes such tables while it waits for others after
      * a restart. They must not overtake the tables that the others have made since this node's crash.
      */
     private long nextEpoch(SlotTable plan) {
-        boolean serves = plan.ranges().stream().anyMatch(range -> !range.owners().isEmpty());
+        boolean allWait = !plan.lost().isEmpty()
+                && plan.ranges().stream().allMatch(range -> range.owners().isEmpty());
         long base =
-                serves ? Math.max(viewId << SlotTable.COUNTER_BITS, highestEpoch + SERVING_EPOCH_STEP) : highestEpoch;
+                allWait ? highestEpoch : Math.max(viewId << SlotTable.COUNTER_BITS, highestEpoch + SERVING_EPOCH_STEP);
         return base + 1 + random.nextInt(MAX_EPOCH_STEP);
     }
 

@@ -37,7 +37,7 @@ public final class SlotTable {
     /** Maximum number of replicas of a slot. */
     public static final int MAX_REPLICAS = 8;
 
-    /** Number of low bits of the epoch that hold the counter. The view id is above them. */
+    /** The epochs of a view begin at or above its id, shifted by this many bits, unless all slots wait. */
     public static final int COUNTER_BITS = 20;
 
     /** "No table yet": epoch 0, no members, every slot without an owner. */

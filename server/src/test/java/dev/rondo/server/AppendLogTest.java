@@ -102,16 +102,20 @@ class AppendLogTest {
 
     @Test
     void aKeyWithALaterExpiryThanInTheBaseFileStays() throws Exception {
+        long lifeMs = 100;
         try (RondoServer server = start();
                 WireClient client = WireClient.to(server.port())) {
-            client.call("SET", "a", "1", "PX", "500");
-            client.call("BGREWRITEAOF");
-            while (!info(client, "aof_rewrites").equals("2")) {
-                Thread.sleep(10);
-            }
-            assertEquals(1L, client.call("PERSIST", "a"));
+            do { // until the key outlives a rewrite
+                lifeMs *= 2;
+                String rewrites = info(client, "aof_rewrites");
+                client.call("SET", "a", "1", "PX", Long.toString(lifeMs));
+                client.call("BGREWRITEAOF");
+                while (info(client, "aof_rewrites").equals(rewrites)) {
+                    Thread.sleep(10);
+                }
+            } while (!client.call("PERSIST", "a").equals(1L));
         }
-        Thread.sleep(500);
+        Thread.sleep(lifeMs);
         try (RondoServer server = start();
                 WireClient client = WireClient.to(server.port())) {
             assertEquals("1", client.call("GET", "a"));

@@ -74,7 +74,7 @@ class CommitModeFolderTest {
         Files.write(file, Arrays.copyOf(whole, whole.length / 2));
         StartException refusal = assertThrows(
                 StartException.class, () -> PlainNode.on(folder, raft()).close());
-        String sentence = file + " is damaged or missing; give this node an empty folder, so that it joins anew";
+        String sentence = file + " is damaged or missing; empty this node's folder, and start it with --join";
         assertTrue(refusal.getMessage().endsWith(sentence), refusal::getMessage);
     }
 

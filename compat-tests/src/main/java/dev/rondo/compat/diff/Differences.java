@@ -105,7 +105,7 @@ public final class Differences {
                     && candidate.equals(Reply.bulk("skiplist")));
 
     private static final Known MINUS_ZERO = new Known(
-            "a sorted set that has the form of large ones only since Redis 7.2 keeps the sign of minus zero",
+            "a skiplist keeps the sign of minus zero, and Redis 7.2 makes some sorted sets skiplists earlier",
             (command, model, candidate) -> command.name().matches("B?Z.*")
                     && ReplyRule.sameTexts(
                             model,

@@ -42,8 +42,7 @@ final class Acceptance {
      */
     void await(Cluster bus) throws IOException, InterruptedException {
         while (!answered.await(REMINDER_S, TimeUnit.SECONDS)) {
-            log.warn(
-                    "Node {} makes the slot tables and has not given this one a place yet; waiting", bus.coordinator());
+            log.warn("This node does not serve yet: it waits for a slot table from node {}", bus.coordinator());
         }
         if (refusal != null) {
             throw new IOException(refusal);

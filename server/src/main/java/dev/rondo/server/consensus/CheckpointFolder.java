@@ -37,7 +37,7 @@ final class CheckpointFolder {
     /** The error for a file that can't be read, with the remedy. */
     static IOException damaged(Path file, Exception cause) {
         return new IOException(
-                file + " is damaged or missing; give this node an empty folder, so that it joins anew", cause);
+                file + " is damaged or missing; empty this node's folder, and start it with --join", cause);
     }
 
     /** The file of a checkpoint. */

@@ -23,7 +23,10 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a checkpoint of a group when its log has grown. Stops the group's writes if that fails. Thread-safe. */
+/**
+ * Writes a checkpoint of a group when its log has grown. Stops the group's writes while its log is far too large and
+ * the checkpoint fails or is late. Thread-safe.
+ */
 final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
     /** The time without a further attempt after the disk has refused a checkpoint. */
@@ -164,7 +167,7 @@ final class Checkpointer {
             failed.remove(group);
             return true;
         } catch (IOException e) {
-            log.error("The checkpoint of group {} can't be written; its log goes on growing: {}", group, e.toString());
+            log.error("The checkpoint of group {} can't be written; it is tried again later: {}", group, e.toString());
             pausedUntilNs.set(group, nanoTime.getAsLong() + PAUSE_NS);
             failed.add(group);
             delete(temporary); // it may have taken the last free space

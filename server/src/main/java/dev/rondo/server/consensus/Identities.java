@@ -52,7 +52,7 @@ final class Identities {
 
     private IOException damaged(@Nullable Throwable cause) {
         return new IOException(
-                file + " is damaged or missing; give this node an empty folder, so that it joins anew", cause);
+                file + " is damaged or missing; empty this node's folder, and start it with --join", cause);
     }
 
     /** The identity in a group. */

@@ -6,7 +6,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Lets a thread with much work take breaks while clients are busy, so that the threads that serve them need not wait for
+ * Lets a thread with much work take breaks while clients are busy, so that their threads need not wait for
  * the processor. Then the thread works for a fifth of the time. Used by one thread.
  *
  * <p>The number of requests decides. How late the thread wakes up would say little: Linux lets a thread that has slept

@@ -14,10 +14,7 @@ sealed interface Message {
         LOG_FULL;
 
         static Refusal of(int code) {
-            if (code == LOG_FULL.ordinal()) {
-                return LOG_FULL;
-            }
-            return code == BUSY.ordinal() ? BUSY : TOO_LARGE;
+            return code >= 0 && code < values().length ? values()[code] : TOO_LARGE;
         }
     }
 

@@ -1,41 +1,71 @@
 package dev.rondo.membership.bus;
 
+import dev.rondo.membership.Identity;
+import dev.rondo.membership.Member;
 import dev.rondo.membership.RestoredCopies;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.random.RandomGenerator;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
- * Protects the data on a node's disk from a cluster that was founded without it. A slot that is served replaces every
- * copy from a disk. So a node with an empty folder that starts first could erase the data of all others. Stateless.
+ * The clusters that the members of a view come from. Protects the data on a node's disk from a cluster that was founded
+ * without it: a slot that is served replaces every copy from a disk. Immutable.
  */
 final class ClusterIds {
     /** Why a node with {@linkplain #isForeign foreign} data is refused. */
-    static final String REFUSAL = "the data on this node's disk belongs to another cluster than the one that runs, and"
-            + " would be lost; if a node with an empty folder has begun that cluster by mistake, stop that node, empty its"
-            + " folder and start it last; if this node's data is not needed, empty this node's folder";
+    static final String REFUSAL = "the data in this node's folder belongs to another cluster, and joining would erase"
+            + " it. To keep it: stop the running cluster if it was begun by mistake, empty the folders of its nodes,"
+            + " and start this node first. To discard it: empty this node's folder";
 
-    private ClusterIds() {}
+    private final SlotTable newest;
+    /** For each cluster with members that follow a table: the slots that they serve, and their number. */
+    private final Map<Long, BitSet> served = new HashMap<>();
 
-    /** Whether a node has copies from its disk, while a member belongs to another cluster. */
-    static boolean isForeign(SlotReport node, List<SlotReport> members, SlotTable newest) {
-        return node.clusterId() != 0
-                && node.holdings().restored() != RestoredCopies.NONE
-                && present(members, newest).stream().anyMatch(id -> id != node.clusterId());
+    private final Map<Long, Integer> running = new HashMap<>();
+
+    ClusterIds(List<SlotReport> reports, SlotTable newest) {
+        this.newest = newest;
+        for (SlotReport report : reports) {
+            long id = idOf(report);
+            if (report.epoch() > 0 && id != 0) {
+                served.computeIfAbsent(id, key -> new BitSet()).or(report.primary());
+                running.merge(id, 1, Integer::sum);
+            }
+        }
     }
 
-    /** The id for the next table. Clusters that merge go on with one of their ids. */
-    static long next(List<SlotReport> members, SlotTable newest, RandomGenerator random) {
-        return present(members, newest).stream().min(Long::compare).orElseGet(() -> random.nextLong() | 1);
+    /** A report can be older than the table that has merged two clusters. */
+    private long idOf(SlotReport report) {
+        Member named = newest.member(report.member().id());
+        boolean isNamed = named != null && Identity.of(named).equals(Identity.of(report.member()));
+        return isNamed ? newest.clusterId() : report.clusterId();
     }
 
-    /** The ids of the members that follow a table. If all members have just started, that of the newest table. */
-    private static List<Long> present(List<SlotReport> members, SlotTable newest) {
-        List<Long> running = members.stream()
-                .filter(member -> member.epoch() > 0 && member.clusterId() != 0)
-                .map(SlotReport::clusterId)
-                .toList();
-        return running.isEmpty() && newest.clusterId() != 0 ? List.of(newest.clusterId()) : running;
+    /**
+     * The cluster that goes on: the one that serves the most slots, and then the one with the most members. If all
+     * members have just started, it is that of the newest table. 0 if there is none.
+     */
+    long winner() {
+        return served.keySet().stream()
+                .max(Comparator.<Long>comparingInt(id -> served.get(id).cardinality())
+                        .thenComparingInt(running::get)
+                        .thenComparingLong(id -> id))
+                .orElse(newest.clusterId());
+    }
+
+    /** Whether a node of another cluster than the winner has a copy from disk that its own cluster does not serve. */
+    boolean isForeign(SlotReport report) {
+        long id = idOf(report);
+        if (id == 0 || winner() == 0 || id == winner()) {
+            return false;
+        }
+        RestoredCopies copies = report.holdings().restored();
+        BitSet merged = served.getOrDefault(id, new BitSet());
+        return IntStream.range(0, SlotTable.SLOTS).anyMatch(slot -> copies.has(slot) && !merged.get(slot));
     }
 }

@@ -156,7 +156,7 @@ final class Coordinator {
         reports.keySet().retainAll(view);
         if (mayLackData()) {
             LOG.warn(
-                    "No other node answers. They may have a cluster's data on disk, so this node waits up to {} s"
+                    "No node named in join answers. These may have data on disk, so this node waits up to {} s"
                             + " (restart-timeout) before it begins a new cluster",
                     diskPatienceNs / NS_PER_S);
         }
@@ -202,8 +202,10 @@ final class Coordinator {
             return;
         }
         reports.put(from, new Entry(report, number));
-        adopt(report.table());
-        highestEpoch = Math.max(highestEpoch, report.epoch());
+        if (report.table().epoch() > 0 && !isStranger(report)) {
+            adopt(report.table());
+        }
+        highestEpoch = Math.max(highestEpoch, Math.max(report.epoch(), report.table().epoch()));
         if (inRound == round) {
             answered.add(from);
         }
@@ -211,6 +213,12 @@ final class Coordinator {
             dirty = true;
             dirtySinceNs = nowNs;
         }
+    }
+
+    /** Whether a node has just started with the table of another cluster than the one that runs here. */
+    private boolean isStranger(SlotReport report) {
+        long runningId = new ClusterIds(reports.values().stream().map(Entry::report).toList(), SlotTable.NONE).winner();
+        return report.epoch() == 0 && report.clusterId() != 0 && runningId != 0 && report.clusterId() != runningId;
     }
 
     /** Returns what to do now, and assumes that the caller does it. */
@@ -225,7 +233,8 @@ final class Coordinator {
         }
         Map<Identity, String> refuse = new LinkedHashMap<>();
         List<SlotReport> admitted = admit(refuse);
-        refuseForeignData(admitted, refuse);
+        ClusterIds ids = new ClusterIds(admitted, newest);
+        admitted.removeIf(report -> isRefused(report, ids.isForeign(report) ? ClusterIds.REFUSAL : null, refuse));
         ClusterSettings settings = ClusterSettings.agreed(
                 newest.settings(), admitted.stream().map(SlotReport::settings).toList());
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
@@ -235,7 +244,7 @@ final class Coordinator {
                 ? SlotTable.builder(0, admitted.stream().map(SlotReport::member).toList())
                         .build()
                 : TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient));
-        SlotTable next = plan.numbered(ClusterIds.next(admitted, newest, random), nextEpoch(plan))
+        SlotTable next = plan.numbered(ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), nextEpoch(plan))
                 .with(settings);
         noteAwaiting(isPatient, next);
         boolean someBehind = !planned && admitted.stream().anyMatch(r -> r.epoch() != newest.epoch());
@@ -255,8 +264,8 @@ final class Coordinator {
     /**
      * Uses random steps. Both sides of a split continue from the same epoch, and must not give two tables the same one.
      *
-     * <p>A table in which all slots wait takes a much smaller step. A node makes such tables while it waits for others after
-     * a restart. They must not overtake the tables that the others have made since this node's crash.
+     * <p>A table in which all slots wait takes a much smaller step. A node makes such tables while it waits
+     * after a restart. They must not overtake the tables that other nodes have made since this node's crash.
      */
     private long nextEpoch(SlotTable plan) {
         boolean allWait = !plan.lost().isEmpty()
@@ -264,17 +273,6 @@ final class Coordinator {
         long base =
                 allWait ? highestEpoch : Math.max(viewId << SlotTable.COUNTER_BITS, highestEpoch + SERVING_EPOCH_STEP);
         return base + 1 + random.nextInt(MAX_EPOCH_STEP);
-    }
-
-    private void refuseForeignData(List<SlotReport> admitted, Map<Identity, String> refuse) {
-        List<SlotReport> foreign = admitted.stream()
-                .filter(report -> ClusterIds.isForeign(report, admitted, newest))
-                .toList();
-        for (SlotReport report : foreign) {
-            admitted.remove(report);
-            refused.add(Identity.of(report.member()));
-            refuse.put(Identity.of(report.member()), ClusterIds.REFUSAL);
-        }
     }
 
     /**
@@ -468,10 +466,15 @@ final class Coordinator {
         Identity node = Identity.of(report.member());
         Member known = newest.member(node.id());
         boolean hasJoined = known != null && Identity.of(known).equals(node);
-        String reason = hasJoined ? null : report.settings().refusal(settings);
+        return isRefused(report, hasJoined ? null : report.settings().refusal(settings), refuse);
+    }
+
+    /** Refuses a node if there is a reason. */
+    private boolean isRefused(SlotReport report, @Nullable String reason, Map<Identity, String> refuse) {
         if (reason == null) {
             return false;
         }
+        Identity node = Identity.of(report.member());
         refused.add(node);
         refuse.put(node, reason);
         return true;

@@ -19,11 +19,14 @@ import dev.rondo.membership.SlotTable;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CoordinatorTest {
 
@@ -346,6 +349,56 @@ class CoordinatorTest {
         assertEquals(Map.of(Identity.of(a), ClusterIds.REFUSAL), step.refuse());
         assertEquals(List.of(b), published(step).members());
         assertEquals(8, published(step).clusterId());
+    }
+
+    /** Answers as a member that follows a table, and has copies of these slots that it does not serve. */
+    private void answerRunning(Coordinator coordinator, Member member, SlotTable table, BitSet restored) {
+        Holdings holdings = Holdings.of(table.primarySlots(member.id()), new BitSet(), slot -> 1)
+                .withRestored(RestoredCopies.of(restored, slot -> 1, slot -> 1));
+        SlotReport report =
+                new SlotReport(member, table.epoch(), table, holdings, ClusterSettings.NONE, table.clusterId());
+        coordinator.report(Identity.of(member), report, coordinator.round(), ++number, 0);
+    }
+
+    /** Otherwise, the nodes with the data of the waiting cluster would be admitted later, and lose it. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 9})
+    void aClusterThatWaitsForItsDataDoesNotPassItsIdOnToOneThatServes(long waitingId) {
+        Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
+        coordinator.lead(1, both, 0);
+        answerRunning(coordinator, a, ownedBy(5, 100, a), new BitSet());
+        answerRunning(coordinator, b, SlotTable.builder(200, List.of(b)).build().numbered(waitingId, 200), new BitSet());
+        assertEquals(5, published(coordinator.step(0)).clusterId());
+    }
+
+    @Test
+    void aNodeThatFetchesACopyAgainIsNotRefusedWhenTwoClustersMerge() {
+        Member d = Samples.member(4);
+        BitSet fetched = new BitSet();
+        fetched.set(7);
+        Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
+        coordinator.lead(1, Stream.of(a, b, c, d).map(Identity::of).toList(), 0);
+        answerRunning(coordinator, a, ownedBy(5, 100, a, b), new BitSet());
+        answerRunning(coordinator, b, ownedBy(5, 100, a, b), fetched);
+        answerRunning(coordinator, c, ownedBy(6, 200, c, d), new BitSet());
+        answerRunning(coordinator, d, ownedBy(6, 200, c, d), fetched);
+        assertEquals(4, published(coordinator.step(0)).members().size());
+    }
+
+    @Test
+    void theTableOfARefusedNodeChangesNothing() {
+        SlotTable own = ownedBy(5, 100, a).with(settingOfReplicas("1"));
+        Coordinator coordinator = coordinator(alone(), own);
+        coordinator.lead(1, both, 0);
+        answerRunning(coordinator, a, own, new BitSet());
+        answerFromDisk(coordinator, b, ownedBy(6, 200, b).with(settingOfReplicas("2")));
+        assertEquals(Set.of(Identity.of(b)), coordinator.step(0).refuse().keySet());
+        assertEquals(5, coordinator.newest().clusterId());
+        assertEquals(own.settings(), coordinator.newest().settings());
+    }
+
+    private static ClusterSettings settingOfReplicas(String value) {
+        return ClusterSettings.NONE.changed(Map.of(ClusterSettings.REPLICAS, value), 10);
     }
 
     /** The numbers of the views begin again after a restart, so they do not order these tables. */

@@ -282,6 +282,11 @@ public final class Differences {
             DRY_REFUSALS,
             RULES_OF_USERS);
 
+    /** Whether the difference with this reason means that only one of the servers has changed its data. */
+    static boolean leavesOtherData(String reason) {
+        return reason.equals(CORRUPT_COUNTERS.reason()) || reason.equals(LONG_INDEXES.reason());
+    }
+
     /** Returns the reason for this difference if it is intended. */
     Optional<String> reasonFor(Command command, Reply model, Reply candidate) {
         return known.stream()

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Plays an episode, which is a list of steps, on two emptied servers, and finds the first difference. Successive steps
@@ -27,15 +26,6 @@ public final class EpisodeRunner {
 
         /** Returns the first difference, if any. Leaves scratch keys behind, so nothing can be compared afterwards. */
         Optional<Mismatch> compare(int steps, Side model, Side candidate);
-    }
-
-    /** A known difference makes the rest of an episode incomparable. The message has the reason. */
-    private static final class EndOfEpisodeException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        EndOfEpisodeException(String reason, @Nullable Throwable cause) {
-            super(reason, cause);
-        }
     }
 
     private static final String SECRET_CHANGE = "the rest of an episode is left out: BITFIELD has created a key,"

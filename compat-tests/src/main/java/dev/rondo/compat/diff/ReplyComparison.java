@@ -68,6 +68,9 @@ final class ReplyComparison {
             return Optional.empty();
         }
         Optional<String> reason = differences.reasonFor(command, model, candidate);
+        if (reason.isPresent() && Differences.leavesOtherData(reason.get())) {
+            throw new EndOfEpisodeException("the rest of an episode is left out: " + reason.get(), null);
+        }
         if (reason.isPresent()) {
             explained.merge(reason.get(), 1, Integer::sum);
             return Optional.empty();

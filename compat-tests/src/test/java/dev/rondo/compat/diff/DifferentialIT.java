@@ -1,11 +1,15 @@
 package dev.rondo.compat.diff;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.rondo.compat.process.RedisServers;
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.compat.process.ServerProcess;
 import java.util.List;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -76,6 +80,19 @@ class DifferentialIT {
         new EpisodeRunner(plainRedis.port(), plainRondo.port(), Differences.ofRondo())
                 .comparingEvents()
                 .assertSame(episode);
+    }
+
+    /** Redis-server does not notice the damage, so only it changes the key and reports an event. */
+    @Example
+    void aDamagedHyperLogLogEndsAnEpisode() {
+        EpisodeRunner runner =
+                new EpisodeRunner(plainRedis.port(), plainRondo.port(), Differences.ofRondo()).comparingEvents();
+        runner.assertSame(Stream.of(
+                        List.of("SET", "key", "HYLL\1" + "\0".repeat(10) + "\u0080\7\u008e\30\u0096\u00eenan"),
+                        List.of("PFADD", "key", "a"))
+                .map(args -> new Step(0, new Command(args, ReplyRule.EXACT)))
+                .toList());
+        assertEquals(1, runner.explained().size());
     }
 
     @Provide

@@ -51,6 +51,9 @@ import picocli.CommandLine.Option;
             "With mode raft, single operations must be linearizable, and transactions strictly serializable."
         })
 public final class Chaos implements Callable<Integer> {
+    /** The memory that an operation takes in the history and in its check, about. */
+    private static final int OPERATION_BYTES = 1000;
+
     private static final long PATIENCE_SECONDS = 15;
 
     @Option(names = "--minutes", description = "how long (default: ${DEFAULT-VALUE})")
@@ -111,6 +114,11 @@ public final class Chaos implements Callable<Integer> {
         }
         if (faults != null && !FaultKind.allFor(mode).containsAll(faults)) {
             System.err.println("chaos: with mode " + mode + ", the faults can be " + FaultKind.allFor(mode));
+            return 2;
+        }
+        long historyMb = mode.equals("raft") ? Math.round(minutes * 60 * opsPerSecond * OPERATION_BYTES) >> 20 : 0;
+        if (inside == null && historyMb > Runtime.getRuntime().maxMemory() >> 20) {
+            System.err.println("chaos: checking such a long run needs more memory; set RONDO_JAVA_OPTS=-Xmx" + historyMb + "m");
             return 2;
         }
         if (inside != null) {
@@ -186,7 +194,8 @@ public final class Chaos implements Callable<Integer> {
         Namespaces namespaces = Namespaces.create(nodes + 1);
         List<String> command = new ArrayList<>(namespaces.hubLauncher());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx1g", "-cp", System.getProperty("java.class.path"), Chaos.class.getName()));
+        command.add("-Xmx" + Runtime.getRuntime().maxMemory());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Chaos.class.getName()));
         command.addAll(arguments);
         command.addAll(List.of("--inside", namespaces.name()));
         if (!arguments.contains("--seed") && arguments.stream().noneMatch(each -> each.startsWith("--seed="))) {

@@ -110,7 +110,7 @@ public final class EpisodeRunner {
                     comparisons.get(connection),
                     hidesAChange);
             if (mismatch.isEmpty()) {
-                mismatch = compareEvents(steps.subList(from, to), to - 1, model, candidate);
+                mismatch = compareEvents(steps.subList(firstExecuted(steps, from), to), to - 1, model, candidate);
             }
             if (mismatch.isPresent()) {
                 return mismatch;
@@ -118,6 +118,21 @@ public final class EpisodeRunner {
             from = to;
         }
         return Optional.empty();
+    }
+
+    /** The first step that may run in the pipeline that begins at {@code from}: an open transaction can end in it. */
+    private static int firstExecuted(List<Step> steps, int from) {
+        int first = from;
+        for (int i = from - 1; i >= 0; i--) {
+            Command command = steps.get(i).command();
+            if (steps.get(i).connection() == steps.get(from).connection()) {
+                if (command.name().equals("EXEC")) {
+                    break;
+                }
+                first = command.name().equals("MULTI") ? i : first;
+            }
+        }
+        return first;
     }
 
     private static Optional<Mismatch> compareEvents(List<Step> pipeline, int lastIndex, Side model, Side candidate) {

@@ -6,7 +6,6 @@ import dev.rondo.compat.process.RedisServers;
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.compat.process.ServerProcess;
 import java.util.List;
-import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
@@ -87,12 +86,24 @@ class DifferentialIT {
     void aDamagedHyperLogLogEndsAnEpisode() {
         EpisodeRunner runner =
                 new EpisodeRunner(plainRedis.port(), plainRondo.port(), Differences.ofRondo()).comparingEvents();
-        runner.assertSame(Stream.of(
-                        List.of("SET", "key", "HYLL\1" + "\0".repeat(10) + "\u0080\7\u008e\30\u0096\u00eenan"),
-                        List.of("PFADD", "key", "a"))
-                .map(args -> new Step(0, new Command(args, ReplyRule.EXACT)))
-                .toList());
+        String damaged = "HYLL\1" + "\0".repeat(10) + "\u0080\7\u008e\30\u0096\u00eenan";
+        runner.assertSame(List.of(step(0, "SET", "key", damaged), step(0, "PFADD", "key", "a")));
         assertEquals(1, runner.explained().size());
+    }
+
+    @Example
+    void aKnownDifferenceOfEventsIsAcceptedInATransactionOverSeveralPipelines() {
+        new EpisodeRunner(plainRedis.port(), plainRondo.port(), Differences.ofRondo())
+                .comparingEvents()
+                .assertSame(List.of(
+                        step(0, "MULTI"),
+                        step(0, "LPOS", "key", "a", "RANK", Long.toString(Long.MIN_VALUE)),
+                        step(1, "PING"),
+                        step(0, "EXEC")));
+    }
+
+    private static Step step(int connection, String... args) {
+        return new Step(connection, new Command(List.of(args), ReplyRule.EXACT));
     }
 
     @Provide

@@ -118,7 +118,8 @@ public final class Chaos implements Callable<Integer> {
         }
         long historyMb = mode.equals("raft") ? Math.round(minutes * 60 * opsPerSecond * OPERATION_BYTES) >> 20 : 0;
         if (inside == null && historyMb > Runtime.getRuntime().maxMemory() >> 20) {
-            System.err.println("chaos: checking such a long run needs more memory; set RONDO_JAVA_OPTS=-Xmx" + historyMb + "m");
+            System.err.println(
+                    "chaos: checking such a long run needs more memory; set RONDO_JAVA_OPTS=-Xmx" + historyMb + "m");
             return 2;
         }
         if (inside != null) {

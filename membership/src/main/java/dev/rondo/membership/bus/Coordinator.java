@@ -205,7 +205,8 @@ final class Coordinator {
         if (report.table().epoch() > 0 && !isStranger(report)) {
             adopt(report.table());
         }
-        highestEpoch = Math.max(highestEpoch, Math.max(report.epoch(), report.table().epoch()));
+        highestEpoch =
+                Math.max(highestEpoch, Math.max(report.epoch(), report.table().epoch()));
         if (inRound == round) {
             answered.add(from);
         }
@@ -217,7 +218,8 @@ final class Coordinator {
 
     /** Whether a node has just started with the table of another cluster than the one that runs here. */
     private boolean isStranger(SlotReport report) {
-        long runningId = new ClusterIds(reports.values().stream().map(Entry::report).toList(), SlotTable.NONE).winner();
+        long runningId =
+                new ClusterIds(reports.values().stream().map(Entry::report).toList(), SlotTable.NONE).winner();
         return report.epoch() == 0 && report.clusterId() != 0 && runningId != 0 && report.clusterId() != runningId;
     }
 

@@ -367,7 +367,8 @@ class CoordinatorTest {
         Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
         coordinator.lead(1, both, 0);
         answerRunning(coordinator, a, ownedBy(5, 100, a), new BitSet());
-        answerRunning(coordinator, b, SlotTable.builder(200, List.of(b)).build().numbered(waitingId, 200), new BitSet());
+        answerRunning(
+                coordinator, b, SlotTable.builder(200, List.of(b)).build().numbered(waitingId, 200), new BitSet());
         assertEquals(5, published(coordinator.step(0)).clusterId());
     }
 

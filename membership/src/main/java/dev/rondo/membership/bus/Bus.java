@@ -171,6 +171,8 @@ final class Bus implements AutoCloseable {
             if (link != null) {
                 link.receivedMessages.increment();
                 link.receivedBytes.add(message.getLength());
+            } else if (!message.getSrc().equals(outsiders.get(from))) { // a node that joins anew has another address
+                rememberOutsider(from, message.getSrc());
             }
             byte[] buffer = message.getArray();
             int offset = message.getOffset();
@@ -182,9 +184,6 @@ final class Bus implements AutoCloseable {
             try {
                 if (kind == null) {
                     throw new IOException("unknown kind " + buffer[offset]);
-                }
-                if (kind.isForOutsiders() && !addresses.containsKey(from)) {
-                    rememberOutsider(from, message.getSrc());
                 }
                 listener.mail(from, kind, buffer, offset + 1, message.getLength() - 1);
             } catch (IOException e) {

@@ -239,6 +239,11 @@ public final class Cluster implements AutoCloseable {
         return bus.destinations();
     }
 
+    /** Leaves the bus and joins it under a new address. */
+    void rejoin() throws IOException {
+        bus.rejoin();
+    }
+
     /** Stops the bus from merging separate views. */
     void stopMerging() {
         bus.stopMerging();

@@ -120,9 +120,10 @@ final class MembershipCheck {
                 heardInDoubt.add(from);
             }
         });
-        take(answers)
-                .forEach((from, answer) ->
-                        membershipStatus.answered(from, answer.member(), answer.epoch(), answer.askedAtNs(), nowNs));
+        take(answers).forEach((from, answer) -> {
+            membershipStatus.answered(from, answer.member(), answer.epoch(), answer.askedAtNs(), nowNs);
+            merging.answered(from, answer.member(), nowNs);
+        });
         MembershipStatus.Step step = membershipStatus.step(others, epoch, nowNs);
         if (membershipStatus.state() == MembershipStatus.State.REPLACED && withoutThisNode.epoch() > epoch) {
             follow.accept(withoutThisNode);

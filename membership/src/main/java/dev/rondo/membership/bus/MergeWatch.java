@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects that the bus does not merge nodes that can hear each other. After nodes have excluded this one, their
  * coordinator says so twice a second, independently of the bus's connection state. If this lasts much longer than any
- * merge takes, the bus is stuck on one of the two sides. Then the smaller side must rejoin the bus. The class uses no
- * network and no clock. Confined to the membership thread.
+ * merge takes, the bus is stuck on one of the two sides. Then the smaller side must rejoin the bus.
+ *
+ * <p>An excluded node can also keep its old view, because the other nodes are alive. It must rejoin if they answer its
+ * questions. If they don't hear it, rejoining would not help. The class uses no network and no clock. Confined to the
+ * membership thread.
  */
 final class MergeWatch {
 
@@ -24,6 +27,8 @@ final class MergeWatch {
     private long sinceNs;
     private long heardNs;
     private long patienceNs = PATIENCE_NS;
+    /** When a node last answered that this one is no member; null if none has, or if the other side took it back. */
+    private @Nullable Long deniedNs;
 
     /**
      * Called when the coordinator of the other side sends a message.
@@ -39,6 +44,15 @@ final class MergeWatch {
         heardNs = nowNs;
     }
 
+    /** Called when a node answers whether this one is in its view. */
+    void answered(Identity from, boolean isMember, long nowNs) {
+        if (!isMember) {
+            deniedNs = nowNs;
+        } else if (from.equals(other)) {
+            deniedNs = null;
+        }
+    }
+
     /**
      * The coordinator of the other side, if both sides should have merged by now and this node must rejoin; otherwise
      * null.
@@ -48,13 +62,14 @@ final class MergeWatch {
         if (from == null || view.isEmpty()) {
             return null;
         }
-        if (view.contains(from)) {
+        boolean isViewOutdated = view.contains(from) && deniedNs != null && nowNs - deniedNs <= SILENCE_NS;
+        if (view.contains(from) && !isViewOutdated) {
             other = null;
             patienceNs = PATIENCE_NS;
             return null;
         }
         boolean heard = nowNs - heardNs <= SILENCE_NS;
-        if (!heard || nowNs - sinceNs < patienceNs || !isSmaller(view, from)) {
+        if (!heard || nowNs - sinceNs < patienceNs || !isViewOutdated && !isSmaller(view, from)) {
             return null;
         }
         sinceNs = nowNs;

@@ -57,4 +57,29 @@ class ClusterSplitTest {
         await().atMost(Duration.ofSeconds(80)).until(() -> cluster.isSettled(servers, 1));
         cluster.checkOnePrimaryPerSlot(servers);
     }
+
+    /** Raft goes on between nodes that have no common view. */
+    @Test
+    void aNodeOutsideTheViewIsReachedAfterItHasJoinedAnew() throws IOException {
+        List<FakeServer> servers = cluster.startNodes(3);
+        eventually(() -> cluster.isSettled(servers, 1));
+        servers.forEach(s -> s.node.mayLoseASplit = true);
+        servers.forEach(s -> s.cluster().stopMerging());
+        FakeServer alone = servers.get(2);
+        List<FakeServer> majority = servers.subList(0, 2);
+        majority.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));
+        eventually(() -> alone.table().members().size() == 1 && cluster.isSettled(majority, 1));
+        FakeServer other = servers.get(servers.get(0).cluster().isCoordinator() ? 1 : 0);
+        other.cluster().rejoin();
+        majority.forEach(s -> alone.cluster().healLink(s.id()));
+
+        byte[] news = {'n'};
+        await().atMost(Duration.ofSeconds(15))
+                .until(
+                        () -> { // before the node that is alone joins anew, too
+                            other.cluster().sendAnywhere(alone.id(), news, 0, 1, false);
+                            alone.cluster().sendAnywhere(other.id(), news, 0, 1, false);
+                            return !alone.messages.isEmpty() && !other.messages.isEmpty();
+                        });
+    }
 }

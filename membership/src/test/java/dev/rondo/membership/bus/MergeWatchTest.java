@@ -64,4 +64,20 @@ class MergeWatchTest {
         assertNull(watch.missing(incarnations, nowNs));
         assertNull(hear(first, 2, PATIENCE_WORDS, last), "it is counted from the next split on");
     }
+
+    @Test
+    void anExcludedNodeWithItsOldViewJoinsAnewOnlyIfItIsHeard() {
+        Identity[] all = incarnations.toArray(Identity[]::new);
+        assertNull(hear(first, 2, 2 * PATIENCE_WORDS, all), "nobody answers");
+        int rejoins = 0;
+        for (int i = 0; i < 2 * PATIENCE_WORDS; i++) {
+            nowNs += HALF_SECOND_NS;
+            watch.answered(first, false, nowNs);
+            rejoins += watch.missing(incarnations, nowNs) == null ? 0 : 1;
+            nowNs += HALF_SECOND_NS / 10;
+            watch.heard(first, 2, nowNs);
+            rejoins += watch.missing(incarnations, nowNs) == null ? 0 : 1;
+        }
+        assertEquals(1, rejoins);
+    }
 }

@@ -8,8 +8,10 @@ import dev.rondo.membership.SlotTable;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -27,6 +29,8 @@ final class ClusterIds {
     private final Map<Long, BitSet> served = new HashMap<>();
 
     private final Map<Long, Integer> running = new HashMap<>();
+    /** The clusters with members that {@linkplain #waits wait}. */
+    private final Set<Long> waiting = new HashSet<>();
 
     ClusterIds(List<SlotReport> reports, SlotTable newest) {
         this.newest = newest;
@@ -36,6 +40,9 @@ final class ClusterIds {
                 served.computeIfAbsent(id, key -> new BitSet()).or(report.primary());
                 running.merge(id, 1, Integer::sum);
             }
+        }
+        if (served.size() > 1) {
+            reports.stream().filter(this::waits).map(this::idOf).forEach(waiting::add);
         }
     }
 
@@ -47,25 +54,33 @@ final class ClusterIds {
     }
 
     /**
-     * The cluster that goes on: the one that serves the most slots, and then the one with the most members. If all
-     * members have just started, it is that of the newest table. 0 if there is none.
+     * The cluster that goes on: one that does not wait, then the one that serves the most slots, and then the one with
+     * the most members. If all members have just started, it is that of the newest table. 0 if there is none.
      */
     long winner() {
         return served.keySet().stream()
-                .max(Comparator.<Long>comparingInt(id -> served.get(id).cardinality())
+                .max(Comparator.<Long, Boolean>comparing(id -> !waiting.contains(id))
+                        .thenComparingInt(id -> served.get(id).cardinality())
                         .thenComparingInt(running::get)
                         .thenComparingLong(id -> id))
                 .orElse(newest.clusterId());
     }
 
-    /** Whether a node of another cluster than the winner has a copy from disk that its own cluster does not serve. */
+    /** Whether a node of another cluster than the winner {@linkplain #waits waits}. */
     boolean isForeign(SlotReport report) {
+        return isLoser(report) && waits(report);
+    }
+
+    /** Whether a node comes from another cluster than the winner. */
+    boolean isLoser(SlotReport report) {
         long id = idOf(report);
-        if (id == 0 || winner() == 0 || id == winner()) {
-            return false;
-        }
+        return id != 0 && winner() != 0 && id != winner();
+    }
+
+    /** Whether a node has a copy from disk of a slot that its own cluster does not serve. */
+    private boolean waits(SlotReport report) {
         RestoredCopies copies = report.holdings().restored();
-        BitSet merged = served.getOrDefault(id, new BitSet());
+        BitSet merged = served.getOrDefault(idOf(report), new BitSet());
         return IntStream.range(0, SlotTable.SLOTS).anyMatch(slot -> copies.has(slot) && !merged.get(slot));
     }
 }

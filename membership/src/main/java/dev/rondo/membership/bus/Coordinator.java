@@ -50,10 +50,6 @@ final class Coordinator {
     /** Number of report timeouts that a new cluster waits for silent members before it plans without them. */
     private static final int SILENT_ROUNDS = 5;
 
-    private static final int MAX_EPOCH_STEP = 256;
-    /** What the epoch grows by at least, unless all slots wait. */
-    private static final int SERVING_EPOCH_STEP = 64 * MAX_EPOCH_STEP;
-
     private static final long NS_PER_MS = 1_000_000;
     private static final long NS_PER_S = 1_000_000_000;
 
@@ -87,6 +83,7 @@ final class Coordinator {
     private final long diskPatienceNs;
     private final int seeds;
     private final RandomGenerator random;
+    private final Epochs epochs;
 
     private List<Identity> view = List.of();
     private long viewId;
@@ -104,7 +101,6 @@ final class Coordinator {
     private final Set<Identity> answered = new HashSet<>();
     private final Set<Identity> refused = new HashSet<>();
     private SlotTable newest;
-    private long highestEpoch;
     private boolean isAwaiting; // whether the newest table has slots that wait for their last owners
 
     /**
@@ -118,7 +114,7 @@ final class Coordinator {
         this.seeds = BusStack.others(config).size();
         this.random = random;
         this.newest = known;
-        this.highestEpoch = known.epoch();
+        this.epochs = new Epochs(known.epoch(), random);
     }
 
     /** The number of the current round of questions. Answers must carry it. */
@@ -133,7 +129,7 @@ final class Coordinator {
 
     /** Remembers a table from any source if it is the newest one. */
     void adopt(SlotTable table) {
-        highestEpoch = Math.max(highestEpoch, table.epoch());
+        epochs.saw(table.epoch());
         if (table.epoch() > newest.epoch()) {
             newest = table;
         }
@@ -205,8 +201,7 @@ final class Coordinator {
         if (report.table().epoch() > 0 && !isStranger(report)) {
             adopt(report.table());
         }
-        highestEpoch =
-                Math.max(highestEpoch, Math.max(report.epoch(), report.table().epoch()));
+        epochs.saw(Math.max(report.epoch(), report.table().epoch()));
         if (inRound == round) {
             answered.add(from);
         }
@@ -237,6 +232,8 @@ final class Coordinator {
         List<SlotReport> admitted = admit(refuse);
         ClusterIds ids = new ClusterIds(admitted, newest);
         admitted.removeIf(report -> isRefused(report, ids.isForeign(report) ? ClusterIds.REFUSAL : null, refuse));
+        // A silent member of the other cluster may have such data, too. It keeps that while no table names it.
+        admitted.removeIf(report -> ids.isLoser(report) && !answered.contains(Identity.of(report.member())));
         ClusterSettings settings = ClusterSettings.agreed(
                 newest.settings(), admitted.stream().map(SlotReport::settings).toList());
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
@@ -246,7 +243,8 @@ final class Coordinator {
                 ? SlotTable.builder(0, admitted.stream().map(SlotReport::member).toList())
                         .build()
                 : TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient));
-        SlotTable next = plan.numbered(ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), nextEpoch(plan))
+        SlotTable next = plan.numbered(
+                        ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epochs.next(viewId, plan))
                 .with(settings);
         noteAwaiting(isPatient, next);
         boolean someBehind = !planned && admitted.stream().anyMatch(r -> r.epoch() != newest.epoch());
@@ -261,20 +259,6 @@ final class Coordinator {
         }
         Step step = remind(ask, idleNs(complete, nowNs), nowNs);
         return new Step(step.ask, step.remind, null, refuse, step.waitNs);
-    }
-
-    /**
-     * Uses random steps. Both sides of a split continue from the same epoch, and must not give two tables the same one.
-     *
-     * <p>A table in which all slots wait takes a much smaller step. A node makes such tables while it waits
-     * after a restart. They must not overtake the tables that other nodes have made since this node's crash.
-     */
-    private long nextEpoch(SlotTable plan) {
-        boolean allWait = !plan.lost().isEmpty()
-                && plan.ranges().stream().allMatch(range -> range.owners().isEmpty());
-        long base =
-                allWait ? highestEpoch : Math.max(viewId << SlotTable.COUNTER_BITS, highestEpoch + SERVING_EPOCH_STEP);
-        return base + 1 + random.nextInt(MAX_EPOCH_STEP);
     }
 
     /**

@@ -89,6 +89,7 @@ final class MembershipCheck {
     /** Notifies nodes that drop out of the view, which may still run. */
     void viewChanges(List<Identity> before, List<Identity> after, long epoch, long nowNs) {
         excluded.viewChanges(before, after, epoch, nowNs);
+        merging.viewChanges(before, after);
         overruled.clear();
     }
 

@@ -1,7 +1,9 @@
 package dev.rondo.membership.bus;
 
 import dev.rondo.membership.Identity;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * coordinator says so twice a second, independently of the bus's connection state. If this lasts much longer than any
  * merge takes, the bus is stuck on one of the two sides. Then the smaller side must rejoin the bus.
  *
- * <p>An excluded node can also keep its old view, because the other nodes are alive. It must rejoin if they answer its
- * questions. If they don't hear it, rejoining would not help. The class uses no network and no clock. Confined to the
- * membership thread.
+ * <p>An excluded node can also keep its old view, because the other nodes are alive. It must rejoin if their
+ * coordinator answers it. If that node does not hear it, rejoining would not help. The class uses no network and no
+ * clock. Confined to the membership thread.
  */
 final class MergeWatch {
 
@@ -27,8 +29,8 @@ final class MergeWatch {
     private long sinceNs;
     private long heardNs;
     private long patienceNs = PATIENCE_NS;
-    /** When a node last answered that this one is no member; null if none has, or if the other side took it back. */
-    private @Nullable Long deniedNs;
+    /** When each node last answered that this one is no member, since the last change of the view. */
+    private final Map<Identity, Long> deniedNs = new HashMap<>();
 
     /**
      * Called when the coordinator of the other side sends a message.
@@ -46,10 +48,19 @@ final class MergeWatch {
 
     /** Called when a node answers whether this one is in its view. */
     void answered(Identity from, boolean isMember, long nowNs) {
-        if (!isMember) {
-            deniedNs = nowNs;
-        } else if (from.equals(other)) {
-            deniedNs = null;
+        if (isMember) {
+            deniedNs.remove(from);
+        } else {
+            deniedNs.put(from, nowNs);
+        }
+    }
+
+    /** Called when the view changes. A merge ends the wait, whatever messages are still on their way. */
+    void viewChanges(List<Identity> before, List<Identity> after) {
+        deniedNs.clear();
+        if (other != null && after.contains(other) && !before.contains(other)) {
+            other = null;
+            patienceNs = PATIENCE_NS;
         }
     }
 
@@ -62,7 +73,8 @@ final class MergeWatch {
         if (from == null || view.isEmpty()) {
             return null;
         }
-        boolean isViewOutdated = view.contains(from) && deniedNs != null && nowNs - deniedNs <= SILENCE_NS;
+        Long atNs = deniedNs.get(from);
+        boolean isViewOutdated = view.contains(from) && atNs != null && nowNs - atNs <= SILENCE_NS;
         if (view.contains(from) && !isViewOutdated) {
             other = null;
             patienceNs = PATIENCE_NS;

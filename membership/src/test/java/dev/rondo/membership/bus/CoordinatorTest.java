@@ -387,6 +387,25 @@ class CoordinatorTest {
     }
 
     @Test
+    void aClusterThatWaitsForSomeSlotsKeepsItsDataFromOneThatServesFewer() {
+        Member d = Samples.member(4);
+        SlotTable.Builder most = SlotTable.builder(200, List.of(b, d));
+        IntStream.range(1, SlotTable.SLOTS).forEach(slot -> most.owners(slot, List.of(b.id())));
+        SlotTable one =
+                SlotTable.builder(100, List.of(a)).owners(0, List.of(a.id())).build();
+        BitSet onDisk = new BitSet();
+        onDisk.set(0);
+        Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
+        coordinator.lead(1, Stream.of(a, b, d).map(Identity::of).toList(), 0);
+        answerRunning(coordinator, a, one.numbered(5, 100), new BitSet());
+        answerRunning(coordinator, b, most.build().numbered(6, 200), onDisk);
+        Coordinator.Step step = coordinator.step(alone().reportTimeoutMs() * MS);
+        assertEquals(Set.of(Identity.of(b)), step.refuse().keySet());
+        assertEquals(List.of(a), published(step).members(), "the silent member is left out");
+        assertEquals(5, published(step).clusterId());
+    }
+
+    @Test
     void theTableOfARefusedNodeChangesNothing() {
         SlotTable own = ownedBy(5, 100, a).with(settingOfReplicas("1"));
         Coordinator coordinator = coordinator(alone(), own);

@@ -80,4 +80,20 @@ class MergeWatchTest {
         }
         assertEquals(1, rejoins);
     }
+
+    @Test
+    void theAnswersOfAThirdNodeDoNotShowThatTheCoordinatorHearsThisOne() {
+        for (int i = 0; i < 2 * PATIENCE_WORDS; i++) {
+            watch.answered(incarnations.get(1), false, nowNs);
+            assertNull(hear(first, 2, 1, incarnations.toArray(Identity[]::new)));
+        }
+    }
+
+    @Test
+    void aLateAnswerDoesNotEndAMerge() {
+        assertNull(hear(last, 1, 2 * PATIENCE_WORDS, first));
+        watch.viewChanges(List.of(first), List.of(first, last));
+        watch.answered(last, false, nowNs);
+        assertNull(hear(last, 1, 1, first, last));
+    }
 }

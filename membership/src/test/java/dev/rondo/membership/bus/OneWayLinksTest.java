@@ -1,12 +1,14 @@
 package dev.rondo.membership.bus;
 
 import static dev.rondo.membership.bus.LocalCluster.eventually;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.LocalCluster.FakeServer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,7 +79,11 @@ class OneWayLinksTest {
         }
 
         eventually(() -> {
-            cluster.checkAllSlotsAreServed(servers);
+            // The excluded node can get the table without it a moment before its successor does.
+            await().atMost(Duration.ofSeconds(2))
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(10))
+                    .untilAsserted(() -> cluster.checkAllSlotsAreServed(servers));
             return deaf.table().members().equals(List.of(deaf.node.member)) && cluster.isSettled(rest, 1);
         });
 

@@ -9,11 +9,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import picocli.CommandLine.Command;
@@ -31,12 +33,17 @@ final class DiskBench implements Callable<Integer> {
     private static final double BYTES_PER_MB = 1 << 20;
     private static final int CLIENTS = 50;
     private static final int REQUESTS = 400_000;
+    /** Enough for a whole rewrite, and for a cycle of the JVM's collector: a shorter run may or may not meet one. */
+    private static final int LONG_REQUESTS = 3_000_000;
+
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int DEPTH = 4;
     /** Growth of the memory that counts as none. */
     private static final double STABLE = 1.01;
 
-    private static final int STABLE_RUNS = 3;
+    private static final int STABLE_REQUESTS = 3 * REQUESTS;
     private static final int MAX_ATTEMPTS = 8;
+    private static final String P99_RATIO = "p99 during rewrites / without";
     /** The lines in the logs of redis-server and of Rondo. */
     private static final Pattern LOADED = Pattern.compile("(?:DB loaded from disk:|Loaded .* in) ([\\d.]+) s");
 
@@ -55,6 +62,10 @@ final class DiskBench implements Callable<Integer> {
 
         void add(String name, double value) {
             all.computeIfAbsent(name, key -> new ArrayList<>()).add(value);
+        }
+
+        List<String> each(String name) {
+            return all.get(name).stream().map("%.2f"::formatted).toList();
         }
 
         double median(String name) {
@@ -94,6 +105,7 @@ final class DiskBench implements Callable<Integer> {
                 .forEach(name -> System.out.printf(
                         "| %s | %,.2f | %,.2f | **%.2f** |%n",
                         name, ofRedis.median(name), ofRondo.median(name), ofRondo.median(name) / ofRedis.median(name)));
+        System.out.printf("%nRondo's p99 during rewrites / without, by round: %s%n", ofRondo.each(P99_RATIO));
         return 0;
     }
 
@@ -103,15 +115,7 @@ final class DiskBench implements Callable<Integer> {
         server.ask("CONFIG", "SET", "appendonly", "yes");
         awaitRewrite(server);
         write(server); // a restarted JVM compiles
-        figures.add("p99 with appendfsync everysec, ms", writeUntilMemoryIsStable(server));
-        double before = server.residentBytes();
-        server.ask("BGREWRITEAOF");
-        figures.add("p99 during the first rewrite, ms", write(server).p99Ms()); // the JVM compiles
-        figures.add("memory after this rewrite / before", server.residentBytes() / before);
-        awaitRewrite(server);
-        server.ask("BGREWRITEAOF");
-        figures.add("p99 during the next rewrite, ms", write(server).p99Ms());
-        awaitRewrite(server);
+        measureRewrites(server, figures);
         server.ask("CONFIG", "SET", "appendfsync", "always");
         figures.add(
                 "SET/s with appendfsync always",
@@ -128,6 +132,25 @@ final class DiskBench implements Callable<Integer> {
         server.stop();
         figures.add("start with all keys, s", seconds(server::restart));
         figures.add("of which loading, s", loadSeconds(server));
+    }
+
+    /** Compares two runs of equal length. The second has one rewrite after the other, from the first under load on. */
+    private void measureRewrites(ServerProcess server, Figures figures) {
+        writeUntilMemoryIsStable(server);
+        double usualMs = write(server, LONG_REQUESTS).p99Ms();
+        double before = server.residentBytes();
+        server.ask("BGREWRITEAOF");
+        CompletableFuture<Measurement> load = CompletableFuture.supplyAsync(() -> write(server, LONG_REQUESTS));
+        double most = Math.max(before, awaitRewrite(server));
+        while (!load.isDone()) {
+            server.ask("BGREWRITEAOF");
+            awaitRewrite(server);
+        }
+        double rewritingMs = load.join().p99Ms();
+        figures.add("p99 with appendfsync everysec, ms", usualMs);
+        figures.add("p99 during rewrites, ms", rewritingMs);
+        figures.add(P99_RATIO, rewritingMs / usualMs);
+        figures.add("most memory during a rewrite / before", most / before);
     }
 
     /** The time that the server has logged for its last load. */
@@ -148,32 +171,36 @@ final class DiskBench implements Callable<Integer> {
     }
 
     private Measurement write(ServerProcess server) {
-        return new RedisBenchmark(CLIENTS, dataBytes, keys).run(server.port(), false, "SET", DEPTH, REQUESTS);
+        return write(server, REQUESTS);
     }
 
-    /**
-     * A young JVM takes more memory in steps, with or without a rewrite. So this method writes until several runs
-     * together have taken no more. Returns the median of their p99 in ms.
-     */
-    private double writeUntilMemoryIsStable(ServerProcess server) {
+    private Measurement write(ServerProcess server, int requests) {
+        return new RedisBenchmark(CLIENTS, dataBytes, keys).run(server.port(), false, "SET", DEPTH, requests);
+    }
+
+    /** A young JVM takes more memory in steps, with or without a rewrite. */
+    private void writeUntilMemoryIsStable(ServerProcess server) {
         double before;
-        double[] p99Ms = new double[STABLE_RUNS];
         int attempts = 0;
         do {
             before = server.residentBytes();
-            Arrays.setAll(p99Ms, run -> write(server).p99Ms());
+            write(server, STABLE_REQUESTS);
             attempts++;
         } while (server.residentBytes() > STABLE * before && attempts < MAX_ATTEMPTS);
-        return Measurement.median(p99Ms);
     }
 
-    private static void awaitRewrite(ServerProcess server) {
+    /** Returns the most bytes that the server's own process had meanwhile. A forked child does not count. */
+    private static double awaitRewrite(ServerProcess server) {
+        double most = 0;
         String info;
         do {
+            LockSupport.parkNanos(POLL_NS);
+            most = Math.max(most, server.residentBytes());
             info = server.ask("INFO", "persistence").asText();
         } while (!info.contains("aof_enabled:1")
                 || !info.contains("aof_rewrite_in_progress:0")
                 || !info.contains("aof_rewrite_scheduled:0"));
+        return most;
     }
 
     private static void expectOk(Reply reply) {

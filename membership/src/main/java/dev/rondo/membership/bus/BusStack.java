@@ -191,6 +191,7 @@ final class BusStack implements ProtocolStackConfigurator {
             discovery.look(key.mark(), others(config), config.joinTimeoutMs());
         } else if (protocol instanceof SealedTransport transport) {
             transport.key(key);
+            transport.replaceConnectionsAfter(config.heartbeatTimeoutMs());
         } else if (protocol instanceof SealedDetection detection) {
             detection.key(key);
         }

@@ -13,6 +13,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.NioConnection;
@@ -45,6 +46,7 @@ final class SealedConnection extends NioConnection {
     private final SealedServer home;
     private final Handshake.@Nullable Call call;
     private final long madeNs = System.nanoTime();
+    private final AtomicInteger silentLooks = new AtomicInteger();
     private volatile State state;
 
     // Confined to the reading thread.
@@ -81,6 +83,16 @@ final class SealedConnection extends NioConnection {
     /** Whether the other end has sent a valid greeting, which may be a recording. */
     boolean hasGreeted() {
         return state == State.ANSWERED;
+    }
+
+    /** Whether the machine at the other end has not accepted the call yet. */
+    boolean isDialing() {
+        return channel.isConnectionPending();
+    }
+
+    /** Returns how often this method was called since the last frame arrived, including this call. */
+    int countSilence() {
+        return silentLooks.incrementAndGet();
     }
 
     long ageNs(long nowNs) {
@@ -185,6 +197,7 @@ final class SealedConnection extends NioConnection {
     }
 
     private void take(byte[] buffer, int offset, int length) throws Exception {
+        silentLooks.lazySet(0);
         switch (state) {
             case CALLED -> answer(Arrays.copyOfRange(buffer, offset, offset + length));
             case CALLING -> answered(Arrays.copyOfRange(buffer, offset, offset + length));

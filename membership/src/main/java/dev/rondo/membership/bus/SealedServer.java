@@ -56,6 +56,12 @@ final class SealedServer extends NioServer {
     /** Maximum time until a called node answers. It is longer than {@link Arrivals} waits for a node that hangs. */
     static final int ANSWER_TIMEOUT_MS = 15_000;
 
+    /** The time between two looks at all connections. */
+    private static final int LOOK_MS = 250;
+
+    /** A call may wait for the other machine during so many looks. */
+    static final int DIAL_LOOKS = 3;
+
     private static final Logger LOG = LoggerFactory.getLogger(SealedServer.class);
     private static final int MAX_SEND_BUFFERS = 256;
 
@@ -76,6 +82,7 @@ final class SealedServer extends NioServer {
     private final Strangers strangers;
     private final TimeScheduler timer;
     private @Nullable Future<?> watch;
+    private volatile int silentLooks; // 0: stalled connections stay
     private final RareWarning distrusted =
             new RareWarning(LOG, "connections closed that did not speak as the bus does");
 
@@ -120,7 +127,19 @@ final class SealedServer extends NioServer {
     @Override
     public synchronized void start() throws Exception {
         super.start();
-        watch = timer.scheduleWithFixedDelay(() -> closeSilent(System.nanoTime()), 1, 1, TimeUnit.SECONDS, false);
+        watch = timer.scheduleWithFixedDelay(
+                () -> closeSilent(System.nanoTime()), LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS, false);
+    }
+
+    /**
+     * Closes stalled connections from now on, so that the next message makes a new one. TCP doubles its pause after
+     * each lost packet, up to two minutes. So a link that was broken for a minute could stay unused for another one.
+     *
+     * <p>A connection is stalled if its call is not accepted within a second, or if nothing arrives for {@code
+     * silenceMs}. The looks of the timer count, and not the time, since a process that stood still has not read yet.
+     */
+    void closeStalledAfter(int silenceMs) {
+        silentLooks = (silenceMs + LOOK_MS - 1) / LOOK_MS;
     }
 
     @Override
@@ -172,11 +191,21 @@ final class SealedServer extends NioServer {
         }
     }
 
-    /** Closes connections that have not proven the secret in time. */
+    /** Closes connections that have not proven the secret in time, and stalled ones. */
     void closeSilent(long nowNs) {
         accepted.removeIf(SealedConnection::isClosed);
         accepted.forEach(each -> closeSilent(each, nowNs, PROOF_TIMEOUT_MS));
         conns.values().forEach(each -> closeSilent((SealedConnection) each, nowNs, ANSWER_TIMEOUT_MS));
+        if (silentLooks > 0) {
+            conns.values().forEach(each -> closeIfStalled((SealedConnection) each));
+        }
+    }
+
+    private void closeIfStalled(SealedConnection connection) {
+        int looks = connection.countSilence();
+        if (connection.isProven() ? looks > silentLooks : looks > DIAL_LOOKS && connection.isDialing()) {
+            closeConnection(connection);
+        }
     }
 
     private void closeSilent(SealedConnection connection, long nowNs, int timeoutMs) {

@@ -23,6 +23,7 @@ public final class SealedTransport extends BasicTCP {
     private final BrokenLinks broken = new BrokenLinks();
     private final RareWarning unreadable = new RareWarning(LOG, "bus messages dropped that no protocol here sends");
     private @Nullable BusKey key;
+    private int silenceMs;
     private volatile @Nullable SealedServer server;
 
     /** Called by JGroups. */
@@ -33,6 +34,11 @@ public final class SealedTransport extends BasicTCP {
     /** Sets the key that the nodes of the cluster share. */
     void key(BusKey shared) {
         key = shared;
+    }
+
+    /** Sets how long a connection may be silent before it is replaced. Heartbeats must come more often. */
+    void replaceConnectionsAfter(int ms) {
+        silenceMs = ms;
     }
 
     BrokenLinks brokenLinks() {
@@ -65,6 +71,7 @@ public final class SealedTransport extends BasicTCP {
                 .socketConnectionTimeout(sock_conn_timeout)
                 .tcpNodelay(tcp_nodelay)
                 .addConnectionListener(this);
+        made.closeStalledAfter(silenceMs);
         server = made;
         super.start();
     }

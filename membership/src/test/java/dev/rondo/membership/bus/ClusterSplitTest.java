@@ -44,14 +44,9 @@ class ClusterSplitTest {
     @Test
     @Timeout(120)
     void aNodeThatTheBusDoesNotBringBackJoinsAnew() throws IOException {
-        List<FakeServer> servers = cluster.startNodes(3);
-        eventually(() -> cluster.isSettled(servers, 1));
-        servers.forEach(s -> s.node.mayLoseASplit = true);
-        servers.forEach(s -> s.cluster().stopMerging());
+        List<FakeServer> servers = splitOffTheThirdForGood();
         FakeServer alone = servers.get(2);
         List<FakeServer> majority = servers.subList(0, 2);
-        majority.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));
-        eventually(() -> alone.table().members().size() == 1 && cluster.isSettled(majority, 1));
 
         majority.forEach(s -> assertTrue(alone.cluster().healLink(s.id())));
         await().atMost(Duration.ofSeconds(80)).until(() -> cluster.isSettled(servers, 1));
@@ -61,14 +56,9 @@ class ClusterSplitTest {
     /** Raft goes on between nodes that have no common view. */
     @Test
     void aNodeOutsideTheViewIsReachedAfterItHasJoinedAnew() throws IOException {
-        List<FakeServer> servers = cluster.startNodes(3);
-        eventually(() -> cluster.isSettled(servers, 1));
-        servers.forEach(s -> s.node.mayLoseASplit = true);
-        servers.forEach(s -> s.cluster().stopMerging());
+        List<FakeServer> servers = splitOffTheThirdForGood();
         FakeServer alone = servers.get(2);
         List<FakeServer> majority = servers.subList(0, 2);
-        majority.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));
-        eventually(() -> alone.table().members().size() == 1 && cluster.isSettled(majority, 1));
         FakeServer other = servers.get(servers.get(0).cluster().isCoordinator() ? 1 : 0);
         other.cluster().rejoin();
         majority.forEach(s -> alone.cluster().healLink(s.id()));
@@ -81,5 +71,18 @@ class ClusterSplitTest {
                             alone.cluster().sendAnywhere(other.id(), news, 0, 1, false);
                             return !alone.messages.isEmpty() && !other.messages.isEmpty();
                         });
+    }
+
+    /** Starts three nodes whose bus merges no views, and cuts off the last one. */
+    private List<FakeServer> splitOffTheThirdForGood() throws IOException {
+        List<FakeServer> servers = cluster.startNodes(3);
+        eventually(() -> cluster.isSettled(servers, 1));
+        servers.forEach(s -> s.node.mayLoseASplit = true);
+        servers.forEach(s -> s.cluster().stopMerging());
+        FakeServer alone = servers.get(2);
+        List<FakeServer> majority = servers.subList(0, 2);
+        majority.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));
+        eventually(() -> alone.table().members().size() == 1 && cluster.isSettled(majority, 1));
+        return servers;
     }
 }

@@ -10,6 +10,7 @@ import dev.rondo.membership.bus.Handshake.Refusal;
 import java.io.DataInput;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,6 +155,45 @@ class SealedServerTest {
             assertTrue(node.server.connectionEstablishedTo(place));
             node.server.closeSilent(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SealedServer.ANSWER_TIMEOUT_MS));
             assertFalse(node.server.connectionEstablishedTo(place));
+        }
+    }
+
+    @Test
+    void aSilentConnectionIsReplacedAndABusyOneIsNot() throws Exception {
+        Port node = open("s3cret");
+        Port silent = open("s3cret");
+        Port busy = open("s3cret");
+        node.server.closeStalledAfter(2000);
+        node.send(silent, 1, 100);
+        node.send(busy, 1, 100);
+        await().until(() -> silent.heard.contains(1) && busy.heard.contains(1));
+
+        await().until(() -> {
+            busy.send(node, 1, 100);
+            assertTrue(node.server.connectionEstablishedTo(busy.server.address()));
+            return !node.server.connectionEstablishedTo(silent.server.address());
+        });
+        await().until(() -> {
+            node.send(silent, 2, 100);
+            return silent.heard.contains(2);
+        });
+    }
+
+    /** Linux drops the packets of a call while the queue of a listener is full, as a broken link does. */
+    @Test
+    void aCallThatReachesNobodyIsGivenUpAtOnce() throws Exception {
+        Port node = open("s3cret");
+        node.server.closeStalledAfter(60_000);
+        try (ServerSocket full = new ServerSocket(0, 1, HERE);
+                Socket first = new Socket(HERE, full.getLocalPort());
+                Socket second = new Socket(HERE, full.getLocalPort())) {
+            assertTrue(first.isConnected() && second.isConnected());
+            node.server.send(new IpAddress(HERE, full.getLocalPort()), new byte[10], 0, 10);
+            assertEquals(1, node.server.getNumConnections());
+            for (int look = 0; look <= SealedServer.DIAL_LOOKS; look++) {
+                node.server.closeSilent(System.nanoTime());
+            }
+            assertEquals(0, node.server.getNumConnections());
         }
     }
 

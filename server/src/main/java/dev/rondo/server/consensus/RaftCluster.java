@@ -42,6 +42,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -455,9 +456,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
+    /** After a split, the groups find each other seconds before the bus has one view again. So callers count, too. */
     private void sendToAll(Lane.Kind kind, byte[] body) {
-        members().stream()
-                .map(Member::id)
+        Stream.concat(members().stream().map(Member::id), roster.callers(SILENT_NS).stream())
+                .distinct()
                 .filter(id -> !id.equals(service.self().id()))
                 .forEach(id -> send(id, kind, body));
     }
@@ -522,7 +524,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case RAFT -> {
                     GroupHost running = host;
                     if (running != null) {
-                        roster.met(from); // it may lead groups before it was announced as a member
+                        roster.called(from);
                         running.receive(PacketCodec.decode(body));
                     }
                 }

@@ -41,6 +41,9 @@ final class Roster {
     /** When each node last said that it retires. It counts again if it is still heard {@link #RETIRING_NS} later. */
     private final Map<Long, Long> retiredNs = new HashMap<>();
 
+    /** When each node last sent a message of a group to this one. */
+    private final Map<NodeId, Long> calledNs = new HashMap<>();
+
     private final long startedNs;
     private final @Nullable Leader[] leaders = new Leader[SlotGroups.GROUPS];
 
@@ -58,6 +61,20 @@ final class Roster {
     /** Notes a node of the cluster, from which this one may never hear itself. */
     synchronized void met(NodeId node) {
         nodes.put(number(node), node);
+    }
+
+    /** Notes a message of a group. Its sender may lead groups before it was announced as a member. */
+    synchronized void called(NodeId from) {
+        if (calledNs.put(from, nanoTime.getAsLong()) == null) {
+            met(from);
+        }
+    }
+
+    /** The nodes that have sent a message of a group within the last {@code maxAgeNs} nanoseconds. */
+    synchronized List<NodeId> callers(long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        calledNs.values().removeIf(atNs -> nowNs - atNs > maxAgeNs);
+        return List.copyOf(calledNs.keySet());
     }
 
     /** Takes news of a node, which can be this one. */

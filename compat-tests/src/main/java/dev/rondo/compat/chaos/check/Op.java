@@ -23,6 +23,8 @@ final class Op {
     Status status = Status.PENDING;
     /** The node that answered. */
     int node = -1;
+    /** Why the write was not acknowledged; empty if it was. */
+    String trouble = "";
     /** Whether the write is known to be lost. */
     boolean lost;
 

@@ -1,7 +1,10 @@
 package dev.rondo.compat.chaos.check;
 
 import dev.rondo.compat.chaos.fault.Fault;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * The registers that the probes write, each in its own range of slots. They show when the slots accept writes.
@@ -30,14 +33,35 @@ public final class Probes {
 
     /** The longest time in ms from the end of the fault until a probe got a write accepted. */
     double servedAgainMs(Fault fault) {
-        long endNs = fault.endNs();
-        return logs.stream()
-                .mapToDouble(log -> log.ops().stream()
-                        .filter(op -> op.isAcknowledged() && op.endNs >= endNs)
-                        .findFirst()
-                        .map(op -> (op.endNs - endNs) / 1e6)
-                        .orElse(Double.POSITIVE_INFINITY))
-                .max()
-                .orElse(0);
+        return logs.stream().mapToDouble(log -> servedAgainMs(log, fault)).max().orElse(0);
+    }
+
+    private static double servedAgainMs(KeyLog log, Fault fault) {
+        return log.ops().stream()
+                .filter(op -> op.isAcknowledged() && op.endNs >= fault.endNs())
+                .findFirst()
+                .map(op -> (op.endNs - fault.endNs()) / 1e6)
+                .orElse(Double.POSITIVE_INFINITY);
+    }
+
+    /** What the slowest probe was told after the end of the fault: the first of each run of equal answers. */
+    String slowestAfter(Fault fault) {
+        KeyLog slowest = Collections.max(logs, Comparator.comparingDouble(log -> servedAgainMs(log, fault)));
+        StringJoiner text = new StringJoiner(", ");
+        String last = "";
+        for (Op op : slowest.ops()) {
+            if (op.status == Op.Status.PENDING || op.endNs < fault.endNs()) {
+                continue;
+            }
+            String answer = (op.isAcknowledged() ? "OK" : op.trouble) + " at node " + op.node;
+            if (!answer.equals(last)) {
+                text.add(answer + " after " + (op.endNs - fault.endNs()) / 1_000_000 + " ms");
+            }
+            if (op.isAcknowledged()) {
+                break;
+            }
+            last = answer;
+        }
+        return text.toString();
     }
 }

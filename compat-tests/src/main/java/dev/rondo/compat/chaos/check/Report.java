@@ -20,6 +20,8 @@ public record Report(
         Verdict verdict,
         Probes probes,
         Map<String, Integer> complaints) {
+    /** If service takes longer to return after a fault, the report says what the clients were told. */
+    private static final int SLOW_MS = 2000;
 
     /** Whether a node logged an error. */
     public boolean hasErrors() {
@@ -121,6 +123,9 @@ public record Report(
         faults.forEach(fault -> longest.merge(fault.kind(), Math.round(probes.servedAgainMs(fault)), Math::max));
         line(text, "from the end of a fault until all probes were served:");
         longest.forEach((kind, ms) -> line(text, "  %s: max %d ms", kind.words(), ms));
+        faults.stream()
+                .filter(fault -> probes.servedAgainMs(fault) > SLOW_MS)
+                .forEach(fault -> line(text, "  slow after %s: %s", fault, probes.slowestAfter(fault)));
     }
 
     private static double longestGapMs(List<Op> accepted, Fault fault) {

@@ -112,6 +112,7 @@ final class Worker implements AutoCloseable {
         op.endNs = System.nanoTime();
         op.node = answer.node();
         op.status = answer.status();
+        op.trouble = answer.trouble();
         if (!answer.isAcknowledged()) {
             history.trouble(answer.trouble());
         }

@@ -36,6 +36,7 @@ final class DiskBench implements Callable<Integer> {
     /** Enough for a whole rewrite, and for a cycle of the JVM's collector: a shorter run may or may not meet one. */
     private static final int LONG_REQUESTS = 3_000_000;
 
+    private static final int TIMEOUT_S = 900;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int DEPTH = 4;
     /** Growth of the memory that counts as none. */
@@ -134,7 +135,7 @@ final class DiskBench implements Callable<Integer> {
         figures.add("of which loading, s", loadSeconds(server));
     }
 
-    /** Compares two runs of equal length. The second has one rewrite after the other, from the first under load on. */
+    /** Compares two runs of equal length. During the second one, rewrites follow each other without a pause. */
     private void measureRewrites(ServerProcess server, Figures figures) {
         writeUntilMemoryIsStable(server);
         double usualMs = write(server, LONG_REQUESTS).p99Ms();
@@ -150,7 +151,7 @@ final class DiskBench implements Callable<Integer> {
         figures.add("p99 with appendfsync everysec, ms", usualMs);
         figures.add("p99 during rewrites, ms", rewritingMs);
         figures.add(P99_RATIO, rewritingMs / usualMs);
-        figures.add("most memory during a rewrite / before", most / before);
+        figures.add("most memory during the first rewrite / before", most / before);
     }
 
     /** The time that the server has logged for its last load. */
@@ -175,7 +176,8 @@ final class DiskBench implements Callable<Integer> {
     }
 
     private Measurement write(ServerProcess server, int requests) {
-        return new RedisBenchmark(CLIENTS, dataBytes, keys).run(server.port(), false, "SET", DEPTH, requests);
+        return new RedisBenchmark(CLIENTS, dataBytes, keys, TIMEOUT_S)
+                .run(server.port(), false, "SET", DEPTH, requests);
     }
 
     /** A young JVM takes more memory in steps, with or without a rewrite. */

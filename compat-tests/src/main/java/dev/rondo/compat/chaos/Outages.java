@@ -149,6 +149,7 @@ final class Outages implements Callable<Integer> {
                     violations.addAll(OutageClient.check(clients, order.get(1).port()));
                     order.get(0).awaitPong();
                 } else {
+                    victims.forEach(ServerProcess::awaitPong); // fails at once if a node refuses its files
                     cluster.awaitOk();
                     violations.addAll(
                             OutageClient.check(clients, cluster.anyNode().port()));

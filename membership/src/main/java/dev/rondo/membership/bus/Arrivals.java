@@ -31,6 +31,8 @@ final class Arrivals {
     static final int MAX_ROUNDS = 200;
     /** Number of silent rounds after which a node that accepts no connections counts as gone. */
     static final int LOST_ROUNDS = 10;
+    /** The bus replaces a silent connection. So a node still counts as connected for this number of rounds. */
+    static final int REDIAL_ROUNDS = 4;
 
     /**
      * A node that this one has met. It is either starting too, or a stranger, which is a node of another cluster.
@@ -60,6 +62,7 @@ final class Arrivals {
     private final int patience;
     private final Predicate<PhysicalAddress> takesConnections;
     private final Map<PhysicalAddress, Sign> met = new HashMap<>();
+    private final Map<PhysicalAddress, Integer> lastConnectedRounds = new HashMap<>();
     private int round;
 
     /**
@@ -87,11 +90,12 @@ final class Arrivals {
         heard.forEach(contact -> met.put(contact.place, new Sign(contact, round)));
         met.entrySet().removeIf(each -> {
             int silentFor = round - each.getValue().round;
-            return silentFor > (takesConnections.test(each.getKey()) ? MAX_ROUNDS : LOST_ROUNDS);
+            return silentFor > (isConnected(each.getKey()) ? MAX_ROUNDS : LOST_ROUNDS);
         });
         boolean isSomebodyMissing = round < patience && met.size() < seeds;
-        boolean isSomebodySilent = round < MAX_ROUNDS
-                && places.stream().anyMatch(place -> !met.containsKey(place) && takesConnections.test(place));
+        List<PhysicalAddress> connected =
+                places.stream().filter(this::isConnected).toList();
+        boolean isSomebodySilent = round < MAX_ROUNDS && !met.keySet().containsAll(connected);
         if (isSomebodyMissing || isSomebodySilent) {
             return Verdict.ASK_AGAIN;
         }
@@ -103,6 +107,14 @@ final class Arrivals {
             }
         }
         return rivals.stream().allMatch(each -> self.compareTo(each.node) < 0) ? Verdict.BEGIN : Verdict.ASK_AGAIN;
+    }
+
+    private boolean isConnected(PhysicalAddress place) {
+        if (takesConnections.test(place)) {
+            lastConnectedRounds.put(place, round);
+        }
+        Integer last = lastConnectedRounds.get(place);
+        return last != null && round - last <= REDIAL_ROUNDS;
     }
 
     /** The nodes met that belong to the same cluster as this one. */

@@ -29,8 +29,8 @@ final class ClusterIds {
     private final Map<Long, BitSet> served = new HashMap<>();
 
     private final Map<Long, Integer> running = new HashMap<>();
-    /** The clusters with members that {@linkplain #waits wait}. */
-    private final Set<Long> waiting = new HashSet<>();
+    /** The clusters that wait with copies from disk for slots that another cluster serves. */
+    private final Set<Long> endangered = new HashSet<>();
 
     ClusterIds(List<SlotReport> reports, SlotTable newest) {
         this.newest = newest;
@@ -42,7 +42,7 @@ final class ClusterIds {
             }
         }
         if (served.size() > 1) {
-            reports.stream().filter(this::waits).map(this::idOf).forEach(waiting::add);
+            reports.stream().filter(this::isEndangered).map(this::idOf).forEach(endangered::add);
         }
     }
 
@@ -54,21 +54,21 @@ final class ClusterIds {
     }
 
     /**
-     * The cluster that goes on: one that does not wait, then the one that serves the most slots, and then the one with
-     * the most members. If all members have just started, it is that of the newest table. 0 if there is none.
+     * The cluster that goes on: one that is not endangered, then the one that serves the most slots, and then the one
+     * with the most members. If all members have just started, it is that of the newest table. 0 if there is none.
      */
     long winner() {
         return served.keySet().stream()
-                .max(Comparator.<Long, Boolean>comparing(id -> !waiting.contains(id))
+                .max(Comparator.<Long, Boolean>comparing(id -> !endangered.contains(id))
                         .thenComparingInt(id -> served.get(id).cardinality())
                         .thenComparingInt(running::get)
                         .thenComparingLong(id -> id))
                 .orElse(newest.clusterId());
     }
 
-    /** Whether a node of another cluster than the winner {@linkplain #waits waits}. */
+    /** Whether a node of another cluster than the winner {@linkplain #awaited waits} for a slot. */
     boolean isForeign(SlotReport report) {
-        return isLoser(report) && waits(report);
+        return isLoser(report) && awaited(report).findAny().isPresent();
     }
 
     /** Whether a node comes from another cluster than the winner. */
@@ -77,10 +77,14 @@ final class ClusterIds {
         return id != 0 && winner() != 0 && id != winner();
     }
 
-    /** Whether a node has a copy from disk of a slot that its own cluster does not serve. */
-    private boolean waits(SlotReport report) {
+    private boolean isEndangered(SlotReport report) {
+        return awaited(report).anyMatch(slot -> served.values().stream().anyMatch(slots -> slots.get(slot)));
+    }
+
+    /** The slots of which a node has a copy from disk, and which its own cluster does not serve. */
+    private IntStream awaited(SlotReport report) {
         RestoredCopies copies = report.holdings().restored();
         BitSet merged = served.getOrDefault(idOf(report), new BitSet());
-        return IntStream.range(0, SlotTable.SLOTS).anyMatch(slot -> copies.has(slot) && !merged.get(slot));
+        return IntStream.range(0, SlotTable.SLOTS).filter(slot -> copies.has(slot) && !merged.get(slot));
     }
 }

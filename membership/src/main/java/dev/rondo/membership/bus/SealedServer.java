@@ -59,7 +59,7 @@ final class SealedServer extends NioServer {
     /** The time between two looks at all connections. */
     private static final int LOOK_MS = 250;
 
-    /** A call may wait for the other machine during so many looks. */
+    /** A TCP connect is given up if it is still pending after this number of looks. */
     static final int DIAL_LOOKS = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(SealedServer.class);
@@ -82,7 +82,7 @@ final class SealedServer extends NioServer {
     private final Strangers strangers;
     private final TimeScheduler timer;
     private @Nullable Future<?> watch;
-    private volatile int silentLooks; // 0: stalled connections stay
+    private volatile int maxSilentLooks; // 0: stalled connections stay
     private final RareWarning distrusted =
             new RareWarning(LOG, "connections closed that did not speak as the bus does");
 
@@ -136,10 +136,10 @@ final class SealedServer extends NioServer {
      * each lost packet, up to two minutes. So a link that was broken for a minute could stay unused for another one.
      *
      * <p>A connection is stalled if its call is not accepted within a second, or if nothing arrives for {@code
-     * silenceMs}. The looks of the timer count, and not the time, since a process that stood still has not read yet.
+     * silenceMs}. Silence is counted in looks, not in time. So a paused process closes no connection with unread data.
      */
     void closeStalledAfter(int silenceMs) {
-        silentLooks = (silenceMs + LOOK_MS - 1) / LOOK_MS;
+        maxSilentLooks = (silenceMs + LOOK_MS - 1) / LOOK_MS;
     }
 
     @Override
@@ -196,14 +196,14 @@ final class SealedServer extends NioServer {
         accepted.removeIf(SealedConnection::isClosed);
         accepted.forEach(each -> closeSilent(each, nowNs, PROOF_TIMEOUT_MS));
         conns.values().forEach(each -> closeSilent((SealedConnection) each, nowNs, ANSWER_TIMEOUT_MS));
-        if (silentLooks > 0) {
+        if (maxSilentLooks > 0) {
             conns.values().forEach(each -> closeIfStalled((SealedConnection) each));
         }
     }
 
     private void closeIfStalled(SealedConnection connection) {
         int looks = connection.countSilence();
-        if (connection.isProven() ? looks > silentLooks : looks > DIAL_LOOKS && connection.isDialing()) {
+        if (connection.isProven() ? looks > maxSilentLooks : looks > DIAL_LOOKS && connection.isDialing()) {
             closeConnection(connection);
         }
     }

@@ -103,4 +103,15 @@ class ArrivalsTest {
         assertEquals(Verdict.ASK_AGAIN, after(2 * PATIENCE, arrivals, stranger(1, false)));
         assertEquals(Verdict.GIVE_UP, after(1, arrivals, stranger(1, true)));
     }
+
+    @Test
+    void aSeedThatHangsIsAwaitedWhileItsConnectionIsReplaced() {
+        Arrivals arrivals = arrivalsOf(2);
+        listening.add(place1);
+        after(1, arrivals, starting(1));
+        assertEquals(Verdict.ASK_AGAIN, after(40, arrivals));
+        listening.clear();
+        assertEquals(Verdict.ASK_AGAIN, after(Arrivals.REDIAL_ROUNDS, arrivals));
+        assertEquals(Verdict.BEGIN, after(1, arrivals));
+    }
 }

@@ -406,6 +406,21 @@ class CoordinatorTest {
     }
 
     @Test
+    void aClusterThatWaitsForSomeSlotsWinsAgainstOneThatServesNone() {
+        SlotTable.Builder most = SlotTable.builder(200, List.of(b));
+        IntStream.range(1, SlotTable.SLOTS).forEach(slot -> most.owners(slot, List.of(b.id())));
+        BitSet onDisk = new BitSet();
+        onDisk.set(0);
+        Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
+        coordinator.lead(1, both, 0);
+        answerRunning(coordinator, a, SlotTable.builder(100, List.of(a)).build().numbered(5, 100), new BitSet());
+        answerRunning(coordinator, b, most.build().numbered(6, 200), onDisk);
+        Coordinator.Step step = coordinator.step(0);
+        assertEquals(Set.of(), step.refuse().keySet());
+        assertEquals(6, published(step).clusterId());
+    }
+
+    @Test
     void theTableOfARefusedNodeChangesNothing() {
         SlotTable own = ownedBy(5, 100, a).with(settingOfReplicas("1"));
         Coordinator coordinator = coordinator(alone(), own);

@@ -456,9 +456,12 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
-    /** After a split, the groups find each other seconds before the bus has one view again. So callers count, too. */
+    /**
+     * Sends to all members, and to nodes that have recently sent a Raft message. After a split, Raft messages resume
+     * seconds before the bus merges its views.
+     */
     private void sendToAll(Lane.Kind kind, byte[] body) {
-        Stream.concat(members().stream().map(Member::id), roster.callers(SILENT_NS).stream())
+        Stream.concat(members().stream().map(Member::id), roster.recentRaftSenders(SILENT_NS).stream())
                 .distinct()
                 .filter(id -> !id.equals(service.self().id()))
                 .forEach(id -> send(id, kind, body));
@@ -524,7 +527,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case RAFT -> {
                     GroupHost running = host;
                     if (running != null) {
-                        roster.called(from);
+                        roster.sentRaftMessage(from);
                         running.receive(PacketCodec.decode(body));
                     }
                 }

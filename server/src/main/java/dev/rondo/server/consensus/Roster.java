@@ -42,7 +42,7 @@ final class Roster {
     private final Map<Long, Long> retiredNs = new HashMap<>();
 
     /** When each node last sent a message of a group to this one. */
-    private final Map<NodeId, Long> calledNs = new HashMap<>();
+    private final Map<NodeId, Long> raftMessageNs = new HashMap<>();
 
     private final long startedNs;
     private final @Nullable Leader[] leaders = new Leader[SlotGroups.GROUPS];
@@ -64,17 +64,17 @@ final class Roster {
     }
 
     /** Notes a message of a group. Its sender may lead groups before it was announced as a member. */
-    synchronized void called(NodeId from) {
-        if (calledNs.put(from, nanoTime.getAsLong()) == null) {
+    synchronized void sentRaftMessage(NodeId from) {
+        if (raftMessageNs.put(from, nanoTime.getAsLong()) == null) {
             met(from);
         }
     }
 
     /** The nodes that have sent a message of a group within the last {@code maxAgeNs} nanoseconds. */
-    synchronized List<NodeId> callers(long maxAgeNs) {
+    synchronized List<NodeId> recentRaftSenders(long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
-        calledNs.values().removeIf(atNs -> nowNs - atNs > maxAgeNs);
-        return List.copyOf(calledNs.keySet());
+        raftMessageNs.values().removeIf(atNs -> nowNs - atNs > maxAgeNs);
+        return List.copyOf(raftMessageNs.keySet());
     }
 
     /** Takes news of a node, which can be this one. */

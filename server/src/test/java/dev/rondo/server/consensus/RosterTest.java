@@ -285,4 +285,15 @@ class RosterTest {
         roster.heard(TWO, news(TWO));
         assertTrue(roster.mayHearMajority(0, MAX_AGE_NS));
     }
+
+    @Test
+    void theSenderOfARaftMessageIsKnownAndCountsAsRecentForAWhile() {
+        roster.sentRaftMessage(ONE);
+        nowNs += MAX_AGE_NS;
+        roster.sentRaftMessage(TWO);
+        assertEquals(Set.of(ONE, TWO), Set.copyOf(roster.recentRaftSenders(MAX_AGE_NS)));
+        nowNs += MS;
+        assertEquals(List.of(TWO), roster.recentRaftSenders(MAX_AGE_NS));
+        assertEquals(ONE, roster.node(member(ONE)));
+    }
 }

@@ -73,6 +73,21 @@ class JudgeTest {
         assertTrue(words.contains("a slot accepted no write for 11000 ms"), words);
     }
 
+    @Test
+    void theReportSaysWhatTheSlowestProbeWasTold() {
+        Fault fault = new Fault(1, FaultKind.HALVES, 0);
+        fault.ends(10 * SECOND_NS);
+        KeyLog slow = probe(5 * SECOND_NS, 11 * SECOND_NS, 12 * SECOND_NS, 13 * SECOND_NS, 14 * SECOND_NS);
+        slow.ops().forEach(op -> op.node = 2);
+        for (Op op : slow.ops().subList(1, 3)) {
+            op.status = Op.Status.REFUSED;
+            op.trouble = "CLUSTERDOWN";
+        }
+        assertEquals(
+                "CLUSTERDOWN at node 2 after 1000 ms, OK at node 2 after 3000 ms",
+                new Probes(List.of(probe(11 * SECOND_NS), slow)).slowestAfter(fault));
+    }
+
     /** A register with writes that were acknowledged at these times. */
     private static KeyLog probe(long... acknowledgedNs) {
         KeyLog log = new KeyLog(KeyLog.Kind.REGISTER, "probe");

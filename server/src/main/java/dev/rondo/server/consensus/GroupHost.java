@@ -239,7 +239,7 @@ final class GroupHost implements AutoCloseable {
                         group,
                         wanted,
                         roster.candidates(group, REPLACE_NS),
-                        maySettle ? roster.ready(group, FRESH_NS) : List.of());
+                        maySettle ? roster.steady(group, FRESH_NS) : List.of());
             }
         }
         if (nowNs - lookedAtNs > LOOK_NS) {

@@ -25,8 +25,11 @@ final class Roster {
     /** A node that leaves says so several times within this time. */
     private static final long RETIRING_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The newest message of a node. */
-    private record Heard(News news, long atNs) {}
+    /** A node that was silent for longer gets as much time to recover. */
+    static final long RECOVERY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The newest message of a node, and when the node has recovered from its last silence. */
+    private record Heard(News news, long atNs, long recoveredNs) {}
 
     /** The last known leader of a group, and when it has said that it leads. */
     private record Leader(long term, long node, List<Long> others, long atNs) {}
@@ -80,7 +83,9 @@ final class Roster {
     /** Takes news of a node, which can be this one. */
     synchronized void heard(NodeId from, News news) {
         long nowNs = nanoTime.getAsLong();
-        heard.put(from, new Heard(news, nowNs));
+        Heard last = heard.getOrDefault(from, new Heard(news, nowNs, nowNs));
+        heard.put(
+                from, new Heard(news, nowNs, nowNs - last.atNs > RECOVERY_NS ? nowNs + RECOVERY_NS : last.recoveredNs));
         nodes.put(number(from), from);
         if (news.member() != null) {
             seenNs.put(number(from), nowNs);
@@ -252,6 +257,20 @@ final class Roster {
      */
     synchronized List<MemberId> ready(int group, long maxAgeNs) {
         return members(group, maxAgeNs, news -> news.hasLoaded(group));
+    }
+
+    /**
+     * As {@link #ready}, without nodes that have just returned from a silence. Such a node may not know yet that it has
+     * lost its groups, and that it must load their states again.
+     */
+    synchronized List<MemberId> steady(int group, long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        return ready(group, maxAgeNs).stream()
+                .filter(member -> {
+                    Heard last = heard.get(nodes.get(member.node()));
+                    return last != null && nowNs - last.recoveredNs >= 0;
+                })
+                .toList();
     }
 
     /** The node of a member; null if it was never heard. */

@@ -296,4 +296,18 @@ class RosterTest {
         assertEquals(List.of(TWO), roster.recentRaftSenders(MAX_AGE_NS));
         assertEquals(ONE, roster.node(member(ONE)));
     }
+
+    @Test
+    void aNodeThatReturnsFromASilenceIsNotSteadyAtOnce() {
+        News loaded = new News("cluster", member(ONE), List.of(), -1, List.of());
+        roster.heard(ONE, loaded);
+        assertEquals(List.of(member(ONE)), roster.steady(0, MAX_AGE_NS));
+        nowNs += Roster.RECOVERY_NS + MS;
+        roster.heard(ONE, loaded);
+        assertEquals(List.of(member(ONE)), roster.ready(0, MAX_AGE_NS));
+        assertEquals(List.of(), roster.steady(0, MAX_AGE_NS));
+        nowNs += Roster.RECOVERY_NS;
+        roster.heard(ONE, loaded);
+        assertEquals(List.of(member(ONE)), roster.steady(0, MAX_AGE_NS));
+    }
 }

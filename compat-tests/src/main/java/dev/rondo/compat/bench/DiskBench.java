@@ -197,7 +197,7 @@ final class DiskBench implements Callable<Integer> {
         String info;
         do {
             LockSupport.parkNanos(POLL_NS);
-            most = Math.max(most, server.residentBytes());
+            most = Math.max(most, (double) server.residentBytes());
             info = server.ask("INFO", "persistence").asText();
         } while (!info.contains("aof_enabled:1")
                 || !info.contains("aof_rewrite_in_progress:0")

@@ -231,6 +231,11 @@ public final class Holdings {
         return (BitSet) inSync.clone();
     }
 
+    /** The slots that are primary, in sync, outdated or unmerged, as a new set. */
+    public BitSet held() {
+        return BitSet.valueOf(held);
+    }
+
     /** The sequence number of a held slot; -1 when the slot is not held. */
     public long seq(int slot) {
         int at = find(slot);

@@ -49,6 +49,25 @@ class CrossSlotRequestsTest {
         assertEquals("1", client.call("GET", "b"));
     }
 
+    /** Two slots would be two entries in two logs, and a crash could keep only one of them. */
+    @Test
+    void aScriptWritesToOneSlotUnlessItsRequestNamesSeveral() {
+        String script = "redis.call('SET', 'a', ARGV[1]) return redis.call('SET', 'b', ARGV[1])";
+        String refusal = "ERR Script attempted to access keys that do not hash to the same slot";
+        expectError(refusal, client.call("EVAL", script, "1", "a", "1"));
+        assertEquals(0L, client.call("EXISTS", "b"));
+
+        client.call("MULTI");
+        client.call("SET", "a", "2");
+        client.call("EVAL", "return redis.call('SET', 'b', '2')", "0");
+        expectError(refusal, assertInstanceOf(List.class, client.call("EXEC")).get(1));
+        assertEquals(0L, client.call("EXISTS", "b"));
+
+        assertEquals("OK", client.call("EVAL", script, "2", "a", "b", "3"));
+        assertEquals("OK", client.call("EVAL", "return redis.call('SET', 'c', redis.call('GET', 'b'))", "0"));
+        assertEquals("3", client.call("GET", "c"));
+    }
+
     @Test
     void theReplicaPortWritesNothing() {
         try (WireClient reader = WireClient.to(replicaPort)) {

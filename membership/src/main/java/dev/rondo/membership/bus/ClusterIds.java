@@ -29,7 +29,9 @@ final class ClusterIds {
     private final Map<Long, BitSet> served = new HashMap<>();
 
     private final Map<Long, Integer> running = new HashMap<>();
-    /** The clusters that wait with copies from disk for slots that another cluster serves. */
+    /** For each of these clusters: the slots that its members serve, or could serve from a copy in memory. */
+    private final Map<Long, BitSet> held = new HashMap<>();
+    /** The clusters that wait with copies from disk for slots that another cluster holds. */
     private final Set<Long> endangered = new HashSet<>();
 
     ClusterIds(List<SlotReport> reports, SlotTable newest) {
@@ -38,6 +40,8 @@ final class ClusterIds {
             long id = idOf(report);
             if (report.epoch() > 0 && id != 0) {
                 served.computeIfAbsent(id, key -> new BitSet()).or(report.primary());
+                held.computeIfAbsent(id, key -> new BitSet())
+                        .or(report.holdings().held());
                 running.merge(id, 1, Integer::sum);
             }
         }
@@ -78,7 +82,9 @@ final class ClusterIds {
     }
 
     private boolean isEndangered(SlotReport report) {
-        return awaited(report).anyMatch(slot -> served.values().stream().anyMatch(slots -> slots.get(slot)));
+        BitSet ofOthers = new BitSet();
+        held.keySet().stream().filter(id -> id != idOf(report)).map(held::get).forEach(ofOthers::or);
+        return awaited(report).anyMatch(ofOthers::get);
     }
 
     /** The slots of which a node has a copy from disk, and which its own cluster does not serve. */

@@ -421,6 +421,25 @@ class CoordinatorTest {
     }
 
     @Test
+    void aClusterThatWaitsForASlotKeepsItsDataFromAForeignReplica() {
+        SlotTable.Builder most = SlotTable.builder(200, List.of(b));
+        IntStream.range(1, SlotTable.SLOTS).forEach(slot -> most.owners(slot, List.of(b.id())));
+        BitSet first = new BitSet();
+        first.set(0);
+        SlotTable foreign = SlotTable.builder(100, List.of(a, c))
+                .owners(0, List.of(c.id(), a.id()))
+                .build()
+                .numbered(5, 100);
+        Holdings replica = Holdings.of(new BitSet(), first, slot -> 1);
+        Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
+        coordinator.lead(1, both, 0);
+        SlotReport report = new SlotReport(a, 100, foreign, replica, ClusterSettings.NONE, 5);
+        coordinator.report(Identity.of(a), report, coordinator.round(), ++number, 0);
+        answerRunning(coordinator, b, most.build().numbered(6, 200), first);
+        assertEquals(Set.of(Identity.of(b)), coordinator.step(0).refuse().keySet());
+    }
+
+    @Test
     void theTableOfARefusedNodeChangesNothing() {
         SlotTable own = ownedBy(5, 100, a).with(settingOfReplicas("1"));
         Coordinator coordinator = coordinator(alone(), own);

@@ -48,6 +48,14 @@ public interface CommitMode {
         return null;
     }
 
+    /**
+     * Whether a script may write to several slots that its request does not name. Each slot is committed by itself, so a
+     * mode that promises "all or nothing" must not allow this.
+     */
+    default boolean allowsStrayWrites() {
+        return true;
+    }
+
     /** Whether the (locked) slot may be written to. */
     default boolean mayWrite(Slot slot) {
         int least = rules().minReplicas();

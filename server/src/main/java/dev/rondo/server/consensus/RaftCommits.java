@@ -138,6 +138,11 @@ final class RaftCommits implements CommitMode {
     }
 
     @Override
+    public boolean allowsStrayWrites() {
+        return false;
+    }
+
+    @Override
     public long maxRequestBytes() {
         return maxRequestBytes;
     }

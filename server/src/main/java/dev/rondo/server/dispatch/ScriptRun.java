@@ -54,6 +54,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private final KeptSlots kept = new KeptSlots(this);
     private final SlotLocks locks = new SlotLocks();
     private @Nullable Slot home; // in a cluster, the first slot with keys that the script has touched
+    private @Nullable Slot written; // the slot of the last write
     private boolean isLocal = true; // the script has touched no other slot
     private boolean hasStrayed;
     private volatile @Nullable Slot awaited;
@@ -382,7 +383,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
                 return NOT_HERE;
             }
             boolean crosses = home != null && home != first;
-            if (crosses && !mayCrossSlots) {
+            boolean writesAnother = spec.is(Flag.WRITE) && written != null && written != first;
+            if (crosses && !mayCrossSlots || writesAnother && !runner.allowsStrayWrites()) {
                 return OTHER_SLOT;
             }
             isLocal &= !crosses;
@@ -403,6 +405,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         }
         runner.execute(spec, command, reply, locks);
         if (spec.is(Flag.WRITE)) {
+            written = first;
             writtenBytes += ObjectSize.ofArrays(command);
         }
         return null;

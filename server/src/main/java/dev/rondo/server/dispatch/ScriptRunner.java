@@ -589,6 +589,11 @@ public final class ScriptRunner {
         return node.commitMode().mayWrite(slot);
     }
 
+    /** Whether a script may write to several slots that its request does not name. */
+    boolean allowsStrayWrites() {
+        return node.commitMode().allowsStrayWrites();
+    }
+
     /** Whether the log of the locked slot is full. */
     boolean refusesWrite(Slot slot) {
         return node.commitMode().refusesWrite(slot);

@@ -112,6 +112,7 @@ public final class Scheduler implements Agenda {
                 cluster.fillDisk(victim);
                 pause(1000, 5000);
                 cluster.freeDisk(victim);
+                pause(2000); // a node whose write has just failed is still stopping
                 if (cluster.hasEnded(victim)) {
                     cluster.restart(victim);
                 }

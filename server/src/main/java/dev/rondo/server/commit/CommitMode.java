@@ -49,8 +49,8 @@ public interface CommitMode {
     }
 
     /**
-     * Whether a script may write to several slots that its request does not name. Each slot is committed by itself, so a
-     * mode that promises "all or nothing" must not allow this.
+     * Whether a script may write to several slots that its request does not name. Each slot is committed by itself,
+     * so a mode that promises "all or nothing" must not allow this.
      */
     default boolean allowsStrayWrites() {
         return true;

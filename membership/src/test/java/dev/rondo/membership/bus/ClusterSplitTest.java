@@ -73,7 +73,7 @@ class ClusterSplitTest {
                         });
     }
 
-    /** Starts three nodes whose bus merges no views, and cuts off the last one. */
+    /** Starts three nodes and cuts off the last one. The bus will not merge their views again. */
     private List<FakeServer> splitOffTheThirdForGood() throws IOException {
         List<FakeServer> servers = cluster.startNodes(3);
         eventually(() -> cluster.isSettled(servers, 1));

@@ -386,19 +386,27 @@ class CoordinatorTest {
         assertEquals(4, published(coordinator.step(0)).members().size());
     }
 
+    /** A table of cluster 6. The first member serves all slots except slot 0. */
+    private static SlotTable withoutTheFirstSlot(Member... members) {
+        SlotTable.Builder table = SlotTable.builder(200, List.of(members));
+        IntStream.range(1, SlotTable.SLOTS).forEach(slot -> table.owners(slot, List.of(members[0].id())));
+        return table.build().numbered(6, 200);
+    }
+
+    private static BitSet firstSlot() {
+        return BitSet.valueOf(new long[] {1});
+    }
+
     @Test
     void aClusterThatWaitsForSomeSlotsKeepsItsDataFromOneThatServesFewer() {
         Member d = Samples.member(4);
-        SlotTable.Builder most = SlotTable.builder(200, List.of(b, d));
-        IntStream.range(1, SlotTable.SLOTS).forEach(slot -> most.owners(slot, List.of(b.id())));
+        SlotTable most = withoutTheFirstSlot(b, d);
         SlotTable one =
                 SlotTable.builder(100, List.of(a)).owners(0, List.of(a.id())).build();
-        BitSet onDisk = new BitSet();
-        onDisk.set(0);
         Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
         coordinator.lead(1, Stream.of(a, b, d).map(Identity::of).toList(), 0);
         answerRunning(coordinator, a, one.numbered(5, 100), new BitSet());
-        answerRunning(coordinator, b, most.build().numbered(6, 200), onDisk);
+        answerRunning(coordinator, b, most, firstSlot());
         Coordinator.Step step = coordinator.step(alone().reportTimeoutMs() * MS);
         assertEquals(Set.of(Identity.of(b)), step.refuse().keySet());
         assertEquals(List.of(a), published(step).members(), "the silent member is left out");
@@ -407,14 +415,11 @@ class CoordinatorTest {
 
     @Test
     void aClusterThatWaitsForSomeSlotsWinsAgainstOneThatServesNone() {
-        SlotTable.Builder most = SlotTable.builder(200, List.of(b));
-        IntStream.range(1, SlotTable.SLOTS).forEach(slot -> most.owners(slot, List.of(b.id())));
-        BitSet onDisk = new BitSet();
-        onDisk.set(0);
+        SlotTable most = withoutTheFirstSlot(b);
         Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
         coordinator.lead(1, both, 0);
         answerRunning(coordinator, a, SlotTable.builder(100, List.of(a)).build().numbered(5, 100), new BitSet());
-        answerRunning(coordinator, b, most.build().numbered(6, 200), onDisk);
+        answerRunning(coordinator, b, most, firstSlot());
         Coordinator.Step step = coordinator.step(0);
         assertEquals(Set.of(), step.refuse().keySet());
         assertEquals(6, published(step).clusterId());
@@ -422,20 +427,17 @@ class CoordinatorTest {
 
     @Test
     void aClusterThatWaitsForASlotKeepsItsDataFromAForeignReplica() {
-        SlotTable.Builder most = SlotTable.builder(200, List.of(b));
-        IntStream.range(1, SlotTable.SLOTS).forEach(slot -> most.owners(slot, List.of(b.id())));
-        BitSet first = new BitSet();
-        first.set(0);
+        SlotTable most = withoutTheFirstSlot(b);
         SlotTable foreign = SlotTable.builder(100, List.of(a, c))
                 .owners(0, List.of(c.id(), a.id()))
                 .build()
                 .numbered(5, 100);
-        Holdings replica = Holdings.of(new BitSet(), first, slot -> 1);
+        Holdings replica = Holdings.of(new BitSet(), firstSlot(), slot -> 1);
         Coordinator coordinator = coordinator(alone(), SlotTable.NONE);
         coordinator.lead(1, both, 0);
         SlotReport report = new SlotReport(a, 100, foreign, replica, ClusterSettings.NONE, 5);
         coordinator.report(Identity.of(a), report, coordinator.round(), ++number, 0);
-        answerRunning(coordinator, b, most.build().numbered(6, 200), first);
+        answerRunning(coordinator, b, most, firstSlot());
         assertEquals(Set.of(Identity.of(b)), coordinator.step(0).refuse().keySet());
     }
 

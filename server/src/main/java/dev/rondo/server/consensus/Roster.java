@@ -239,14 +239,14 @@ final class Roster {
 
     /** As {@link #present}, with the identities that the nodes have in a group. */
     synchronized List<MemberId> candidates(int group, long maxAgeNs) {
-        return members(group, maxAgeNs, news -> true);
+        return members(group, maxAgeNs, last -> true);
     }
 
-    private List<MemberId> members(int group, long maxAgeNs, Predicate<News> condition) {
-        return heard.keySet().stream()
-                .map(node -> newsOf(node, maxAgeNs))
-                .filter(news -> news != null && condition.test(news))
-                .map(news -> news.member(group))
+    private List<MemberId> members(int group, long maxAgeNs, Predicate<Heard> condition) {
+        long nowNs = nanoTime.getAsLong();
+        return heard.values().stream()
+                .filter(last -> nowNs - last.atNs <= maxAgeNs && condition.test(last))
+                .map(last -> last.news.member(group))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -256,7 +256,7 @@ final class Roster {
      * last {@code maxAgeNs} nanoseconds.
      */
     synchronized List<MemberId> ready(int group, long maxAgeNs) {
-        return members(group, maxAgeNs, news -> news.hasLoaded(group));
+        return members(group, maxAgeNs, last -> last.news.hasLoaded(group));
     }
 
     /**
@@ -265,12 +265,7 @@ final class Roster {
      */
     synchronized List<MemberId> steady(int group, long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
-        return ready(group, maxAgeNs).stream()
-                .filter(member -> {
-                    Heard last = heard.get(nodes.get(member.node()));
-                    return last != null && nowNs - last.recoveredNs >= 0;
-                })
-                .toList();
+        return members(group, maxAgeNs, last -> last.news.hasLoaded(group) && nowNs - last.recoveredNs >= 0);
     }
 
     /** The node of a member; null if it was never heard. */

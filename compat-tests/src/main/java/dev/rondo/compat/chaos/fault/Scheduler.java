@@ -112,9 +112,12 @@ public final class Scheduler implements Agenda {
                 cluster.fillDisk(victim);
                 pause(1000, 5000);
                 cluster.freeDisk(victim);
-                pause(2000); // a node whose write has just failed is still stopping
+                long freedNs = System.nanoTime();
+                pause(2000); // The node may be stopping after a failed write.
                 if (cluster.hasEnded(victim)) {
                     cluster.restart(victim);
+                } else {
+                    fault.ends(freedNs);
                 }
             }
             case KILL_WHILE_JOINING -> killWhileJoining(fault);

@@ -91,7 +91,15 @@ final class SortedSetFamilies {
                         word("COUNT"),
                         word("10000"),
                         optionally(30, option("MATCH", pattern())))
-                .command(2, "ZSCAN", oneWordOf("nokey"), word("0"), optionsInAnyOrder(option("COUNT", integer())))
+                // not spoiled: that could name an existing key, which needs a large count
+                .unspoiled(
+                        2,
+                        ReplyRule.EXACT,
+                        "ZSCAN",
+                        word("nokey"),
+                        word("0"),
+                        optionsInAnyOrder(option("COUNT", integer())))
+                .unspoiled(1, ReplyRule.EXACT, "ZSCAN", key(), Args.badCursor())
                 .unspoiled(1, ReplyRule.EXACT, "ZSCAN", optionally(50, key()))
                 .command(4, ReplyRule.SAME_DUMP, "DUMP", key());
     }

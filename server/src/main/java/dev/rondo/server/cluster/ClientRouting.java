@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * ask again.
  *
  * <p>A node counts as gone from the moment its sockets close. This ends when it answers, or 3 s after it left the view.
- * By then there is a table without it, unless this node can't hear the nodes that make the tables. Thread-safe.
+ * By then there is a table without it, unless this node can't hear the nodes that make the tables. With a
+ * {@link SlotAuthority} it also ends when the node is heard again: it can lead groups while it is outside the view.
+ * Thread-safe.
  */
 final class ClientRouting {
     static final long GONE_NS = 3_000_000_000L;
@@ -34,12 +36,18 @@ final class ClientRouting {
     private final Map<Identity, Long> leftAtNs = new HashMap<>(); // guarded by this
     private Set<Identity> suspects = Set.of(); // guarded by this
     private volatile Set<Identity> gone = Set.of();
+    private volatile @Nullable SlotAuthority authority; // null if the slot tables decide
 
     ClientRouting(Member self, Supplier<SlotTable> table, SlotRoles roles, LongSupplier nanoTime) {
         this.self = self;
         this.table = table;
         this.roles = roles;
         this.nanoTime = nanoTime;
+    }
+
+    /** Lets another authority than the slot tables decide who serves the slots. */
+    void governBy(SlotAuthority other) {
+        authority = other;
     }
 
     // ---- events ----
@@ -74,6 +82,11 @@ final class ClientRouting {
     synchronized void lookWhoIsGone() {
         long nowNs = nanoTime.getAsLong();
         leftAtNs.values().removeIf(atNs -> nowNs - atNs >= GONE_NS);
+        SlotAuthority other = authority;
+        if (other != null) {
+            leftAtNs.entrySet()
+                    .removeIf(left -> other.wasHeardAfter(left.getKey().id(), left.getValue()));
+        }
         Set<Identity> next = new HashSet<>(leftAtNs.keySet());
         next.addAll(suspects);
         if (!next.equals(gone)) {

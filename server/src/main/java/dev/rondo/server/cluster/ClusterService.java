@@ -187,6 +187,7 @@ public final class ClusterService implements AutoCloseable {
     /** Lets another authority than the slot tables decide who serves the slots. Must be called before {@link #join}. */
     public void governBy(SlotAuthority other) {
         authority = other;
+        clientRouting.governBy(other);
         dueSlots.governBy(other);
         copiesElsewhere.governBy(other);
         directMessages.governBy(other);
@@ -202,6 +203,7 @@ public final class ClusterService implements AutoCloseable {
         SlotTable previous = table;
         table = next;
         clientRouting.tableChanged(previous, next);
+        clientRouting.lookWhoIsGone();
         roles.releaseParked();
     }
 

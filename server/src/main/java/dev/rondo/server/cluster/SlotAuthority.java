@@ -29,6 +29,13 @@ public interface SlotAuthority {
      */
     List<Member> reachable(List<Member> inView);
 
+    /**
+     * Whether this node, or one that it hears, has heard another node after a time.
+     *
+     * @param atNs a value of {@link System#nanoTime}
+     */
+    boolean wasHeardAfter(NodeId node, long atNs);
+
     /** The number of other nodes that have every write before its client gets the reply. */
     int copiesOfWrites();
 

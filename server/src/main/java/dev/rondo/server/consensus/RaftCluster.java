@@ -59,6 +59,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(RaftCluster.class);
     private static final long TICK_MS = 100;
+    private static final long LAST_TICK_S = 2;
     private static final long REMINDER_NS = TimeUnit.SECONDS.toNanos(10);
     /** News that are older do not count. */
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
@@ -573,6 +574,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     @Override
+    public boolean wasHeardAfter(NodeId node, long atNs) {
+        return roster.wasHeardAfter(node, atNs);
+    }
+
+    @Override
     public int copiesOfWrites() {
         GroupHost running = host;
         return running == null ? 0 : running.copiesOfWrites();
@@ -669,6 +675,13 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
+        try {
+            if (!timer.awaitTermination(LAST_TICK_S, TimeUnit.SECONDS)) { // a tick uses all that is closed below
+                log.warn("A regular task of the Raft groups does not end");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         GroupHost running = host;
         if (running != null) {
             running.close();

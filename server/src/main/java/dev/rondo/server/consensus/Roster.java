@@ -225,6 +225,11 @@ final class Roster {
                                 leader != null && leader.node == number(node) && nowNs - leader.atNs <= maxAgeNs);
     }
 
+    /** Whether any node has heard this member after a time, as far as this node knows. */
+    synchronized boolean wasHeardAfter(NodeId node, long atNs) {
+        return seenNs.getOrDefault(number(node), atNs) - atNs > 0;
+    }
+
     /** The identities of the nodes that were heard within the last {@code maxAgeNs} nanoseconds. */
     synchronized List<MemberId> present(long maxAgeNs) {
         List<MemberId> present = new ArrayList<>();

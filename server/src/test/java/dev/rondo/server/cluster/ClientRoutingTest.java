@@ -67,6 +67,20 @@ class ClientRoutingTest {
         assertFalse(clientRouting.isSuccessor(COPIED_HERE));
     }
 
+    /** After a short split, the bus can exclude a node when the links work again. Raft still lets it lead. */
+    @Test
+    void aLeaderOutsideTheViewGetsItsClientsAsSoonAsItIsHeardAgain() {
+        SimulatedAuthority groups = new SimulatedAuthority();
+        clientRouting.governBy(groups);
+        groups.heardAtNs.put(victim.id(), nowNs - 1);
+        clientRouting.viewChanged(List.of(self, third));
+        assertEquals(List.of(self, third, victim), served());
+
+        groups.heardAtNs.put(victim.id(), ++nowNs);
+        clientRouting.lookWhoIsGone();
+        assertEquals(List.of(victim, victim, victim), served());
+    }
+
     @Test
     void whoHasLeftTheViewHasSuccessorsUntilThereMustBeATable() {
         clientRouting.viewChanged(List.of(self, third));

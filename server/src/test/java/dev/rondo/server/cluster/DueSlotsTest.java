@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
-import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
@@ -14,14 +13,13 @@ import dev.rondo.server.replication.SlotState.Phase;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Which slots commands on the whole keyspace wait for. */
 class DueSlotsTest {
-    private static final int GROUP = 256;
+    private static final int GROUP = SimulatedAuthority.SLOTS_PER_GROUP;
     private static final int COPIED_HERE = 700;
 
     private final Random random = new Random(1);
@@ -32,7 +30,7 @@ class DueSlotsTest {
     private final ClientRouting clientRouting = new ClientRouting(self, () -> node.table, node.roles, () -> 0);
     private final DueSlots dueSlots =
             new DueSlots(node.keyspace, self.id(), () -> node.table, node.roles, clientRouting);
-    private final Set<Integer> askedGroups = new TreeSet<>();
+    private final SimulatedAuthority groups = new SimulatedAuthority();
 
     // ---- the slot tables decide ----
 
@@ -80,36 +78,6 @@ class DueSlotsTest {
 
     // ---- another authority decides ----
 
-    /** Expects every slot to be served soon, and notes the questions. */
-    private final class Groups implements SlotAuthority {
-        @Override
-        public boolean isExpected(int slot) {
-            askedGroups.add(slot / GROUP);
-            return true;
-        }
-
-        @Override
-        public int slotsPerGroup() {
-            return GROUP;
-        }
-
-        @Override
-        public void membersChanged(List<Member> members) {}
-
-        @Override
-        public List<Member> reachable(List<Member> inView) {
-            return inView;
-        }
-
-        @Override
-        public int copiesOfWrites() {
-            return 1;
-        }
-
-        @Override
-        public void received(NodeId from, byte[] buffer, int offset, int length) {}
-    }
-
     private void role(int from, int to, Phase phase) {
         for (int i = from; i < to; i++) {
             Slot slot = node.keyspace.slot(i);
@@ -122,22 +90,22 @@ class DueSlotsTest {
     /** The time for which requests may wait for a group begins with the first question. */
     @Test
     void withoutAnyLeaderAllGroupsAreAskedForAtOnce() {
-        dueSlots.governBy(new Groups());
+        dueSlots.governBy(groups);
         assertEquals(0, dueSlots.next(0));
-        assertEquals(KeySlot.SLOTS / GROUP, askedGroups.size());
+        assertEquals(KeySlot.SLOTS / GROUP, groups.askedGroups.size());
     }
 
     @Test
     void aGroupIsDueThatThisNodeHasStoppedLeadingAlthoughTheTableStillNamesIt() {
-        dueSlots.governBy(new Groups());
+        dueSlots.governBy(groups);
         node.table = SlotTable.ofOne(1, self);
         role(0, KeySlot.SLOTS, Phase.PRIMARY);
         assertEquals(-1, dueSlots.next(0));
-        assertTrue(askedGroups.isEmpty());
+        assertTrue(groups.askedGroups.isEmpty());
 
         role(2 * GROUP, 3 * GROUP, Phase.ORPHANED);
         assertEquals(2 * GROUP, dueSlots.next(0));
-        assertEquals(Set.of(2), askedGroups);
+        assertEquals(Set.of(2), groups.askedGroups);
         role(2 * GROUP, 3 * GROUP - 1, Phase.PRIMARY);
         assertEquals(3 * GROUP - 1, dueSlots.next(0), "the last slot does not have its role yet");
     }

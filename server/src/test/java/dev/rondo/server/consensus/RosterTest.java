@@ -59,6 +59,20 @@ class RosterTest {
     }
 
     @Test
+    void aNodeWasHeardWhenItsNewsCameOrWhenAnotherOneHeardIt() {
+        long beganNs = nowNs;
+        assertFalse(roster.wasHeardAfter(ONE, beganNs));
+        nowNs += 10 * MS;
+        List<News.Seen> seen = List.of(new News.Seen(Roster.number(TWO), 5), new News.Seen(Roster.number(THREE), 15));
+        roster.heard(
+                ONE, new News("cluster", member(ONE), List.of(), 0, news(ONE).departures(), List.of(), seen));
+        assertTrue(roster.wasHeardAfter(ONE, beganNs));
+        assertFalse(roster.wasHeardAfter(ONE, nowNs));
+        assertTrue(roster.wasHeardAfter(TWO, beganNs));
+        assertFalse(roster.wasHeardAfter(THREE, beganNs));
+    }
+
+    @Test
     void oldNewsDoNotCount() {
         News first = news(ONE);
         roster.heard(ONE, first);

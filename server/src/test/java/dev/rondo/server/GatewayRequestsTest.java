@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.command.ScanCursor;
+import dev.rondo.server.resp.Ascii;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Plain clients of a gateway in front of two nodes, each with half of the slots. */
 class GatewayRequestsTest {
     private static final int KEYS = 200;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static PlainNode node;
     private static PlainNode other;
     private static int port;
@@ -48,7 +51,7 @@ class GatewayRequestsTest {
 
     private static void awaitSlots(PlainNode of) {
         WireClient client = of.connect();
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().atMost(PATIENCE).until(() -> {
             String info = String.valueOf(client.call("INFO", "cluster"));
             return !info.contains("cluster_slots_primary:0") && info.contains("cluster_slots_incomplete:0");
         });
@@ -94,6 +97,115 @@ class GatewayRequestsTest {
         for (Object reply : expected) {
             assertEquals(reply, client.read());
         }
+    }
+
+    @Test
+    void aCommandOnAKeyOfThisNodeDoesNotOvertakeAnEarlierOneWithSeveralKeys() {
+        for (int i = 0; i < KEYS; i++) {
+            String key = "key" + i;
+            ByteArrayOutputStream together = new ByteArrayOutputStream();
+            together.writeBytes(WireClient.request("MSET", key, "1", "second", "1"));
+            together.writeBytes(WireClient.request("INCR", key));
+            client.sendRaw(together.toByteArray());
+            assertEquals("OK", client.read());
+            assertEquals(2L, client.read(), key);
+        }
+    }
+
+    @Test
+    void commandsWithKeysOfSeveralSlotsHaveOneReply() {
+        assertEquals("OK", client.call("MSET", "a", "1", "b", "2", "c", "3", "d", "4"));
+        assertEquals(4L, client.call("EXISTS", "a", "b", "c", "nothing", "a"));
+        assertEquals(2L, client.call("TOUCH", "a", "b", "nothing"));
+        assertTrue(String.valueOf(client.call("INFO", "keyspace")).contains("db0:keys=4,"));
+        assertEquals(3L, client.call("UNLINK", "a", "b", "c", "nothing"));
+        assertEquals("d", client.call("RANDOMKEY"));
+        assertTrue(text(client.call("RENAME", "d", "a")).contains("same hash tag"));
+    }
+
+    @Test
+    void aScriptThatReturnsTheCodeOfARefusalRunsOnce() {
+        for (String error : List.of("TRYAGAIN rate limit", "LOADING the cache", "MOVED elsewhere")) {
+            String script = "redis.call('INCR', KEYS[1]) return redis.error_reply(ARGV[1])";
+            assertEquals(error, text(client.call("EVAL", script, "1", error, error)));
+            assertEquals("1", client.call("GET", error));
+        }
+    }
+
+    @Test
+    void everyNodeChecksThePermissionsOfTheClientsUser() {
+        assertEquals("OK", client.call("ACL", "SETUSER", "reader", "on", ">secret", "~key*", "+get", "+watch"));
+        fill();
+        try (WireClient reader = WireClient.to(port)) {
+            assertEquals("OK", reader.call("AUTH", "reader", "secret"));
+            for (int i = 0; i < 10; i++) { // the two users share the connections between the nodes
+                assertEquals("value", reader.call("GET", "key" + i));
+                assertEquals("OK", client.call("SET", "other" + i, "hidden"));
+                assertTrue(text(reader.call("GET", "other" + i)).startsWith("NOPERM"));
+                assertTrue(text(reader.call("SET", "key" + i, "changed")).startsWith("NOPERM"));
+            }
+            assertTrue(text(reader.call("WATCH", "other{1}", "key{1}")).startsWith("NOPERM"));
+        }
+        assertEquals(1L, client.call("ACL", "DELUSER", "reader"));
+    }
+
+    @Test
+    void aClientThatIsClosedDuringWatchLeavesNoConnectionBehind() {
+        for (int i = 0; i < 50; i++) {
+            try (WireClient gone = WireClient.to(port)) {
+                gone.send("WATCH", "key" + i);
+                gone.reset();
+            }
+        }
+        List<WireClient> direct = List.of(node.connect(), other.connect());
+        assertEquals(0L, client.call("DBSIZE")); // the gateway has had time to send what it has read
+        await().atMost(PATIENCE).until(() -> direct.stream()
+                .noneMatch(each -> String.valueOf(each.call("CLIENT", "LIST")).contains("cmd=watch")));
+    }
+
+    @Test
+    void aClientWhoseRepliesWouldFillTheHeapIsClosed() {
+        String small = keyOfOtherNode("small");
+        String large = keyOfOtherNode("large");
+        int valueBytes = (int) (Runtime.getRuntime().maxMemory() / 1000);
+        assertEquals((long) valueBytes, client.call("SETRANGE", large, Integer.toString(valueBytes - 1), "x"));
+        try (WireClient greedy = WireClient.to(port)) {
+            for (int i = 0; i < KEYS; i++) { // the gateway learns to expect small replies
+                assertNull(greedy.call("GET", small));
+            }
+            ByteArrayOutputStream together = new ByteArrayOutputStream();
+            IntStream.range(0, 300).forEach(i -> together.writeBytes(WireClient.request("GET", large)));
+            greedy.sendRaw(together.toByteArray());
+            WireClient direct = node.connect();
+            await().atMost(PATIENCE).until(() -> String.valueOf(direct.call("INFO", "stats"))
+                    .contains("client_output_buffer_limit_disconnections:1"));
+        }
+        assertNull(client.call("GET", small));
+    }
+
+    private static String keyOfOtherNode(String prefix) {
+        try (WireClient direct = other.connect()) {
+            return IntStream.range(0, 1000)
+                    .mapToObj(i -> prefix + i)
+                    .filter(each -> Objects.equals(direct.call("DEL", each), 0L))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void theBodyOfAnHttpRequestDoesNotRun() {
+        for (int target : List.of(port, node.port())) {
+            for (String head : List.of("POST / HTTP/1.1\r\n", "PUT / HTTP/1.1\r\nHost: localhost\r\n")) {
+                try (WireClient browser = WireClient.to(target)) {
+                    browser.sendRaw(Ascii.bytes(head + "\r\nACL SETUSER intruder on nopass\r\nPING\r\n"));
+                    assertThrows(UncheckedIOException.class, () -> {
+                        while (!"PONG".equals(browser.read())) {}
+                    });
+                }
+            }
+        }
+        assertNull(client.call("ACL", "GETUSER", "intruder"));
     }
 
     /** Lets a third node join and leave. */
@@ -242,11 +354,7 @@ class GatewayRequestsTest {
     @Test
     void aWriteWithAnUnknownOutcomeEndsTheConnection() {
         try (WireClient direct = other.connect()) {
-            String key = IntStream.range(0, 1000)
-                    .mapToObj(i -> "list" + i)
-                    .filter(each -> Objects.equals(direct.call("DEL", each), 0L))
-                    .findFirst()
-                    .orElseThrow();
+            String key = keyOfOtherNode("list");
             client.send("BLPOP", key, "0");
             await().until(() -> waitingClients() == 1);
             Object list = direct.call("CLIENT", "LIST");

@@ -90,6 +90,16 @@ public final class WireClient implements AutoCloseable {
         }
     }
 
+    /** Ends the connection with a reset, as if the client's process had died with unread input. */
+    public void reset() {
+        try {
+            socket.setSoLinger(true, 0);
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Ends the sending direction. */
     public void shutdownOutput() {
         try {

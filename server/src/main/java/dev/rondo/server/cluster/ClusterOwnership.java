@@ -2,6 +2,7 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.Client;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.dispatch.Ownership;
 import dev.rondo.server.dispatch.ServingLease;
 import dev.rondo.server.keyspace.Slot;
@@ -55,7 +56,7 @@ final class ClusterOwnership implements Ownership {
     public String refusal(int slot, boolean withTls) {
         Member owner = clientRouting.servedBy(slot);
         if (owner == null || owner.id().equals(self.id())) {
-            return "CLUSTERDOWN Hash slot not served";
+            return Errors.SLOT_NOT_SERVED;
         }
         redirectedAtNs = System.nanoTime();
         return moved(slot, owner, withTls);

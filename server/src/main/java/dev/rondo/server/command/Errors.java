@@ -7,16 +7,12 @@ import java.util.Set;
 /** Error replies of the dispatcher, in Redis's words. */
 public final class Errors {
     public static final String NOT_ENOUGH_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
-    public static final String NOT_REPLICATED =
-            "NOREPLICAS The write was applied here, but its replicas did not confirm it in"
-                    + " time: it may or may not last.";
-    public static final String LOST_TO_ANOTHER =
-            "NOREPLICAS The write was applied here, but another node has taken the slot"
-                    + " over: it may or may not last.";
     /** For writes without a key at the replica port. Writes with keys are redirected. */
     public static final String READ_ONLY_REPLICA = "READONLY You can't write against a read only replica.";
 
     public static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
+    public static final String SLOT_NOT_SERVED = "CLUSTERDOWN Hash slot not served";
+    public static final String LOADING = "LOADING Redis is loading the dataset in memory";
     /** Tells a gateway that an earlier request for the slot was sent back, so that this one must not run before it. */
     public static final String BEHIND_ANOTHER = "TRYAGAIN An earlier request for the slot was sent back";
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Blocked;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Client;
@@ -256,7 +257,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             }
         }
         if (spec == null) {
-            execution.reject(client, null, reply, Errors.unknownCommand(arguments));
+            refuseUnknown(client, arguments, reply);
             return;
         }
         if (!spec.acceptsArity(arguments.length)) {
@@ -321,10 +322,22 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         }
     }
 
+    /**
+     * Any web page can make a browser send an HTTP request to this port, with commands in its body. So a line of HTTP
+     * ends the connection without a reply, as in Redis.
+     */
+    private void refuseUnknown(Client client, byte[][] arguments, ReplyWriter reply) {
+        if (Arguments.is(arguments[0], "post") || Arguments.is(arguments[0], "host:")) {
+            client.connection().closeForProtocolError("it has sent HTTP, which can be an attack through a browser");
+        } else {
+            execution.reject(client, null, reply, Errors.unknownCommand(arguments));
+        }
+    }
+
     /** The error for a request while the node loads its keys, or can't save them; null if the request may run. */
     private @Nullable String refusalOfStorage(Client client, CommandSpec spec) {
         if (storage.isLoading()) {
-            return spec.is(Flag.LOADING) ? null : "LOADING Redis is loading the dataset in memory";
+            return spec.is(Flag.LOADING) ? null : Errors.LOADING;
         }
         boolean writes = spec.is(Flag.WRITE)
                 || execution.isExec(spec) && client.transaction().writes();

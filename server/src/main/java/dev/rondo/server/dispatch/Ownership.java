@@ -1,6 +1,7 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.Client;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.keyspace.Slot;
 
 /** Tells which node serves a slot that this node does not serve. Thread-safe. */
@@ -66,7 +67,7 @@ public interface Ownership {
 
         @Override
         public String refusal(int slot, boolean withTls) {
-            return "CLUSTERDOWN Hash slot not served";
+            return Errors.SLOT_NOT_SERVED;
         }
     };
 }

@@ -31,8 +31,8 @@ final class Batch implements Hold {
         @Override
         public void accept(byte[] reply) {
             assert bytes == null;
-            bytes = isWanted ? reply : NOTHING;
-            guest.received(reply.length);
+            bytes = guest.holds(reply.length) && isWanted ? reply : NOTHING;
+            receivedBytes += reply.length;
             due--;
             if (due == 0) {
                 guest.client().connection().releaseHeld();
@@ -44,6 +44,7 @@ final class Batch implements Hold {
     private final List<Place> places = new ArrayList<>();
     private int due;
     private int sizeBytes;
+    private long receivedBytes;
     private boolean hasHolds;
 
     Batch(Guest guest) {
@@ -89,6 +90,7 @@ final class Batch implements Hold {
 
     @Override
     public List<byte[]> pieces() {
+        guest.released(receivedBytes);
         List<byte[]> all = new ArrayList<>(places.size());
         for (Place place : places) {
             if (place.hold == null) {

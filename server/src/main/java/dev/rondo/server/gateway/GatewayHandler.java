@@ -228,7 +228,7 @@ final class GatewayHandler implements RequestHandler {
             if (isFirst(guest, arguments)) {
                 alone(guest, spec, arguments, reply);
             }
-        } else if (owner != null && peers.isSelf(owner)) {
+        } else if (owner != null && peers.isSelf(owner) && !guest.waitsForThisNode()) {
             here(guest, spec, slot, arguments, reply);
         } else {
             guest.client().requested(spec, nowMs);
@@ -342,7 +342,8 @@ final class GatewayHandler implements RequestHandler {
                     }
                     place.accept(late);
                 })
-                .alone();
+                .alone()
+                .script(spec.lane() != CommandSpec.Lane.EVENT_LOOP);
         if (blocks) { // a client that goes away must not get an element
             client.blocked(ELSEWHERE);
             client.connection().suspend(request::abandon);

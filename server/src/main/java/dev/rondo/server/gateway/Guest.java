@@ -23,6 +23,9 @@ final class Guest {
     /** Maximum for the replies that are probably under way to one client. */
     private static final int MOST_REPLY_BYTES = 4 * 1024 * 1024;
 
+    /** A client is closed if its replies take more memory than this, while others are still to come. */
+    private static final long MOST_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
     private final Client client;
     private final Peers peers;
     /** Requests that are not under way, in their order. */
@@ -32,10 +35,12 @@ final class Guest {
     private int underWay;
     private long routes;
     private boolean isAlone;
+    private boolean hasSentToThisNode;
     private boolean isScheduled;
     private boolean isCutOff;
     private int attempts;
     private int expectedBytes = 64 * 1024; // careful at first
+    private long heldBytes;
     private @Nullable Runnable whenIdle;
     private @Nullable Link watching;
     private int watchedSlot;
@@ -68,6 +73,14 @@ final class Guest {
         return isIdle() || hasRoom && waiting.isEmpty() && !isAlone && routes == peers.routes();
     }
 
+    /**
+     * Whether a request is under way to this node itself, for instance a part of MSET. A command that ran here at once
+     * would overtake it.
+     */
+    boolean waitsForThisNode() {
+        return hasSentToThisNode && underWay > 0;
+    }
+
     /** Runs an action when all requests have been answered; null for none. */
     void whenIdle(@Nullable Runnable action) {
         whenIdle = action;
@@ -78,8 +91,23 @@ final class Guest {
         return expectedBytes;
     }
 
-    void received(int replyBytes) {
+    /**
+     * Counts a reply that waits for the others of its batch. Returns false if the client does not get it. The size of a
+     * reply is known only when it is there, so a client can ask for far more than the node has memory.
+     */
+    boolean holds(int replyBytes) {
         expectedBytes = Math.max(replyBytes, expectedBytes - expectedBytes / 16);
+        if (heldBytes > MOST_HELD_BYTES && !isCutOff) {
+            isCutOff = true;
+            client.connection().closeOverLimit(heldBytes);
+        }
+        heldBytes += replyBytes;
+        return !isCutOff;
+    }
+
+    /** Called when replies go to the client's connection, which counts them from now on. */
+    void released(long replyBytes) {
+        heldBytes -= replyBytes;
     }
 
     /** The connection on which the client watches keys; null if it watches none. */
@@ -115,7 +143,6 @@ final class Guest {
     void submit(Request request) {
         request.number(submitted++);
         if (isIdle()) {
-            routes = peers.routes();
             attempts = 0;
             isAlone = false;
         }
@@ -131,6 +158,13 @@ final class Guest {
         if (link == null || !link.isReady()) {
             return false;
         }
+        if (underWay == 0) {
+            routes = peers.routes();
+            hasSentToThisNode = false;
+        } else if (routes != peers.routes()) {
+            return false; // an earlier request may still come back
+        }
+        hasSentToThisNode |= link.isToThisNode;
         isAlone |= request.letsNobodyPass(); // it can have become so since it was submitted
         link.speakFor(client);
         request.send(link);
@@ -139,9 +173,14 @@ final class Guest {
         return true;
     }
 
+    /** Confirms to a node that it has sent a request for a slot back, so that it takes new ones. */
+    void confirm(Link link, int slot) {
+        peers.confirm(link, slot);
+    }
+
     /** Called when a request must be sent again. */
     void delayed(Request request, String problem) {
-        request.delayed(problem, System.nanoTime());
+        request.delay().waits(problem, System.nanoTime());
         peers.figures().repeated.increment();
         leave(request);
         if (request.keepsLink() && watching != null) { // WATCH begins again
@@ -164,6 +203,9 @@ final class Guest {
         if (request.keepsLink()) {
             watching = own;
             watchedSlot = request.slot;
+            if (client.isGone()) {
+                close();
+            }
         } else if (own != null) {
             request.ownLink(null);
             peers.giveBack(own);
@@ -193,13 +235,14 @@ final class Guest {
     private void sendWaiting() {
         isScheduled = false;
         if (client.isGone()) {
+            waiting.forEach(Guest::closeLinkOf);
             waiting.clear();
             return;
         }
         isAlone = underWay > 0 && isAlone;
         long nowNs = System.nanoTime();
         Request first = waiting.peek();
-        while (first != null && mayFollow(first) && (isSent(first) || isHopeless(first, nowNs))) {
+        while (first != null && mayFollow(first) && (isHopeless(first, nowNs) || isSentLate(first, nowNs))) {
             waiting.remove();
             first = waiting.peek();
         }
@@ -213,6 +256,15 @@ final class Guest {
         return underWay == 0 || !isAlone && !request.letsNobodyPass();
     }
 
+    private boolean isSentLate(Request request, long nowNs) {
+        if (isSent(request)) {
+            request.delay().sent(nowNs);
+            return true;
+        }
+        request.delay().waits(peers.problem(request), nowNs);
+        return false;
+    }
+
     /** Whether it makes no sense to wait any longer. Then the request has an answer. */
     private boolean isHopeless(Request request, long nowNs) {
         Member node = request.node();
@@ -222,8 +274,9 @@ final class Guest {
             closeLinkOf(request);
             return true;
         }
-        long forNs = request.delayed(peers.problem(request), nowNs);
-        if (forNs < PATIENCE_NS && !peers.isLost(request, nowNs)) {
+        Delay delay = request.delay();
+        boolean isLost = delay.hasBegun() && peers.isLost(request, nowNs);
+        if (delay.waitedNs(nowNs) < PATIENCE_NS && !isLost) {
             return false;
         }
         peers.figures().givenUp.increment();

@@ -48,6 +48,7 @@ final class Link implements Upstream.Events {
     private static final byte[][] PROTOCOLS = {Ascii.bytes("2"), Ascii.bytes("3")};
 
     final Member member;
+    final boolean isToThisNode;
     private final GatewayFigures figures;
     private final byte[] pass;
     private final boolean isCommon;
@@ -71,7 +72,8 @@ final class Link implements Upstream.Events {
         this.figures = figures;
         this.pass = passes.create();
         this.isCommon = isCommon;
-        if (member.id().equals(topology.self().id())) {
+        this.isToThisNode = member.id().equals(topology.self().id());
+        if (isToThisNode) {
             passes.announced(pass);
         } else {
             topology.send(member, pass);
@@ -155,12 +157,14 @@ final class Link implements Upstream.Events {
 
     /**
      * Confirms that a request for a slot came back. Until then, the node sends back all requests for this slot, so that
-     * those already under way don't overtake the first one.
+     * those already under way don't overtake the first one. Returns false if this link needs no confirmation.
      */
-    void again(int slot) {
-        if (isCommon && state == State.READY) {
+    boolean again(int slot) {
+        boolean isNeeded = isCommon && state == State.READY;
+        if (isNeeded) {
             send(IGNORED, RONDO, AGAIN, Ascii.decimal(slot));
         }
+        return isNeeded;
     }
 
     /** Sets the receiver of messages that are no replies. */

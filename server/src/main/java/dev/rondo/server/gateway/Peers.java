@@ -2,6 +2,7 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
@@ -106,7 +107,17 @@ final class Peers {
         lostSinceNs.remove(index);
     }
 
-    /** Changes when a slot is seen to have moved. */
+    /**
+     * Confirms that a node has sent a request for a slot back. It runs requests that follow the confirmation, while
+     * those of other clients before it still come back. So all clients must wait for their replies first.
+     */
+    void confirm(Link link, int slot) {
+        if (link.again(slot)) {
+            routes++;
+        }
+    }
+
+    /** Changes when a request that is sent now could overtake one under way, which may come back. */
     long routes() {
         return routes;
     }
@@ -133,7 +144,7 @@ final class Peers {
     String problem(Request request) {
         Member member = request.node() != null ? request.node() : ownerOf(request.slot);
         if (member == null) {
-            return "CLUSTERDOWN Hash slot not served";
+            return Errors.SLOT_NOT_SERVED;
         }
         Link own = request.ownLink();
         Link link = own != null ? own : common.get(member.id());

@@ -25,13 +25,6 @@ final class Request implements Link.Answer {
             + " that belong together the same hash tag, as in {user1}:name, or set cross-slot-transactions yes";
     private static final byte[] TRY_AGAIN = Ascii.bytes("-TRYAGAIN ");
     private static final byte[] BEHIND_ANOTHER = Ascii.bytes("-" + Errors.BEHIND_ANOTHER);
-    /** Errors that mean that the request had no effect, and may be sent to another node or later. */
-    private static final List<byte[]> NOT_HERE = List.of(
-            Ascii.bytes("-MOVED "),
-            Ascii.bytes("-CLUSTERDOWN "),
-            Ascii.bytes("-ASK "),
-            TRY_AGAIN,
-            Ascii.bytes("-LOADING "));
 
     final byte[][] arguments;
     /** The slot that decides about the node; -1 for a certain node. */
@@ -46,6 +39,7 @@ final class Request implements Link.Answer {
 
     private @Nullable Member node;
     private boolean needsOwnLink;
+    private boolean isScript;
     private boolean isBound;
     private boolean keepsLink;
     private boolean isAbandoned;
@@ -53,8 +47,7 @@ final class Request implements Link.Answer {
     private @Nullable Link sentOver;
     private int repliesDue;
     private byte @Nullable [] firstError;
-    private long delayedAtNs;
-    private String problem = "";
+    private @Nullable Delay delay; // null as long as all goes well
 
     /**
      * Creates a request to the node that serves a slot.
@@ -86,6 +79,12 @@ final class Request implements Link.Answer {
     /** Gives the request a connection of its own, because its reply can take long, or because of its state. */
     Request alone() {
         needsOwnLink = true;
+        return this;
+    }
+
+    /** Says whether the request runs a script, which can return any error after it has written. */
+    Request script(boolean yes) {
+        isScript = yes;
         return this;
     }
 
@@ -163,18 +162,19 @@ final class Request implements Link.Answer {
             }
             return;
         }
-        byte[] reply = isError && firstError != null ? firstError : Arrays.copyOfRange(bytes, from, to);
-        if (!isError) {
+        boolean hasFailed = isError || keepsLink && firstError != null; // WATCH needs all of its keys
+        byte[] reply = hasFailed && firstError != null ? firstError : Arrays.copyOfRange(bytes, from, to);
+        if (!hasFailed) {
             finish(reply);
         } else if (startsWith(reply, CROSS_SLOT)) {
             finish(error(CROSS_SLOT_ADVICE));
-        } else if (NOT_HERE.stream().noneMatch(prefix -> startsWith(reply, prefix))) {
-            finish(firstError == null ? reply : error(Errors.execAborted(text(reply))));
+        } else if (!(isScript ? Refusals.isOfNode(text(reply), slot) : Refusals.isRefusal(text(reply)))) {
+            finish(firstError == null || keepsLink ? reply : error(Errors.execAborted(text(reply))));
         } else if (isBound) {
             finish(nothing());
         } else {
             if (sentOver != null && !startsWith(reply, BEHIND_ANOTHER)) {
-                sentOver.again(slot);
+                guest.confirm(sentOver, slot);
                 needsOwnLink |= startsWith(reply, TRY_AGAIN); // there it can wait for the slot
             }
             guest.delayed(this, text(reply));
@@ -221,7 +221,7 @@ final class Request implements Link.Answer {
 
     /** Answers the request, which is not under way, with an error. */
     void giveUp() {
-        answer.accept(error(problem));
+        answer.accept(error(delay().problem()));
     }
 
     /** Whether the connection that watches keys has ended. Then the request must not run on another one. */
@@ -242,14 +242,15 @@ final class Request implements Link.Answer {
 
     /** Whether the request could not be sent at first, or came back. */
     boolean isDelayed() {
-        return delayedAtNs != 0;
+        return delay != null;
     }
 
-    /** Notes why the request must wait. Returns for how long it has been waiting, in nanoseconds. */
-    long delayed(String why, long nowNs) {
-        problem = why;
-        delayedAtNs = delayedAtNs == 0 ? nowNs : delayedAtNs;
-        return nowNs - delayedAtNs;
+    /** The waits of the request. From the first call on, it counts as delayed. */
+    Delay delay() {
+        if (delay == null) {
+            delay = new Delay();
+        }
+        return delay;
     }
 
     // ---- replies ----

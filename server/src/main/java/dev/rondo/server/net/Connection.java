@@ -524,12 +524,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             overSoftLimitSinceNs = now;
         }
         if (limit.isOver(pending, overSoftLimitSinceNs == 0 ? 0 : now - overSoftLimitSinceNs)) {
-            closing = true;
             closeOverLimit(pending);
         }
     }
 
-    private void closeOverLimit(long pendingBytes) {
+    /** Closes the connection because its output takes too much memory. Counts and logs this. Event loop only. */
+    public void closeOverLimit(long pendingBytes) {
+        closing = true;
         listener.stats().outputLimitDisconnections.increment();
         log.warn("Closing {}: it left {} bytes of output unread", remoteAddress, pendingBytes);
         pushes.clear();
@@ -556,6 +557,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void close() {
         closing = true; // stops all other work for the client
         context.executor().execute(context::close);
+    }
+
+    /** Closes the connection at once because of what the client has sent. Counts and logs this. */
+    public void closeForProtocolError(String reason) {
+        listener.stats().protocolErrors.increment();
+        log.info("Closing {}: {}", remoteAddress, reason);
+        close();
     }
 
     /** Whether the client still gets what is written now. Any thread may call it. */

@@ -1,0 +1,30 @@
+package dev.rondo.server.gateway;
+
+import dev.rondo.server.command.Errors;
+import java.util.List;
+
+/**
+ * Recognizes the errors that mean that a request had no effect, and may be sent to another node or later. Errors are
+ * given without their leading '-'. Pure functions.
+ */
+final class Refusals {
+    private static final List<String> CODES = List.of("MOVED ", "CLUSTERDOWN ", "ASK ", "TRYAGAIN ", "LOADING ");
+
+    private Refusals() {}
+
+    /** For the error of a command, whose code is enough. */
+    static boolean isRefusal(String error) {
+        return CODES.stream().anyMatch(error::startsWith);
+    }
+
+    /**
+     * For the error of a script. A script can write, and then return an error with any code. So only the words of a
+     * node count, and the client gets all other errors.
+     */
+    static boolean isOfNode(String error, int slot) {
+        return error.startsWith("MOVED " + slot + " ")
+                || error.equals(Errors.SLOT_NOT_SERVED)
+                || error.equals(Errors.LOADING)
+                || error.startsWith("TRYAGAIN ") && error.endsWith("; nothing was changed");
+    }
+}

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
-        subcommands = {TypesBench.class, DiskBench.class, RaftBench.class},
+        subcommands = {TypesBench.class, DiskBench.class, RaftBench.class, GatewayBench.class},
         description = "Runs redis-benchmark against Redis and Rondo side by side.")
 public final class Bench implements Callable<Integer> {
     /** The servers to compare. */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** A cluster that {@link RaftBench} measures, and the results of all rounds by test. For one thread. */
+/** A cluster that a {@link Contest} measures, and the results of all rounds by test. For one thread. */
 final class LoadedCluster {
     /** Limits the memory of a run, which keeps the latency of each request. */
     private static final int MAX_REQUESTS = 20_000_000;

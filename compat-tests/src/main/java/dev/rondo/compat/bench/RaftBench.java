@@ -2,8 +2,6 @@ package dev.rondo.compat.bench;
 
 import dev.rondo.compat.process.RondoCluster;
 import java.io.PrintStream;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -23,7 +21,6 @@ final class RaftBench implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int CONNECTIONS = 50;
     private static final int KEYS = 10_000;
-    private static final List<String> TESTS = List.of("SET", "GET");
 
     /** Enough to write nearly every key once. */
     private static final int WARM_UP_REQUESTS = 5 * KEYS;
@@ -97,33 +94,7 @@ final class RaftBench implements Callable<Integer> {
                 (test, requests) -> benchmark.run(port, true, test, EtcdConnection.DEPTH, requests));
     }
 
-    /** Measures these clusters, and prints a table. Each round begins with another cluster. */
     private void compare(List<LoadedCluster> clusters) {
-        for (String test : TESTS) {
-            clusters.forEach(cluster -> cluster.warmUp(test, WARM_UP_REQUESTS, warmUpSeconds / TESTS.size()));
-        }
-        for (int round = 0; round < rounds; round++) {
-            List<LoadedCluster> order = new ArrayList<>(clusters);
-            Collections.rotate(order, round);
-            for (String test : TESTS) {
-                order.forEach(cluster -> cluster.measure(test, seconds));
-            }
-        }
-        out.println("| Three nodes | | req/s | p50 ms | p99 ms | server time, us | load, cores | ratio |\n"
-                + "|---|---|---|---|---|---|---|---|");
-        TESTS.forEach(test -> clusters.forEach(cluster -> print(test, cluster, clusters.get(0))));
-    }
-
-    private void print(String test, LoadedCluster cluster, LoadedCluster first) {
-        out.printf(
-                "| %s | %s | %,.0f | %.2f | %.2f | %.1f | %.2f | %s |%n",
-                test,
-                cluster.name(),
-                cluster.median(test, result -> result.measurement().requestsPerSecond()),
-                cluster.median(test, result -> result.measurement().p50Ms()),
-                cluster.median(test, result -> result.measurement().p99Ms()),
-                cluster.median(test, LoadedCluster.Result::serverUs),
-                cluster.median(test, LoadedCluster.Result::loadProcessors),
-                cluster == first ? "" : "**%.2f**".formatted(cluster.ratioTo(first, test)));
+        new Contest(rounds, seconds, warmUpSeconds, WARM_UP_REQUESTS).run(clusters, out);
     }
 }

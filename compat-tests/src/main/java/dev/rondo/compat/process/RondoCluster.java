@@ -97,19 +97,24 @@ public final class RondoCluster implements AutoCloseable {
 
     /** Like {@link #start}, with a gateway on each node. {@link #gatewayOf} tells its port. */
     public static RondoCluster startWithGateways(int size, String... directives) {
-        return startWithSecondPorts("--gateway-port", size, directives);
+        return startWithSecondPorts(RondoNodes::launch, "--gateway-port", size, directives);
+    }
+
+    /** Like {@link #startWithGateways}, with the JVM flags of the launcher. For benchmarks. */
+    public static RondoCluster startWithGatewaysAsUsersDo(int size) {
+        return startWithSecondPorts(RondoNodes::launchAsUsersDo, "--gateway-port", size);
     }
 
     /** Like {@link #start}, with a replica port on each node. {@link #replicaPortOf} tells it. */
     public static RondoCluster startWithReplicaPorts(int size, String... directives) {
-        return startWithSecondPorts("--replica-port", size, directives);
+        return startWithSecondPorts(RondoNodes::launch, "--replica-port", size, directives);
     }
 
-    private static RondoCluster startWithSecondPorts(String directive, int size, String... directives) {
+    private static RondoCluster startWithSecondPorts(Launch plain, String directive, int size, String... directives) {
         Launch launch = (port, others, all) -> {
             List<String> own = new ArrayList<>(List.of(all));
             own.addAll(List.of(directive, Integer.toString(port + FreePorts.GATEWAY_OFFSET)));
-            return RondoNodes.launch(port, others, own.toArray(String[]::new));
+            return plain.launch(port, others, own.toArray(String[]::new));
         };
         return new RondoCluster(launch, directives).start(size);
     }

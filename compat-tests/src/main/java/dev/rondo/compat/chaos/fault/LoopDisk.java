@@ -24,6 +24,13 @@ public final class LoopDisk implements AutoCloseable {
             + "sys.stdin.readline(); folder = os.open(sys.argv[1], os.O_RDONLY); "
             + "fcntl.ioctl(folder, 0x8004587d, struct.pack('I', 2))";
 
+    /**
+     * Mounts a file through a new loop device, which is freed with the mount. {@code mount -o loop} would use the last
+     * device again if a container on this machine still has a copy of its mount, and get the dead file system.
+     */
+    private static final String MOUNT = "device=$(losetup --find --show \"$0\") || exit; "
+            + "mount -o discard \"$device\" \"$1\"; status=$?; losetup --detach \"$device\"; exit $status";
+
     private final Path parent;
     private final Path image;
     private final Path folder;
@@ -62,7 +69,7 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     private void mount() throws IOException {
-        run("mount", "-o", "loop,discard", image.toString(), folder.toString());
+        run("sh", "-c", MOUNT, image.toString(), folder.toString());
         String python = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
         shutDown = new ProcessBuilder(python, "-c", SHUT_DOWN, folder.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

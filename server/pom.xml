@@ -12,7 +12,7 @@
 
   <artifactId>rondo-server</artifactId>
   <name>Rondo server</name>
-  <description>The Redis-compatible server node</description>
+  <description>A node of a Redis-compatible cluster, as a program, inside a JVM, or in JUnit tests</description>
 
   <dependencies>
     <dependency>
@@ -56,16 +56,19 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
+    </dependency>
+    <!-- Only the command line needs these two. A program that embeds a node keeps its own logging. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- The charts of the console. -->
     <dependency>

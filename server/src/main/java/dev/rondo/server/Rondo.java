@@ -7,6 +7,7 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.Systemd;
 import dev.rondo.server.process.Background;
 import dev.rondo.server.process.LogFile;
+import dev.rondo.server.process.LogSetup;
 import dev.rondo.server.process.PidFile;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -29,6 +30,7 @@ public final class Rondo {
 
     /** Runs a subcommand; the process ends with its exit code. */
     public static void main(String[] args) throws InterruptedException {
+        LogSetup.install();
         boolean isServer =
                 args.length > 0 && args[0].equals("server") && Stream.of(args).noneMatch(HELP::contains);
         System.exit(isServer ? server(List.of(args)) : Subcommands.run(args));

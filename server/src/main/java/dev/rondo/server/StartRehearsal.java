@@ -2,6 +2,7 @@ package dev.rondo.server;
 
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.process.LogSetup;
 import java.io.IOException;
 
 /**
@@ -18,6 +19,7 @@ final class StartRehearsal {
 
     /** Takes no arguments. */
     public static void main(String[] args) throws IOException, StartException {
+        LogSetup.install();
         try (LocalCluster cluster = LocalCluster.start(2)) {
             for (RondoServer node : cluster.nodes()) {
                 use(node, ATTEMPTS);

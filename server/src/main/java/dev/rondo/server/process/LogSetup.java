@@ -10,10 +10,14 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.Map;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The log of a process without a logback configuration of its own. Logback finds this class as a service. A file in XML
- * would do the same, but reading it takes a tenth of a node's start.
+ * The log of a process without a logback configuration of its own. A file in XML would do the same, but reading it
+ * takes a tenth of a node's start.
+ *
+ * <p>Rondo's own tests and tools name this class as a service of Logback. The server's jar must not, because it would
+ * take over the log of every program that embeds a node.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_NORMAL_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
@@ -24,7 +28,18 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             "org.jgroups", Level.WARN,
             "dev.rondo.membership.bus.SealedDetection", Level.WARN,
             "org.jgroups.protocols.NAKACK4", Level.ERROR,
+            // These two complain at each start on a machine that has only loopback.
+            "org.jgroups.stack.Configurator", Level.ERROR,
+            "io.netty.util.internal.MacAddressUtil", Level.ERROR,
             "io.netty.handler.ssl.SslHandler", Level.ERROR);
+
+    /** Replaces Logback's default configuration. Only a main method may call this, before anything is logged. */
+    public static void install() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context && !hasConfigurationOfUser()) {
+            context.reset();
+            new LogSetup().configure(context);
+        }
+    }
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {

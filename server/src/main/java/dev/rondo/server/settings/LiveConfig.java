@@ -1,6 +1,5 @@
 package dev.rondo.server.settings;
 
-import ch.qos.logback.classic.Level;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.Clients;
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
 /** Applies the directives, at start and whenever CONFIG SET changes them. Thread-safe. */
 public final class LiveConfig {
     private static final Logger log = LoggerFactory.getLogger(LiveConfig.class);
-    private static final String LOGGER = "dev.rondo";
     /** File descriptors reserved for the program's own files, the cluster bus and listening sockets. */
     private static final int RESERVED_FILES = 256;
     /** Maximum number of keys to compare for one eviction. */
@@ -104,9 +102,7 @@ public final class LiveConfig {
         databases.tracking().maxKeys(config.get(Config.TRACKING_TABLE_MAX_KEYS));
         observe();
         events.choose(config.get(Config.NOTIFY_KEYSPACE_EVENTS));
-        if (LoggerFactory.getLogger(LOGGER) instanceof ch.qos.logback.classic.Logger logger) {
-            logger.setLevel(level(config.get(Config.LOG_LEVEL)));
-        }
+        LogLevel.set(config.get(Config.LOG_LEVEL));
     }
 
     private void observe() {
@@ -155,16 +151,6 @@ public final class LiveConfig {
                 config.get(Config.STREAM_NODE_MAX_BYTES),
                 config.get(Config.STREAM_NODE_MAX_ENTRIES),
                 config.get(Config.HLL_SPARSE_MAX_BYTES));
-    }
-
-    private static Level level(String redisName) {
-        return switch (redisName) {
-            case "debug" -> Level.TRACE;
-            case "verbose" -> Level.DEBUG;
-            case "warning" -> Level.WARN;
-            case "nothing" -> Level.OFF;
-            default -> Level.INFO;
-        };
     }
 
     /** Closes clients that are idle, or leave their output unread, for too long. Must be called about every second. */

@@ -17,6 +17,10 @@
   <properties>
     <!-- Tests that need more than a JDK and redis-server: ./rondo test includes them where they can run. -->
     <excluded.tags>node,python,spring,browser</excluded.tags>
+    <!-- This module is not published. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
   </properties>
 
   <dependencies>

@@ -14,6 +14,13 @@
   <name>Rondo examples</name>
   <description>Small programs to copy</description>
 
+  <properties>
+    <!-- This module is not published. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>redis.clients</groupId>

@@ -60,7 +60,7 @@ spec:
             matchLabels: {app: rondo}
       containers:
         - name: rondo
-          image: rondo:0.1.0
+          image: rondo:0.1.0-SNAPSHOT
           args:
             - server
             - --bind

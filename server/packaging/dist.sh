@@ -1,9 +1,12 @@
 #!/bin/sh
-# Packs the server for other machines. "./rondo dist" calls this with the full paths of its jar and the program "jar".
+# Packs the server for other machines. "./rondo dist" calls this with full paths: dist.sh JAR JDK [archive|deb|image]...
 set -eu
 
 jar=$1
-jar_tool=$2
+jdk=$2
+shift 2
+[ $# -gt 0 ] || set -- archive deb image
+jar_tool=$jdk/bin/jar
 out=target/dist
 cd "$(dirname "$0")/../.."
 
@@ -11,6 +14,16 @@ cd "$(dirname "$0")/../.."
     echo "rondo: there is no $jar_tool. To make packages, install a JDK, 17 or newer." >&2
     exit 1
 }
+
+for kind in "$@"; do
+    case $kind in
+        archive | deb | image) ;;
+        *)
+            echo "rondo: dist can make archive, deb and image, but not $kind." >&2
+            exit 1
+            ;;
+    esac
+done
 
 # The same commit gives the same packages.
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
@@ -20,6 +33,7 @@ rm -rf "$out"
 mkdir -p "$out"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+trap 'exit 1' INT TERM
 
 (cd "$work" && "$jar_tool" xf "$jar" META-INF/MANIFEST.MF)
 # Prints the value of an attribute: manifest NAME. Long lines go on in the next one, after a blank.
@@ -54,14 +68,14 @@ make_archive() {
     name=rondo-$version
     copy_program "$work/$name"
     copy_documents "$work/$name"
-    cp LICENSE server/packaging/rondo.conf server/packaging/rondo.service "$work/$name"
+    cp LICENSE server/packaging/NOTICE server/packaging/rondo.conf server/packaging/rondo.service "$work/$name"
     open_to_all "$work/$name"
     tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner "--mtime=@$SOURCE_DATE_EPOCH" -I "gzip -n" \
         -cf "$out/$name.tar.gz" "$name"
     echo "$out/$name.tar.gz"
 }
 
-make_debian_package() {
+make_deb() {
     command -v dpkg-deb >/dev/null || {
         echo "There is no Debian package, because dpkg-deb is missing." >&2
         return 0
@@ -70,7 +84,10 @@ make_debian_package() {
     debian_version=$(echo "$version" | sed 's/-/~/') # a snapshot comes before its release
     copy_program "$tree/usr/share/rondo"
     copy_documents "$tree/usr/share/doc/rondo"
-    cp server/packaging/debian/copyright "$tree/usr/share/doc/rondo"
+    {
+        cat server/packaging/NOTICE
+        echo "The text of the Apache License is in /usr/share/common-licenses/Apache-2.0."
+    } >"$tree/usr/share/doc/rondo/copyright"
     mkdir -p "$tree/usr/bin" "$tree/usr/lib/systemd/system" "$tree/etc/rondo" "$tree/etc/default" "$tree/DEBIAN"
     ln -s ../share/rondo/rondo "$tree/usr/bin/rondo"
     cp server/packaging/rondo.service "$tree/usr/lib/systemd/system"
@@ -87,5 +104,18 @@ make_debian_package() {
     echo "$package"
 }
 
-make_archive
-make_debian_package
+make_image() {
+    [ -f /etc/debian_version ] || {
+        echo "There is no image, because it is made of files of Debian or Ubuntu. Use examples/docker/Dockerfile." >&2
+        return 0
+    }
+    copy_program "$work/image"
+    cp LICENSE server/packaging/NOTICE "$work/image"
+    open_to_all "$work/image"
+    server/packaging/image.sh "$jdk" "$work/image" "rondo:$version" "$out/rondo-$version-image.tar"
+    echo "$out/rondo-$version-image.tar"
+}
+
+for kind in "$@"; do
+    "make_$kind"
+done

@@ -24,7 +24,7 @@ class DistIT {
     @Test
     void theUnpackedArchiveServesAKey() throws Exception {
         Path root = RepositoryRoot.find();
-        run(0, root.resolve("rondo").toString(), "dist");
+        run(0, root.resolve("rondo").toString(), "dist", "archive", "deb");
         run(0, "tar", "--strip-components=1", "-xf", archive(root.resolve("target/dist")), "-C", folder.toString());
         assertEquals(
                 "rondo: build needs the sources of Rondo. Run it in a clone of the repository.",

@@ -16,8 +16,9 @@ import java.util.function.Predicate;
 final class CipherSuites {
     /** Suites of TLS 1.3 do not name how keys are exchanged, which others do with this word. */
     private static final String EXCHANGE = "_WITH_";
-    /** Groups of insecure suites, which are never there. */
+    /** Groups of insecure suites, which a list may exclude although they are not there. Java 24 has dropped kRSA. */
     private static final Set<String> ABSENT = Set.of(
+            "KRSA",
             "ANULL",
             "ENULL",
             "NULL",

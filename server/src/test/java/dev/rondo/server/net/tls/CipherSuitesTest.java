@@ -21,6 +21,11 @@ class CipherSuitesTest {
     }
 
     @Test
+    void keyExchangeByRsaCanBeExcludedWhereTheJvmLacksIt() throws TlsException {
+        assertEquals(List.of(GCM), CipherSuites.listed("DEFAULT:!kRSA", List.of(GCM)));
+    }
+
+    @Test
     void suitesHaveTheirNamesOfOpenssl() {
         assertEquals("ECDHE-RSA-AES128-GCM-SHA256", CipherSuites.openSslName(GCM));
         assertEquals("ECDHE-ECDSA-CHACHA20-POLY1305", CipherSuites.openSslName(CHACHA));

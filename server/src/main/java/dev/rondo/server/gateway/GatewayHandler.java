@@ -11,11 +11,13 @@ import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,8 @@ final class GatewayHandler implements RequestHandler {
     private final Peers peers;
     private final Transactions transactions;
     private final EventFeed events;
+    private final Batch.Pool batches = new Batch.Pool();
+    private byte[][] @Nullable [] localRequests = new byte[0][][]; // used only by upcoming
     private @Nullable Batch batch; // the replies since the last call of hold, if some are still to come
     private long nowMs;
 
@@ -110,9 +114,23 @@ final class GatewayHandler implements RequestHandler {
         local.beginBatch();
     }
 
+    /** Passes on only the requests that will probably run here, since the data of the others is not needed. */
     @Override
     public void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {
-        local.upcoming(connection, requests, count);
+        if (count < Prefetcher.MIN_KEYS) {
+            return;
+        }
+        if (localRequests.length < count) {
+            localRequests = new byte[count][][];
+        }
+        int here = 0;
+        for (int i = 0; i < count; i++) {
+            if (requests[i].length > 1 && peers.wasHere(KeySlot.of(requests[i][1]))) {
+                localRequests[here++] = requests[i];
+            }
+        }
+        local.upcoming(connection, localRequests, here);
+        Arrays.fill(localRequests, 0, here, null);
     }
 
     @Override
@@ -143,7 +161,7 @@ final class GatewayHandler implements RequestHandler {
     private Consumer<byte[]> place(Client client, ReplyWriter reply) {
         Batch present = batch;
         if (present == null) {
-            present = new Batch(guest(client));
+            present = batches.take(guest(client));
             batch = present;
         }
         addWritten(present, client.connection(), reply);

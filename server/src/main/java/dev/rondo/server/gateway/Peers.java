@@ -90,7 +90,13 @@ final class Peers {
      */
     @Nullable Member probableOwnerOf(int index) {
         Member known = owners[index];
-        return known == null || keyspace.slot(index).isServed() || isSelf(known) ? ownerOf(index) : known;
+        return known == null || isSelf(known) ? ownerOf(index) : known;
+    }
+
+    /** Whether this node served a slot when it was last looked up. */
+    boolean wasHere(int index) {
+        Member known = owners[index];
+        return known != null && isSelf(known);
     }
 
     private @Nullable Member elsewhere(int index) {

@@ -163,6 +163,12 @@ final class Request implements Link.Answer {
             return;
         }
         boolean hasFailed = isError || keepsLink && firstError != null; // WATCH needs all of its keys
+        if (!hasFailed && answer instanceof Batch.Place place) { // the usual case needs no array of its own
+            guest.finished(this);
+            place.accept(bytes, from, to);
+            guest.goOn();
+            return;
+        }
         byte[] reply = hasFailed && firstError != null ? firstError : Arrays.copyOfRange(bytes, from, to);
         if (!hasFailed) {
             finish(reply);

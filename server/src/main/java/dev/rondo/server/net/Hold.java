@@ -13,7 +13,7 @@ public interface Hold {
     /** The bytes of the replies. They may change until {@link #isSettled} is true. */
     byte[] replies();
 
-    /** The same bytes in several arrays, so that large replies need not be copied. Called when they may be sent. */
+    /** The same bytes in several arrays, so that large replies need not be copied. Called once, to send them. */
     default List<byte[]> pieces() {
         return List.of(replies());
     }

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class ConsoleTest {
     private static final Pattern FILE = Pattern.compile("(?:src|href)=\"(/[^\"]+)\"");
-    private static final Pattern COOKIE = Pattern.compile("set-cookie: ([^;]+)(;[^\r]*)");
 
     private final int port = PlainNode.freePort();
     private final List<Socket> sockets = new ArrayList<>();
@@ -83,6 +82,41 @@ class ConsoleTest {
         return post("/commands?node=127.0.0.1:" + node.port(), body, headers);
     }
 
+    /** Returns the header with which the page names its session. */
+    private String logIn(String userAndPassword) throws IOException {
+        String answer = post("/login", userAndPassword + "\r\n");
+        assertStatus(200, answer);
+        return "Authorization: Bearer " + answer.substring(answer.indexOf("\r\n\r\n") + 4);
+    }
+
+    private BufferedReader follow(String... headers) throws IOException {
+        Socket page = send("GET /events HTTP/1.1\r\nHost: localhost\r\n" + lines(headers) + "\r\n");
+        return new BufferedReader(new InputStreamReader(page.getInputStream(), StandardCharsets.UTF_8));
+    }
+
+    /** Waits for an event and returns its data. */
+    private static String next(BufferedReader events, String topic) throws IOException {
+        awaitLine(events, "event: " + topic);
+        return events.readLine().substring("data: ".length());
+    }
+
+    /** Browsers send cookies to all ports of a host. */
+    @Test
+    void aLoginSetsNoCookieThatAnotherLocalServiceCouldReplay() throws IOException {
+        try (PlainNode node = start("requirepass", "secret")) {
+            String answer = post("/login", "default secret\r\n");
+            assertStatus(200, answer);
+            assertFalse(answer.contains("set-cookie"), answer);
+
+            String session = logIn("default secret");
+            assertTrue(commands(node, "PING\r\n", session).endsWith("+PONG\r\n"));
+            assertTrue(commands(node, "PING\r\n").contains("-NOAUTH "));
+            assertTrue(commands(node, "PING\r\n", session + "0").contains("-NOAUTH "));
+            assertEquals("ZGVmYXVsdA==", next(follow(session), "user")); // "default"
+            assertEquals("", next(follow(), "user"));
+        }
+    }
+
     @Test
     void thePageHasAllItsFilesAndAStrictPolicyAndReachesTheNode() throws IOException {
         try (PlainNode node = start()) {
@@ -128,12 +162,7 @@ class ConsoleTest {
             assertStatus(401, refusal);
             assertTrue(refusal.contains("WRONGPASS"), refusal);
 
-            String login = post("/login", "reader word\r\n");
-            assertStatus(200, login);
-            Matcher cookie = COOKIE.matcher(login);
-            assertTrue(cookie.find(), login);
-            assertTrue(cookie.group(2).contains("HTTPOnly") && cookie.group(2).contains("SameSite=Strict"), login);
-            String session = "Cookie: " + cookie.group(1);
+            String session = logIn("reader word");
             String answer = commands(node, "GET app:1\r\nGET other\r\nSET app:1 x\r\n", session);
             assertTrue(answer.contains("\r\n\r\n$-1\r\n-NOPERM "), answer);
             assertFalse(answer.contains("+OK"), answer);
@@ -174,16 +203,13 @@ class ConsoleTest {
     @Test
     void aPageFollowsTheNodeWhileSomebodyHoldsConnectionsOpen() throws IOException {
         try (PlainNode node = start()) {
-            Socket page = send("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n");
-            BufferedReader events =
-                    new BufferedReader(new InputStreamReader(page.getInputStream(), StandardCharsets.UTF_8));
+            BufferedReader events = follow();
             for (int i = 0; i < 100; i++) {
                 send("GET / HTTP/1.1\r\nHost: ");
             }
             assertStatus(200, get("/"));
             for (int i = 0; i < 3; i++) {
-                awaitLine(events, "event: info");
-                assertTrue(events.readLine().startsWith("data: 127.0.0.1:" + node.port() + " "));
+                assertTrue(next(events, "info").startsWith("127.0.0.1:" + node.port() + " "));
             }
             // What a server without a cluster refuses is asked only once.
             String errors = String.valueOf(node.connect().call("INFO", "errorstats"));

@@ -66,7 +66,7 @@ public final class Console implements AutoCloseable {
                 Listener.bootstrap(loop).childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        accept(channel, "rondo-console-" + port);
+                        accept(channel);
                     }
                 }),
                 HOST,
@@ -80,8 +80,7 @@ public final class Console implements AutoCloseable {
                 refused.sum());
     }
 
-    /** {@code cookie} has the port in its name, because browsers send a cookie to all ports of a host. */
-    private void accept(Channel channel, String cookie) {
+    private void accept(Channel channel) {
         if (connections.size() >= MAX_CONNECTIONS) {
             connections.remove().close();
         }
@@ -96,7 +95,7 @@ public final class Console implements AutoCloseable {
                         },
                         MAX_CONNECTION_S,
                         TimeUnit.SECONDS);
-        Requests requests = new Requests(this, cookie);
+        Requests requests = new Requests(this);
         channel.pipeline()
                 .addLast(new HttpServerCodec(new HttpDecoderConfig()
                         .setMaxInitialLineLength(MAX_LINE_BYTES)

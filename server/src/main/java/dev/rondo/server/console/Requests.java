@@ -1,14 +1,13 @@
 package dev.rondo.server.console;
 
+import static io.netty.handler.codec.http.HttpHeaderNames.AUTHORIZATION;
 import static io.netty.handler.codec.http.HttpHeaderNames.CACHE_CONTROL;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONNECTION;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_LENGTH;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_SECURITY_POLICY;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_TYPE;
-import static io.netty.handler.codec.http.HttpHeaderNames.COOKIE;
 import static io.netty.handler.codec.http.HttpHeaderNames.HOST;
 import static io.netty.handler.codec.http.HttpHeaderNames.ORIGIN;
-import static io.netty.handler.codec.http.HttpHeaderNames.SET_COOKIE;
 
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.RequestDecoder;
@@ -28,11 +27,6 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.codec.http.cookie.Cookie;
-import io.netty.handler.codec.http.cookie.CookieHeaderNames.SameSite;
-import io.netty.handler.codec.http.cookie.DefaultCookie;
-import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
-import io.netty.handler.codec.http.cookie.ServerCookieEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *   <caption>Requests</caption>
  *   <tr><td>GET /, /console.js ...</td><td>the page</td></tr>
  *   <tr><td>GET /events</td><td>what happens in the cluster, see {@link Feed}</td></tr>
- *   <tr><td>POST /login</td><td>an array in RESP with user and password; the answer sets a session cookie</td></tr>
+ *   <tr><td>POST /login</td><td>an array in RESP with user and password; the answer is the id of a session</td></tr>
  *   <tr><td>POST /logout</td><td>ends the session</td></tr>
  *   <tr><td>POST /commands?node=NAME</td><td>requests for a node in RESP; the answer has its replies</td></tr>
  * </table>
@@ -59,12 +53,16 @@ import org.slf4j.LoggerFactory;
  *   <li>The Host header must name loopback. This prevents DNS rebinding.
  *   <li>A browser may send POST requests and GET /events only from the console's own page.
  * </ul>
+ *
+ * <p>The page names its session in the header {@code Authorization}. A cookie would not do, because browsers send
+ * cookies to all ports of a host, and so to every other service on loopback.
  */
 final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger log = LoggerFactory.getLogger(Requests.class);
     private static final int MAX_BODY_BYTES = 1024 * 1024;
     private static final int MAX_REQUESTS = 1024;
     private static final Pattern LOOPBACK = Pattern.compile("(127\\.0\\.0\\.1|localhost|\\[::1])(:[0-9]{1,5})?");
+    private static final String BEARER = "Bearer ";
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -82,12 +80,10 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     private final Console console;
-    private final String cookie;
     private boolean isAsked;
 
-    Requests(Console console, String cookie) {
+    Requests(Console console) {
         this.console = console;
-        this.cookie = cookie;
     }
 
     /** A handler that collects the parts of a request. */
@@ -142,13 +138,9 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    private @Nullable String session(FullHttpRequest request) {
-        for (Cookie each : ServerCookieDecoder.STRICT.decode(request.headers().get(COOKIE, ""))) {
-            if (each.name().equals(cookie)) {
-                return each.value();
-            }
-        }
-        return null;
+    private static @Nullable String session(FullHttpRequest request) {
+        String header = request.headers().get(AUTHORIZATION, "");
+        return header.startsWith(BEARER) ? header.substring(BEARER.length()) : null;
     }
 
     // ---- routes ----
@@ -159,7 +151,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (HttpMethod.GET.equals(request.method())) {
             PageFiles.File file = console.files().find(path);
             if (file != null) {
-                send(context, HttpResponseStatus.OK, file.type(), file.bytes(), null);
+                send(context, HttpResponseStatus.OK, file.type(), file.bytes());
             } else if (path.equals("/events")) {
                 follow(context, session(request));
             } else {
@@ -170,7 +162,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
                 case "/login" -> logIn(context, request);
                 case "/logout" -> {
                     console.sessions().end(session(request));
-                    send(context, HttpResponseStatus.OK, TEXT, new byte[0], newCookie("", 0));
+                    send(context, HttpResponseStatus.OK, TEXT, new byte[0]);
                 }
                 case "/commands" -> pass(context, request, node(uri));
                 default -> throw new RefusedException(HttpResponseStatus.NOT_FOUND, "There is no such page.");
@@ -219,8 +211,8 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         Login login = new Login(words[0], words[1]);
         Exchange.begin(context.channel().eventLoop(), console.nodes().get(0), login, List.of(), outcome -> {
             if (outcome instanceof Exchange.Replies) {
-                Cookie session = newCookie(console.sessions().begin(login), Sessions.LIFETIME_S);
-                send(context, HttpResponseStatus.OK, TEXT, new byte[0], session);
+                String session = console.sessions().begin(login);
+                send(context, HttpResponseStatus.OK, TEXT, session.getBytes(StandardCharsets.US_ASCII));
             } else {
                 refuse(context, outcome);
             }
@@ -239,7 +231,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         Login login = console.sessions().find(session(request));
         Exchange.begin(context.channel().eventLoop(), node, login, requests, outcome -> {
             if (outcome instanceof Exchange.Replies replies) {
-                send(context, HttpResponseStatus.OK, "application/octet-stream", replies.bytes(), null);
+                send(context, HttpResponseStatus.OK, "application/octet-stream", replies.bytes());
             } else {
                 refuse(context, outcome);
             }
@@ -264,15 +256,6 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     // ---- answers ----
 
-    private Cookie newCookie(String value, int lifetimeS) {
-        DefaultCookie made = new DefaultCookie(cookie, value);
-        made.setHttpOnly(true);
-        made.setSameSite(SameSite.Strict);
-        made.setPath("/");
-        made.setMaxAge(lifetimeS);
-        return made;
-    }
-
     private void refuse(ChannelHandlerContext context, Exchange.Outcome outcome) {
         if (outcome instanceof Exchange.LoginRefused refused) {
             refuse(context, HttpResponseStatus.UNAUTHORIZED, refused.reason());
@@ -283,21 +266,13 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String sentence) {
         console.countRefused();
-        send(context, status, TEXT, sentence.getBytes(StandardCharsets.UTF_8), null);
+        send(context, status, TEXT, sentence.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void send(
-            ChannelHandlerContext context,
-            HttpResponseStatus status,
-            String type,
-            byte[] body,
-            @Nullable Cookie cookie) {
+    private static void send(ChannelHandlerContext context, HttpResponseStatus status, String type, byte[] body) {
         HttpResponse answer = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
         addHeaders(answer, type);
         answer.headers().set(CONTENT_LENGTH, body.length);
-        if (cookie != null) {
-            answer.headers().set(SET_COOKIE, ServerCookieEncoder.STRICT.encode(cookie));
-        }
         context.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
     }
 

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has logged in, by the id in the cookie. A session ends after a working day. If there are too many, the oldest one
- * ends. Confined to the console's event loop.
+ * Who has logged in, by the id of the session. A session ends after a working day. If there are too many, the oldest
+ * one ends. Confined to the console's event loop.
  */
 final class Sessions {
     static final int MAX_SESSIONS = 64;

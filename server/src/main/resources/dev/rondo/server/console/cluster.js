@@ -1,10 +1,11 @@
 // What is known of the cluster. It grows out of the events of the console, each with the reply of one node.
 
-import { ReplyError, fields, replyInBase64 } from './resp.js';
+import { ReplyError, events, fields, replyInBase64 } from './resp.js';
 
 export const SLOTS = 16384;
 const COLOURS = 8;
 const MAX_NEWS = 50;
+const RECONNECT_MS = 2000;
 /** Moves of slots between the same two nodes are one piece of news if they are not further apart than this. */
 const SAME_MOVE_MS = 15000;
 /** What the console itself asks every second, which would hide the work of others. */
@@ -169,42 +170,46 @@ function forget(name) {
 
 // ---- events ----
 
-/** Follows the cluster. Calls changed(topic) after each event. The result ends it. */
-export function follow(changed) {
-  const source = new EventSource('/events');
-  for (const [topic, take] of Object.entries(topics)) {
-    source.addEventListener(topic, ({ data }) => {
-      const [name, text] = data.split(' ');
-      const reply = replyInBase64(text);
-      if (topic === 'nodes') self = name; // nobody else is asked for it
-      const of = node(name);
-      of.isSilent = false;
-      if (reply instanceof ReplyError) {
-        if (reply.message.startsWith('NOAUTH')) dispatchEvent(new Event('login-needed'));
-        else if (topic === 'nodes') obstacle = reply.message;
-        else if (topic === 'cluster-slots' && reply.message.includes('cluster support disabled')) {
-          isPlain = true;
-          useSlots([{ first: 0, last: SLOTS - 1, owners: [name], target: [name] }]);
-        }
-      } else {
-        if (topic === 'nodes') obstacle = '';
-        take(of, reply);
-      }
-      changed(topic);
-    });
+function takeReply(topic, name, reply) {
+  if (topic === 'nodes') self = name; // nobody else is asked for it
+  const of = node(name);
+  of.isSilent = false;
+  if (!(reply instanceof ReplyError)) {
+    if (topic === 'nodes') obstacle = '';
+    topics[topic](of, reply);
+  } else if (reply.message.startsWith('NOAUTH')) {
+    dispatchEvent(new Event('login-needed'));
+  } else if (topic === 'nodes') {
+    obstacle = reply.message;
+  } else if (topic === 'cluster-slots' && reply.message.includes('cluster support disabled')) {
+    isPlain = true;
+    useSlots([{ first: 0, last: SLOTS - 1, owners: [name], target: [name] }]);
   }
-  source.addEventListener('user', ({ data }) => { user = atob(data); });
-  source.addEventListener('member', ({ data }) => node(data));
-  source.addEventListener('silent', ({ data }) => {
-    const of = nodes.get(data.split(' ')[0]);
-    if (of) Object.assign(of, { isSilent: true, rate: null, p99Ms: null, latest: null });
-    changed('silent');
-  });
-  source.addEventListener('gone', ({ data }) => {
-    forget(data);
-    changed('gone');
-  });
-  source.addEventListener('tick', () => changed('tick'));
-  source.addEventListener('error', () => changed('lost'));
-  return () => source.close();
+}
+
+function take(topic, data) {
+  const [name, text] = data.split(' ');
+  if (topic in topics) takeReply(topic, name, replyInBase64(text));
+  else if (topic === 'user') user = atob(data);
+  else if (topic === 'member') node(name);
+  else if (topic === 'gone') forget(name);
+  else if (topic === 'silent' && nodes.has(name)) {
+    Object.assign(nodes.get(name), { isSilent: true, rate: null, p99Ms: null, latest: null });
+  }
+}
+
+/** Follows the cluster for as long as the page is open. Calls changed(topic) after each event. */
+export async function follow(changed) {
+  for (;;) {
+    for await (const { topic, data } of events()) {
+      try {
+        take(topic, data);
+        changed(topic);
+      } catch (error) {
+        reportError(error); // one event must not end the view
+      }
+    }
+    changed('lost');
+    await new Promise((resolve) => setTimeout(resolve, RECONNECT_MS));
+  }
 }

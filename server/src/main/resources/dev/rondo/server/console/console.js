@@ -6,7 +6,7 @@ import * as keys from './keys.js';
 import * as overview from './overview.js';
 import * as terminal from './terminal.js';
 import { find, notify, write } from './dom.js';
-import { bytesOf, post, shown } from './resp.js';
+import { logIn, logOut, shown } from './resp.js';
 
 const VIEWS = ['cluster', 'keys', 'commands'];
 
@@ -52,7 +52,7 @@ function changed(topic) {
 
 const dialog = find('login');
 
-function logIn() {
+function askForLogin() {
   if (!dialog.open) dialog.showModal();
 }
 
@@ -60,7 +60,7 @@ dialog.querySelector('form').addEventListener('submit', async (event) => {
   event.preventDefault();
   const { user: name, password } = event.target;
   try {
-    await post('/login', [[bytesOf(name.value), bytesOf(password.value)]]);
+    await logIn(name.value, password.value);
     location.reload();
   } catch (error) {
     write(dialog.querySelector('.error'), error.message);
@@ -71,14 +71,14 @@ dialog.querySelector('form').addEventListener('submit', async (event) => {
 
 find('account-button').addEventListener('click', async () => {
   if (cluster.user) {
-    await post('/logout', []).catch((error) => notify(error.message));
+    await logOut().catch((error) => notify(error.message));
     location.reload();
   } else {
-    logIn();
+    askForLogin();
   }
 });
 
-addEventListener('login-needed', logIn);
+addEventListener('login-needed', askForLogin);
 addEventListener('hashchange', showView);
 addEventListener('unhandledrejection', ({ reason }) => notify(reason.message));
 keys.start();

@@ -85,12 +85,46 @@ function encode(requests) {
     .join(''));
 }
 
-export async function post(path, requests) {
+// The id of the session is in sessionStorage, which only this tab can read, and only at this port.
+const SESSION = 'session';
+
+function credentials() {
+  const session = sessionStorage.getItem(SESSION);
+  return session ? { Authorization: `Bearer ${session}` } : {};
+}
+
+export async function logIn(user, password) {
+  sessionStorage.setItem(SESSION, binary(await post('/login', [[bytesOf(user), bytesOf(password)]])));
+}
+
+export async function logOut() {
+  await post('/logout', []).finally(() => sessionStorage.removeItem(SESSION));
+}
+
+/** The server-sent events of the console, until the connection ends. EventSource can't send credentials in a header. */
+export async function* events() {
+  const answer = await fetch('/events', { headers: credentials() }).catch(() => null);
+  if (!answer?.ok) return;
+  const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = '';
+  for (;;) {
+    const { value, done } = await reader.read().catch(() => ({ done: true }));
+    if (done) return;
+    const texts = (rest + value).split('\n\n');
+    rest = texts.pop();
+    for (const text of texts) {
+      const [, topic, data] = /^event: (.*)\ndata: (.*)$/.exec(text);
+      yield { topic, data };
+    }
+  }
+}
+
+async function post(path, requests) {
   const body = encode(requests);
   if (body.length > MAX_BYTES) throw new Error('The console sends at most 1 MB at once. Use redis-cli.');
   let answer;
   try {
-    answer = await fetch(path, { method: 'POST', body });
+    answer = await fetch(path, { method: 'POST', headers: credentials(), body });
   } catch {
     throw new Error('The console does not answer. Is its node running?');
   }

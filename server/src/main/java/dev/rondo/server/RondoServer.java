@@ -231,7 +231,10 @@ public final class RondoServer implements AutoCloseable {
                 new LiveConfig(config, listener, this::listenerSettings, clients, databases, events, observers);
         this.console = config.get(Config.CONSOLE_PORT) == 0
                 ? null
-                : new Console(new ConsoleNodes(cluster, addresses.all().get(0), config.get(Config.PORT)), table);
+                : new Console(
+                        new ConsoleNodes(cluster, gateway, addresses.all().get(0), config.get(Config.PORT)),
+                        users,
+                        table);
         this.monitoring = config.get(Config.METRICS_PORT) == 0
                 ? null
                 : new Monitoring(metrics(), this::stalledLoops, this::obstacle);

@@ -106,7 +106,7 @@ class ArchitectureTest {
             .whereLayer("commit")
             .mayOnlyBeAccessedByLayers("root", "disk", "cluster", "replication", "command", "dispatch", "families")
             .whereLayer("security")
-            .mayOnlyBeAccessedByLayers("root", "gateway", "info", "command", "dispatch", "families")
+            .mayOnlyBeAccessedByLayers("root", "console", "gateway", "info", "command", "dispatch", "families")
             .whereLayer("net")
             .mayOnlyBeAccessedByLayers(
                     "root",

@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -169,6 +171,42 @@ class ConsoleTest {
 
             assertStatus(200, post("/logout", "", session));
             assertTrue(commands(node, "GET app:1\r\n", session).contains("\r\n\r\n-NOAUTH "));
+        }
+    }
+
+    @Test
+    void otherNodesLetTheUserInWithoutSeeingThePassword() throws IOException {
+        String[] directives = PlainNode.clusterOfOne("requirepass", "secret");
+        try (PlainNode node = start(directives);
+                PlainNode other = new PlainNode(
+                        PlainNode.clusterOfOne("join", "127.0.0.1:" + directives[3], "requirepass", "secret"))) {
+            WireClient here = node.connect();
+            WireClient there = other.connect();
+            for (WireClient admin : List.of(here, there)) {
+                admin.call("AUTH", "secret");
+                admin.call("ACL", "SETUSER", "reader", "on", ">word", "+acl|whoami", "+info");
+            }
+            there.call("CONFIG", "RESETSTAT");
+            String session = logIn("reader word");
+            await().until(() -> commands(other, "ACL WHOAMI\r\n", session).endsWith("\r\nreader\r\n"));
+            BufferedReader events = follow(session);
+            await().until(() -> next(events, "info").startsWith("127.0.0.1:" + other.port() + " JD")); // "$"
+            String received = String.valueOf(there.call("INFO", "commandstats"));
+            assertFalse(received.contains("cmdstat_auth"), received);
+
+            // The pass gives the user no further rights.
+            assertTrue(commands(other, "DBSIZE\r\n", session).contains("-NOPERM "));
+            assertStatus(422, commands(other, "rondo Act default 2\r\nDBSIZE\r\n", session));
+
+            // A user without a password proves nothing.
+            here.call("ACL", "SETUSER", "guest", "on", "nopass");
+            there.call("ACL", "SETUSER", "guest", "on", ">word", "+@all");
+            assertStatus(502, commands(other, "DBSIZE\r\n", logIn("guest word")));
+
+            // A new password on this node ends the session on all nodes.
+            here.call("ACL", "SETUSER", "reader", "resetpass", ">new");
+            assertTrue(commands(other, "ACL WHOAMI\r\n", session).contains("-NOAUTH "));
+            await().until(() -> events.transferTo(Writer.nullWriter()) >= 0); // the events end
         }
     }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.console;
 
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.net.Listener;
+import dev.rondo.server.security.Users;
 import dev.rondo.server.stats.Metrics;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -13,16 +14,14 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 
 /**
  * Serves the page of the console over HTTP. It has a thread of its own, so it never delays clients.
  *
- * <p>It listens on loopback only. So passwords do not cross a network, and whoever can connect is a client of this
- * machine, as the nodes take the console to be.
+ * <p>It listens on loopback only. So whoever can connect is a client of this machine, as the nodes take the console to
+ * be. Passwords cross no network, neither from the browser nor to other nodes: see {@link Logins}.
  *
  * <p>A connection carries one request and ends after 30 seconds. Of many connections, the oldest are closed. Pages that
  * follow the cluster are exempt from both, and have a maximum of their own.
@@ -39,7 +38,8 @@ public final class Console implements AutoCloseable {
 
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("console", true), Listener.newIo());
-    private final Supplier<List<NodeAddress>> nodes;
+    private final Nodes nodes;
+    private final Logins logins;
     private final LongAdder refused = new LongAdder();
     private final Refusals refusals;
     private final PageFiles files = new PageFiles();
@@ -52,11 +52,12 @@ public final class Console implements AutoCloseable {
     /**
      * Prepares the console.
      *
-     * @param nodes returns the nodes of the cluster; the first one is this node
+     * @param users the users of this node
      * @param commands the commands of this node
      */
-    public Console(Supplier<List<NodeAddress>> nodes, CommandTable commands) {
+    public Console(Nodes nodes, Users users, CommandTable commands) {
         this.nodes = nodes;
+        this.logins = new Logins(users, nodes);
         this.refusals = new Refusals(commands);
     }
 
@@ -106,8 +107,12 @@ public final class Console implements AutoCloseable {
 
     // ---- for the requests, on the event loop ----
 
-    List<NodeAddress> nodes() {
-        return nodes.get();
+    Nodes nodes() {
+        return nodes;
+    }
+
+    Logins logins() {
+        return logins;
     }
 
     Refusals refusals() {

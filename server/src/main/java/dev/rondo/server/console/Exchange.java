@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * Sends a group of requests to a node, on a connection of their own, and collects the replies. So nothing that a
@@ -26,27 +26,27 @@ final class Exchange implements Upstream.Events {
     /** All replies, one after the other, as the node sent them. */
     record Replies(byte[] bytes) implements Outcome {}
 
-    /** The node does not accept the login. The reason is its error. */
+    /** The console's own node does not accept the login. The reason is its error. */
     record LoginRefused(String reason) implements Outcome {}
 
     /** There are no complete replies. The reason is a sentence. */
     record Failure(String reason) implements Outcome {}
 
     private final NodeAddress node;
-    private final @Nullable Login login;
+    private final Supplier<List<byte[][]>> login;
     private final List<byte[][]> requests;
     private final Consumer<Outcome> whenDone;
     private final ByteArrayOutputStream replies = new ByteArrayOutputStream();
     private final Upstream upstream;
     private final Future<?> deadline;
     private int missing;
-    private boolean isLoggingIn;
+    private int missingForLogin;
     private boolean isDone;
 
     private Exchange(
             EventLoop loop,
             NodeAddress node,
-            @Nullable Login login,
+            Supplier<List<byte[][]>> login,
             List<byte[][]> requests,
             Consumer<Outcome> whenDone) {
         this.node = node;
@@ -54,7 +54,6 @@ final class Exchange implements Upstream.Events {
         this.requests = requests;
         this.whenDone = whenDone;
         this.missing = requests.size();
-        this.isLoggingIn = login != null;
         this.upstream = Upstream.open(loop, node.host(), node.port(), MAX_REPLY_BYTES, this);
         this.deadline = loop.schedule(
                 () -> end(new Failure(node.name() + " has not answered in " + TIMEOUT_S + " s.")),
@@ -65,13 +64,13 @@ final class Exchange implements Upstream.Events {
     /**
      * Begins an exchange.
      *
-     * @param login null for the user of clients that don't log in
+     * @param login returns the requests that log in, see {@link Logins#requests}
      * @param whenDone gets the outcome once, on the event loop
      */
     static void begin(
             EventLoop loop,
             NodeAddress node,
-            @Nullable Login login,
+            Supplier<List<byte[][]>> login,
             List<byte[][]> requests,
             Consumer<Outcome> whenDone) {
         new Exchange(loop, node, login, requests, whenDone);
@@ -79,31 +78,44 @@ final class Exchange implements Upstream.Events {
 
     @Override
     public void connected() {
-        if (login != null) {
-            upstream.send(login.request());
+        List<byte[][]> first = login.get();
+        missingForLogin = first.size();
+        first.forEach(upstream::send);
+        sendIfLoggedIn();
+    }
+
+    private void sendIfLoggedIn() {
+        if (missingForLogin == 0) {
+            requests.forEach(upstream::send);
+            endIfComplete();
         }
-        requests.forEach(upstream::send);
-        endIfComplete();
+    }
+
+    private Outcome refusal(String error) {
+        return node.isOwn()
+                ? new LoginRefused(error)
+                : new Failure("The login at " + node.name() + " has failed (" + error
+                        + "). It needs the same user on both nodes, and a link between them.");
     }
 
     @Override
     public void replied(byte[] bytes, int from, int to) {
-        if (isLoggingIn) {
-            isLoggingIn = false;
-            if (bytes[from] == '-') {
-                end(new LoginRefused(new String(bytes, from + 1, to - from - 3, StandardCharsets.UTF_8)));
-            }
+        if (missingForLogin > 0 && bytes[from] == '-') {
+            end(refusal(new String(bytes, from + 1, to - from - 3, StandardCharsets.UTF_8)));
+        } else if (missingForLogin > 0) {
+            missingForLogin--;
+            sendIfLoggedIn();
         } else if (replies.size() + to - from > MAX_REPLY_BYTES) {
             end(new Failure("The replies are larger than " + MAX_REPLY_BYTES / 1024 / 1024 + " MB. Use redis-cli."));
         } else {
             replies.write(bytes, from, to - from);
             missing--;
+            endIfComplete();
         }
-        endIfComplete();
     }
 
     private void endIfComplete() {
-        if (missing == 0 && !isLoggingIn) {
+        if (missing == 0) {
             end(new Replies(replies.toByteArray()));
         }
     }

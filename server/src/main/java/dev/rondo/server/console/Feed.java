@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +32,8 @@ final class Feed implements Watch.Events {
     private static final int MAX_SLOW_PERIODS = 30;
 
     private final Channel page;
-    private final Supplier<List<NodeAddress>> nodes;
+    private final Nodes nodes;
+    private final Logins logins;
     private final @Nullable Login login;
     private final BooleanSupplier isLoggedIn;
     private final Map<String, Watch> watches = new HashMap<>();
@@ -44,12 +44,12 @@ final class Feed implements Watch.Events {
      * Begins to send.
      *
      * @param page has received the head of the answer
-     * @param nodes the nodes of the cluster; the first one is that of the console
      * @param isLoggedIn whether the session of the page goes on
      */
-    Feed(Channel page, Supplier<List<NodeAddress>> nodes, @Nullable Login login, BooleanSupplier isLoggedIn) {
+    Feed(Channel page, Nodes nodes, Logins logins, @Nullable Login login, BooleanSupplier isLoggedIn) {
         this.page = page;
         this.nodes = nodes;
+        this.logins = logins;
         this.login = login;
         this.isLoggedIn = isLoggedIn;
         this.ticks = page.eventLoop()
@@ -67,7 +67,7 @@ final class Feed implements Watch.Events {
         if (!isLoggedIn.getAsBoolean() || slowPeriods > MAX_SLOW_PERIODS) {
             page.close();
         } else if (slowPeriods == 0) {
-            follow(nodes.get());
+            follow(nodes.all());
             watches.values().forEach(Watch::ask);
             send("tick", "");
         }
@@ -83,9 +83,8 @@ final class Feed implements Watch.Events {
                 if (watch != null) {
                     watch.end();
                 }
-                boolean isOwn = node.equals(present.get(0));
                 send("member", node.name());
-                watches.put(node.name(), new Watch(page.eventLoop(), node, isOwn, login, this));
+                watches.put(node.name(), new Watch(page.eventLoop(), node, () -> logins.requests(login, node), this));
             }
         }
         watches.values().removeIf(watch -> {

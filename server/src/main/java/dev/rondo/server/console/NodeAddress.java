@@ -5,5 +5,6 @@ package dev.rondo.server.console;
  *
  * @param name the address {@code host:port} that the cluster knows
  * @param host where this node reaches it
+ * @param isOwn whether this is the node of the console
  */
-public record NodeAddress(String name, String host, int port) {}
+public record NodeAddress(String name, String host, int port, boolean isOwn) {}

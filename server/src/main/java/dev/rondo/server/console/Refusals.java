@@ -17,19 +17,15 @@ final class Refusals {
     /** Commands that change or concern only the connection. */
     private static final Set<String> OF_CONNECTIONS = Set.of(
             "asking",
-            "auth",
             "client|caching",
             "client|reply",
             "client|setname",
             "client|tracking",
             "discard",
             "exec",
-            "hello",
             "multi",
-            "quit",
             "readonly",
             "readwrite",
-            "reset",
             "select",
             "unwatch",
             "watch");
@@ -56,7 +52,8 @@ final class Refusals {
         if (ENDLESS.contains(name)) {
             return shown + " goes on for ever, which the console can't show. Use redis-cli.";
         }
-        if (OF_CONNECTIONS.contains(name)) {
+        // The commands that need no login change who is logged in. After a pass, RONDO ACT could name any user.
+        if (OF_CONNECTIONS.contains(name) || spec.is(Flag.NO_AUTH)) {
             return shown + " concerns a connection, but each command of the console has its own. Use redis-cli.";
         }
         if (spec.is(Flag.BLOCKING) && (!WAITING_WITH_BLOCK.contains(name) || hasBlock(request))) {

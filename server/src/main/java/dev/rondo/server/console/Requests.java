@@ -30,6 +30,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -143,6 +144,16 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         return header.startsWith(BEARER) ? header.substring(BEARER.length()) : null;
     }
 
+    /** The login of a session; null if there is none. A session ends when its password is no longer valid. */
+    private @Nullable Login login(@Nullable String session) {
+        Login login = console.sessions().find(session);
+        if (login != null && !console.logins().isValid(login)) {
+            console.sessions().end(session);
+            return null;
+        }
+        return login;
+    }
+
     // ---- routes ----
 
     private void answer(ChannelHandlerContext context, FullHttpRequest request) throws RefusedException {
@@ -174,7 +185,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private NodeAddress node(QueryStringDecoder uri) throws RefusedException {
         List<String> names = uri.parameters().getOrDefault("node", List.of(""));
-        return console.nodes().stream()
+        return console.nodes().all().stream()
                 .filter(node -> node.name().equals(names.get(0)))
                 .findFirst()
                 .orElseThrow(() -> new RefusedException(
@@ -209,7 +220,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
             throw new RefusedException(HttpResponseStatus.BAD_REQUEST, "This needs a user and a password.");
         }
         Login login = new Login(words[0], words[1]);
-        Exchange.begin(context.channel().eventLoop(), console.nodes().get(0), login, List.of(), outcome -> {
+        exchange(context, console.nodes().all().get(0), login, List.of(), outcome -> {
             if (outcome instanceof Exchange.Replies) {
                 String session = console.sessions().begin(login);
                 send(context, HttpResponseStatus.OK, TEXT, session.getBytes(StandardCharsets.US_ASCII));
@@ -228,8 +239,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
                 throw new RefusedException(HttpResponseStatus.UNPROCESSABLE_ENTITY, refusal);
             }
         }
-        Login login = console.sessions().find(session(request));
-        Exchange.begin(context.channel().eventLoop(), node, login, requests, outcome -> {
+        exchange(context, node, login(session(request)), requests, outcome -> {
             if (outcome instanceof Exchange.Replies replies) {
                 send(context, HttpResponseStatus.OK, "application/octet-stream", replies.bytes());
             } else {
@@ -238,20 +248,31 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         });
     }
 
+    private void exchange(
+            ChannelHandlerContext context,
+            NodeAddress node,
+            @Nullable Login login,
+            List<byte[][]> requests,
+            Consumer<Exchange.Outcome> whenDone) {
+        Exchange.begin(
+                context.channel().eventLoop(), node, () -> console.logins().requests(login, node), requests, whenDone);
+    }
+
     private void follow(ChannelHandlerContext context, @Nullable String session) throws RefusedException {
         if (!console.becomesFeed(context.channel())) {
             throw new RefusedException(
                     HttpResponseStatus.SERVICE_UNAVAILABLE, "Too many pages are open. Close one of them.");
         }
-        Login login = console.sessions().find(session);
+        Login login = login(session);
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         addHeaders(head, "text/event-stream");
         context.writeAndFlush(head);
         new Feed(
                 context.channel(),
-                console::nodes,
+                console.nodes(),
+                console.logins(),
                 login,
-                () -> login == null || console.sessions().find(session) != null);
+                () -> login == null || login(session) != null);
     }
 
     // ---- answers ----

@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,8 @@ final class Watch implements Upstream.Events {
 
     private static final int MAX_REPLY_BYTES = 1024 * 1024;
     private static final int LONGEST_CODE = 8;
+    /** A node counts and logs refused logins, so they must not come every second. */
+    private static final int ROUNDS_AFTER_REFUSAL = 4;
 
     /** The requests to every node, by topic. */
     private static final Map<String, byte[][]> OF_EACH_NODE = new LinkedHashMap<>();
@@ -47,7 +51,7 @@ final class Watch implements Upstream.Events {
 
     private final EventLoop loop;
     private final NodeAddress node;
-    private final @Nullable Login login;
+    private final Supplier<List<byte[][]>> login;
     private final Events events;
     /** What is asked in each round, in this order. */
     private final Map<String, byte[][]> requests;
@@ -58,17 +62,18 @@ final class Watch implements Upstream.Events {
 
     private @Nullable Upstream upstream;
     private boolean isConnected;
-    private boolean isLoggingIn;
+    private int missingForLogin;
+    private int roundsToPause;
     private boolean isEnded;
 
-    /** {@code isOwn} is true for the node of the console. */
-    Watch(EventLoop loop, NodeAddress node, boolean isOwn, @Nullable Login login, Events events) {
+    /** {@code login} returns the requests that log in, see {@link Logins#requests}. */
+    Watch(EventLoop loop, NodeAddress node, Supplier<List<byte[][]>> login, Events events) {
         this.loop = loop;
         this.node = node;
         this.login = login;
         this.events = events;
         this.requests = new LinkedHashMap<>(OF_EACH_NODE);
-        if (isOwn) {
+        if (node.isOwn()) {
             requests.putAll(OF_THE_CLUSTER);
         }
     }
@@ -83,9 +88,11 @@ final class Watch implements Upstream.Events {
 
     /** Asks once more, unless replies are still to come. */
     void ask() {
-        if (upstream == null) {
+        if (roundsToPause > 0) {
+            roundsToPause--;
+        } else if (upstream == null) {
             upstream = Upstream.open(loop, node.host(), node.port(), MAX_REPLY_BYTES, this);
-        } else if (isConnected && awaited.isEmpty()) {
+        } else if (isConnected && missingForLogin == 0 && awaited.isEmpty()) {
             awaited.addAll(requests.keySet());
             requests.values().forEach(upstream::send);
         }
@@ -94,17 +101,28 @@ final class Watch implements Upstream.Events {
     @Override
     public void connected() {
         isConnected = true;
-        isLoggingIn = login != null;
-        if (login != null && upstream != null) {
-            upstream.send(login.request());
+        List<byte[][]> first = login.get();
+        missingForLogin = first.size();
+        if (upstream != null) {
+            first.forEach(upstream::send);
         }
         ask();
     }
 
+    private void repliedToLogin(byte[] bytes, int from, int to) {
+        if (bytes[from] != '-') {
+            missingForLogin--;
+            ask();
+        } else if (upstream != null) {
+            roundsToPause = ROUNDS_AFTER_REFUSAL;
+            upstream.close(new String(bytes, from + 1, to - from - 3, StandardCharsets.UTF_8));
+        }
+    }
+
     @Override
     public void replied(byte[] bytes, int from, int to) {
-        if (isLoggingIn) {
-            isLoggingIn = false; // after a refusal, the next replies say so
+        if (missingForLogin > 0) {
+            repliedToLogin(bytes, from, to);
             return;
         }
         String topic = awaited.remove();

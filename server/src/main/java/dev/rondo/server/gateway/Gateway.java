@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.membership.Member;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
@@ -33,6 +34,13 @@ public final class Gateway {
     /** Called when another node has sent a pass. */
     public void announced(byte[] pass) {
         passes.announced(pass);
+    }
+
+    /** Creates a pass for one connection to another node, and announces it there. Whoever has it can be any user. */
+    public byte[] passFor(Member other) {
+        byte[] pass = passes.create();
+        topology.send(other, pass);
+        return pass;
     }
 
     /** Creates the handler of one event loop for the clients of the gateway. */

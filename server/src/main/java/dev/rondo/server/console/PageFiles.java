@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class PageFiles {
     /** Where the WebJar of uPlot has its files. The version is that of server/pom.xml. */
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
+
+    private static final List<String> SCRIPTS = List.of(
+            "console", "resp", "dom", "cluster", "overview", "actions", "copies", "hot", "charts", "keys", "terminal");
 
     private static final String SCRIPT = "text/javascript; charset=utf-8";
     private static final String STYLE = "text/css; charset=utf-8";
@@ -25,8 +29,7 @@ final class PageFiles {
         add("/", "index.html", "text/html; charset=utf-8");
         add("/console.css", "console.css", STYLE);
         add("/icon.svg", "icon.svg", "image/svg+xml");
-        for (String script :
-                new String[] {"console", "resp", "dom", "cluster", "overview", "charts", "keys", "terminal"}) {
+        for (String script : SCRIPTS) {
             add("/" + script + ".js", script + ".js", SCRIPT);
         }
         add("/uPlot.css", UPLOT + "uPlot.min.css", STYLE);

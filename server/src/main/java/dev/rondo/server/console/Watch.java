@@ -34,6 +34,10 @@ final class Watch implements Upstream.Events {
     /** A node counts and logs refused logins, so they must not come every second. */
     private static final int ROUNDS_AFTER_REFUSAL = 4;
 
+    private static final String SLOT_STATS = "slot-stats";
+    /** Replaces the request for the largest slots while the node measures the load of slots. */
+    private static final byte[][] SLOTS_BY_LOAD = words("CLUSTER SLOT-STATS ORDERBY CPU-USEC LIMIT 8");
+
     /** The requests to every node, by topic. */
     private static final Map<String, byte[][]> OF_EACH_NODE = new LinkedHashMap<>();
     /** The requests to the console's own node only, by topic. All nodes would give the same replies. */
@@ -43,7 +47,7 @@ final class Watch implements Upstream.Events {
         OF_EACH_NODE.put("info", words("INFO server clients memory stats keyspace"));
         OF_EACH_NODE.put("latency", words("LATENCY HISTOGRAM"));
         OF_EACH_NODE.put("links", words("RONDO LINKS"));
-        OF_EACH_NODE.put("slot-stats", words("CLUSTER SLOT-STATS ORDERBY KEY-COUNT LIMIT 8"));
+        OF_EACH_NODE.put(SLOT_STATS, words("CLUSTER SLOT-STATS ORDERBY KEY-COUNT LIMIT 8"));
         OF_THE_CLUSTER.put("nodes", words("RONDO NODES"));
         OF_THE_CLUSTER.put("slots", words("RONDO SLOTS"));
         OF_THE_CLUSTER.put("cluster-slots", words("CLUSTER SLOTS")); // for users who may not run RONDO
@@ -94,8 +98,16 @@ final class Watch implements Upstream.Events {
             upstream = Upstream.open(loop, node.host(), node.port(), MAX_REPLY_BYTES, this);
         } else if (isConnected && missingForLogin == 0 && awaited.isEmpty()) {
             awaited.addAll(requests.keySet());
-            requests.values().forEach(upstream::send);
+            for (Map.Entry<String, byte[][]> each : requests.entrySet()) {
+                upstream.send(isAskedByLoad(each.getKey()) ? SLOTS_BY_LOAD : each.getValue());
+            }
         }
+    }
+
+    /** A node shows that it measures the load of slots by the figures in its latest reply. */
+    private boolean isAskedByLoad(String topic) {
+        byte[] reply = latest.get(topic);
+        return topic.equals(SLOT_STATS) && reply != null && Ascii.string(reply).contains("cpu-usec");
     }
 
     @Override
@@ -127,7 +139,7 @@ final class Watch implements Upstream.Events {
         }
         String topic = awaited.remove();
         byte[] reply = Arrays.copyOfRange(bytes, from, to);
-        if (isFinal(reply)) {
+        if (isFinal(reply) && !isAskedByLoad(topic)) {
             requests.remove(topic);
         }
         if (!Arrays.equals(reply, latest.put(topic, reply))) {

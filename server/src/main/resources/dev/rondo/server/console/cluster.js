@@ -9,7 +9,7 @@ const RECONNECT_MS = 2000;
 /** Moves of slots between the same two nodes are one piece of news if they are not further apart than this. */
 const SAME_MOVE_MS = 15000;
 /** What the console itself asks every second, which would hide the work of others. */
-const OWN_COMMANDS = /^(info|latency|rondo|auth|cluster\|slots)/;
+const OWN_COMMANDS = /^(info|latency|rondo|auth|hotkeys|cluster\|slot)/;
 
 /** The node that the page comes from. */
 export let self = '';
@@ -28,7 +28,7 @@ export let isPlain = false;
 function node(name) {
   if (!nodes.has(name)) {
     if (slots.length) tell(`${label(name)} has joined.`);
-    nodes.set(name, { name, state: 'reachable', isSilent: false, info: {}, links: [], largest: [] });
+    nodes.set(name, { name, state: 'reachable', isSilent: false, info: {}, links: [], topSlots: [] });
   }
   return nodes.get(name);
 }
@@ -43,6 +43,12 @@ export function sorted() {
   }
   return all;
 }
+
+/** The nodes that answer. */
+export const answering = () => sorted().filter(({ isSilent }) => !isSilent);
+
+/** The class that gives an element the colour of a node. */
+export const colour = (name) => (nodes.has(name) ? `node-${nodes.get(name).colour}` : 'nobody');
 
 /** The shortest name that tells nodes apart: the port if they are all on one host. */
 export function label(name) {
@@ -91,7 +97,7 @@ const topics = {
   },
 
   'slot-stats'(of, reply) {
-    of.largest = reply.map(([slot, load]) => ({ slot, keys: fields(load)['key-count'], node: of.name }));
+    of.topSlots = reply.map(([slot, figures]) => ({ slot, node: of.name, ...fields(figures) }));
   },
 
   nodes(of, reply) {

@@ -1,7 +1,9 @@
 // The page: its views, who is logged in, and the events that keep it up to date.
 
+import * as actions from './actions.js';
 import * as charts from './charts.js';
 import * as cluster from './cluster.js';
+import * as hot from './hot.js';
 import * as keys from './keys.js';
 import * as overview from './overview.js';
 import * as terminal from './terminal.js';
@@ -40,6 +42,7 @@ function changed(topic) {
     isDue = false;
     if (!cluster.self) return;
     overview.render();
+    hot.render();
     terminal.render();
     write(find('user'), shown(cluster.user));
     write(find('account-button'), cluster.user ? 'Log out' : 'Log in');
@@ -81,6 +84,8 @@ find('account-button').addEventListener('click', async () => {
 addEventListener('login-needed', askForLogin);
 addEventListener('hashchange', showView);
 addEventListener('unhandledrejection', ({ reason }) => notify(reason.message));
+actions.start();
+hot.start();
 keys.start();
 terminal.start();
 showView();

@@ -53,6 +53,8 @@ const short = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 
 export const count = (number) => whole.format(number);
 
+export const many = (number, one, several) => `${count(number)} ${number === 1 ? one : several}`;
+
 export function size(bytes) {
   const units = ['B', 'KB', 'MB', 'GB', 'TB'];
   let value = bytes;
@@ -73,16 +75,31 @@ export function duration(ms) {
   return seconds < 172800 ? `${whole.format(seconds / 3600)} h` : `${whole.format(seconds / 86400)} days`;
 }
 
-/** Asks before something dangerous. Resolves to true for yes. */
-export function confirmed(title, explanation, action) {
+/** Asks before something dangerous. Resolves to true for yes. The further elements let the user choose. */
+export function confirmed(title, explanation, action, ...choices) {
   const dialog = find('question');
   dialog.querySelector('h3').textContent = title;
   dialog.querySelector('p').textContent = explanation;
   dialog.querySelector('.danger').textContent = action;
+  find('choices').replaceChildren(...choices);
   dialog.returnValue = 'no';
   dialog.showModal();
   return new Promise((resolve) => {
     dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true });
+  });
+}
+
+/** Lets a button run an action, one at a time. The button keeps the focus meanwhile, which "disabled" would take. */
+export function onClick(id, action) {
+  const button = find(id);
+  button.addEventListener('click', async () => {
+    if (button.ariaDisabled) return;
+    button.ariaDisabled = 'true';
+    try {
+      await action();
+    } finally {
+      button.ariaDisabled = null;
+    }
   });
 }
 

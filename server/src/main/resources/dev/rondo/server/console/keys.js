@@ -1,8 +1,8 @@
 // The browser of keys. It asks for everything in parts: keys with SCAN, and values page by page.
 
 import { sorted } from './cluster.js';
-import { count, duration, element, find, size } from './dom.js';
-import { ReplyError, ask, bytesOf, send, shown } from './resp.js';
+import { count, duration, element, find, many, size } from './dom.js';
+import { ReplyError, ask, bytesOf, pairs, send, shown } from './resp.js';
 
 const KEYS_ON_PAGE = 50;
 const KEYS_IN_STEP = 1000;
@@ -75,7 +75,6 @@ async function describe(page) {
 
 // ---- values ----
 
-const pairs = (list) => list.flatMap((item, index) => (index % 2 ? [] : [[item, list[index + 1]]]));
 const singles = (list) => list.map((item) => [item]);
 
 /** A reader that goes on with a cursor, as HSCAN and SSCAN do. */
@@ -94,30 +93,30 @@ const byIndex = (command, rowsOf, ...options) => async (request, from = 0) => {
 const types = {
   string: {
     length: 'STRLEN',
-    unit: 'bytes',
+    units: ['byte', 'bytes'],
     columns: [],
     async read(request, from = 0) {
       const part = await request('GETRANGE', from, from + BYTES_ON_PAGE - 1);
       return { rows: [[part]], next: part.length === BYTES_ON_PAGE ? from + BYTES_ON_PAGE : undefined };
     },
   },
-  hash: { length: 'HLEN', unit: 'fields', columns: ['Field', 'Value'], read: byCursor('HSCAN', pairs) },
-  set: { length: 'SCARD', unit: 'members', columns: ['Member'], read: byCursor('SSCAN', singles) },
+  hash: { length: 'HLEN', units: ['field', 'fields'], columns: ['Field', 'Value'], read: byCursor('HSCAN', pairs) },
+  set: { length: 'SCARD', units: ['member', 'members'], columns: ['Member'], read: byCursor('SSCAN', singles) },
   list: {
     length: 'LLEN',
-    unit: 'elements',
+    units: ['element', 'elements'],
     columns: ['Index', 'Element'],
     read: byIndex('LRANGE', (items, from) => items.map((item, index) => [String(from + index), item])),
   },
   zset: {
     length: 'ZCARD',
-    unit: 'members',
+    units: ['member', 'members'],
     columns: ['Member', 'Score'],
     read: byIndex('ZRANGE', pairs, 'WITHSCORES'),
   },
   stream: {
     length: 'XLEN',
-    unit: 'entries',
+    units: ['entry', 'entries'],
     columns: ['Entry', 'Fields'],
     async read(request, from = '-') {
       const entries = await request('XRANGE', from, '+', 'COUNT', ITEMS_ON_PAGE);
@@ -156,7 +155,7 @@ async function open(node, key, button) {
     await read();
     place.replaceChildren(
       element('h3', {}, shown(key)),
-      element('p', { class: 'hint' }, `${name === 'zset' ? 'sorted set' : name}, ${count(length)} ${type.unit}, `
+      element('p', { class: 'hint' }, `${name === 'zset' ? 'sorted set' : name}, ${many(length, ...type.units)}, `
         + `expires ${expiry(ttl)}, on ${node}`),
       element('div', { class: 'scrolls', tabIndex: 0 }, element('table', { class: 'content' },
         element('thead', {}, element('tr', {}, ...type.columns.map((each) => element('th', {}, each)))), body)),

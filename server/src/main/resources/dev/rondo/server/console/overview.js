@@ -1,13 +1,11 @@
 // The view of the cluster: ring, tables and buttons.
 
-import { isPlain, nodes, news, obstacle, self, slots, sorted, label, SLOTS } from './cluster.js';
-import { confirmed, count, duration, element, find, match, notify, size, svg, write } from './dom.js';
-import { ask } from './resp.js';
+import { breakLink, healLink, sendAway } from './actions.js';
+import { colour, isPlain, nodes, news, obstacle, self, slots, sorted, label, SLOTS } from './cluster.js';
+import { count, duration, element, find, many, match, size, svg, write } from './dom.js';
 
 const CENTRE = 200;
 const MAX_LABELS = 12;
-
-const colour = (name) => (nodes.has(name) ? `node-${nodes.get(name).colour}` : 'nobody');
 
 // ---- the ring ----
 
@@ -43,16 +41,16 @@ function bands(inner, outer, ownerOf, kind) {
   return [...paths].map(([owner, d]) => svg('path', { d, class: `${kind} ${colour(owner)}` }));
 }
 
-/** Links between nodes: the two names, and whether both sides find it good. */
+/** Links between nodes: the two names, whether both sides find it good, and who has broken it on purpose. */
 function links() {
   const all = new Map();
   for (const of of nodes.values()) {
     for (const { address, state, broken } of of.links) {
       const pair = [of.name, address].sort();
       if (!nodes.has(address)) continue;
-      const link = all.get(pair.join()) ?? { pair, isUp: true, cutBy: [] };
+      const link = all.get(pair.join()) ?? { pair, isUp: true, cuts: [] };
       link.isUp &&= state === 'up' && broken === 'no';
-      if (broken !== 'no') link.cutBy.push([of.name, address]);
+      if (broken !== 'no') link.cuts.push({ on: of.name, to: address, broken });
       all.set(pair.join(), link);
     }
   }
@@ -91,7 +89,6 @@ function ring() {
 
 /** Whether a node is in the cluster, but does not let clients in yet. */
 const isStarting = ({ isSilent, info }) => isSilent && !info.server_time_usec;
-const many = (number, one, several) => `${count(number)} ${number === 1 ? one : several}`;
 const sum = (ranges) => ranges.reduce((total, { first, last }) => total + last - first + 1, 0);
 
 /** The worst that is to be said about the cluster, with a level. */
@@ -119,35 +116,6 @@ function health() {
 }
 
 // ---- tables ----
-
-async function act(success, node, ...words) {
-  try {
-    await ask(node, ...words);
-    notify(success);
-  } catch (error) {
-    notify(error.message);
-  }
-}
-
-async function sendAway(name) {
-  if (await confirmed(`Send ${name} away?`,
-    'The node hands over its slots and ends. Clients notice nothing. Only its machine can start it again.',
-    'Send away')) {
-    await act(`${name} hands over its slots.`, self, 'CLUSTER', 'LEAVE', name);
-  }
-}
-
-async function breakLink([a, b]) {
-  if (await confirmed(`Break the link ${label(a)} – ${label(b)}?`,
-    'The two nodes take each other for dead until you heal the link. Writes to one side can be lost.',
-    'Break link')) {
-    await act('The link is broken.', a, 'RONDO', 'BREAK-LINK', b);
-  }
-}
-
-async function healLink({ cutBy }) {
-  await Promise.all(cutBy.map(([on, to]) => act('The link is healed.', on, 'RONDO', 'HEAL-LINK', to)));
-}
 
 const cell = (name, kind = '') => element('td', { 'data-label': name, class: kind });
 
@@ -187,27 +155,25 @@ function linkRow(link) {
   const row = element('tr', {}, element('th', { scope: 'row' }, link.pair.map(label).join(' – ')), element('td'),
     element('td', { class: 'actions' }, element('button', { class: 'quiet' })));
   row.querySelector('button').addEventListener('click', () => {
-    if (row.link.cutBy.length) healLink(row.link);
+    if (row.link.cuts.length) healLink(row.link);
     else breakLink(row.link.pair);
   });
   return row;
 }
 
+function describeCuts(cuts) {
+  const ways = new Set(cuts.flatMap(({ on, to, broken }) => [
+    ...(broken === 'in' ? [] : [`${label(on)} → ${label(to)}`]),
+    ...(broken === 'out' ? [] : [`${label(to)} → ${label(on)}`]),
+  ]));
+  return ways.size === 1 ? `broken ${[...ways][0]}` : 'broken both ways';
+}
+
 function updateLink(row, link) {
   row.link = link;
   row.cells[1].className = link.isUp ? 'good' : 'bad';
-  write(row.cells[1], link.isUp ? 'up' : link.cutBy.length ? 'broken on purpose' : 'down');
-  write(row.querySelector('button'), link.cutBy.length ? 'Heal' : 'Break');
-}
-
-function largestRow({ node }) {
-  return element('tr', {}, element('th', { scope: 'row' }),
-    element('td', {}, element('span', { class: `dot ${colour(node)}` }), label(node)),
-    cell('Keys', 'number'));
-}
-
-function updateLargest(row, { slot, keys }) {
-  [String(slot), null, count(keys)].forEach((text, index) => text && write(row.cells[index], text));
+  write(row.cells[1], link.isUp ? 'up' : link.cuts.length ? describeCuts(link.cuts) : 'down');
+  write(row.querySelector('button'), link.cuts.length ? 'Heal' : 'Break');
 }
 
 export function render() {
@@ -217,9 +183,7 @@ export function render() {
   match(find('links'), links(), ({ pair }) => pair.join(), linkRow, updateLink);
   write(find('links-hint'), isPlain ? 'This server has no cluster.'
     : obstacle && 'Links are shown to users who may send RONDO, if nodes run with --enable-admin-command yes.');
-  const largest = sorted().flatMap((each) => each.largest).filter(({ keys }) => keys > 0)
-    .sort((a, b) => b.keys - a.keys).slice(0, 8);
-  match(find('largest'), largest, ({ slot, node }) => `${slot} ${node}`, largestRow, updateLargest);
+  document.querySelectorAll('.for-admins').forEach((button) => { button.hidden = isPlain || obstacle !== ''; });
   match(find('news'), news.slice(0, 8), ({ at, key }) => `${at} ${key}`, () => element('li'), (item, { at, text }) => {
     write(item, `${new Date(at).toLocaleTimeString('en-GB')}  ${text}`);
   });

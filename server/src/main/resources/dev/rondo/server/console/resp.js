@@ -33,7 +33,7 @@ export function shown(bytes) {
   }
 }
 
-/** Reads all replies in an array of bytes. Errors are instances of ReplyError. */
+/** Reads all replies in an array of bytes. Errors are instances of ReplyError, and very large integers are BigInts. */
 export function replies(bytes) {
   const all = [];
   let at = 0;
@@ -49,7 +49,7 @@ export function replies(bytes) {
     switch (head[0]) {
       case '+': return rest;
       case '-': return new ReplyError(rest);
-      case ':': return Number(rest);
+      case ':': return Number.isSafeInteger(Number(rest)) ? Number(rest) : BigInt(rest);
       case '$': {
         if (rest === '-1') return null;
         const start = at;
@@ -69,6 +69,9 @@ export function replies(bytes) {
 export function replyInBase64(text) {
   return replies(toArray(atob(text)))[0];
 }
+
+/** A flat list of names and values as a list of pairs. */
+export const pairs = (list) => list.flatMap((item, index) => (index % 2 ? [] : [[item, list[index + 1]]]));
 
 /** A flat list of names and values as an object. */
 export function fields(list) {

@@ -30,7 +30,7 @@ export function words(line) {
 /** The lines of a reply, in the form of redis-cli. */
 function lines(reply) {
   if (reply === null) return ['(nil)'];
-  if (typeof reply === 'number') return [`(integer) ${reply}`];
+  if (['number', 'bigint'].includes(typeof reply)) return [`(integer) ${reply}`];
   if (reply instanceof ReplyError) return [`(error) ${reply.message}`];
   if (!Array.isArray(reply)) return shown(reply).split(/\r?\n/);
   if (!reply.length) return ['(empty array)'];

@@ -1,39 +1,252 @@
 package dev.rondo.compat;
 
-import dev.rondo.compat.process.RondoNodes;
+import static dev.rondo.compat.Browser.DOWN;
+import static dev.rondo.compat.Browser.ENTER;
+import static dev.rondo.compat.Browser.ESCAPE;
+import static dev.rondo.compat.Browser.UP;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.ServerProcess;
+import dev.rondo.compat.wire.RespConnection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * The console in a browser. Maven leaves this class out unless it is called with {@code -Dexcluded.tags=none};
- * {@code ./rondo test} does so where there is chromedriver.
+ * A user who has logged in clicks through the console of a cluster of three nodes. Maven leaves this class out unless
+ * it is called with {@code -Dexcluded.tags=none}; {@code ./rondo test} does so, and installs the browser.
  */
 @Tag("browser")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
-    @Test
-    void aUserLogsInAndSeesTheClusterKeysAndReplies() {
-        int port = RondoNodes.freePort();
-        try (ServerProcess node = RondoNodes.clusterOfOne(
-                        "--console-port", Integer.toString(port), "--enable-admin-command", "yes");
-                Browser browser = new Browser()) {
-            node.ask("CONFIG", "SET", "requirepass", "secret");
-            browser.open("http://127.0.0.1:" + port + "/");
-            browser.type("//dialog//input[@name='password']", "wrong");
-            browser.await("//dialog//*[@role='alert']", "WRONGPASS");
-            browser.type("//dialog//input[@name='password']", "secret");
-            browser.await("//*[@id='health']", "1 node, all slots served");
-            browser.await("//*[@id='nodes']", "127.0.0.1:" + node.port());
+    private static final String HEALTH = "//*[@id='health']";
+    private static final String NOTICE = "//*[@id='notice']";
+    private static final String OUTPUT = "//*[@id='output']";
+    private static final String LINKS = "//*[@id='links']";
+    private static final String BROKEN_LINES = "document.querySelectorAll('#ring line.broken').length";
 
-            browser.click("//nav/a[text()='Commands']");
-            browser.type("//*[@id='command']", "HSET user:1 name Ada");
-            browser.await("//*[@id='output']", "(integer) 1");
-            browser.type("//*[@id='command']", "BLPOP queue 0");
-            browser.await("//*[@id='output']", "BLPOP can wait for long");
+    /** Whether a chart has a pixel in the colour of a node, which the page defines for light and for dark. */
+    private static final String HAS_LINE =
+            """
+            ((chart, node) => {
+              const canvas = document.querySelector(`#${chart} canvas`);
+              const dot = document.querySelectorAll('#nodes .dot')[node];
+              const colour = getComputedStyle(dot).color.match(/\\d+/g).map(Number);
+              const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+              for (let at = 0; at < data.length; at += 4) {
+                if (data[at + 3] > 128 && colour.every((part, i) => Math.abs(part - data[at + i]) < 8)) return true;
+              }
+              return false;
+            })""";
 
-            browser.click("//nav/a[text()='Keys']");
-            browser.click("//button[text()='user:1']");
-            browser.await("//*[@id='value']", "Ada");
+    /** One connection to each node, from before the nodes needed a password. */
+    private static final List<RespConnection> admins = new ArrayList<>();
+
+    private static RondoCluster cluster;
+    private static Browser browser;
+
+    @BeforeAll
+    static void logIn() {
+        CompletableFuture<Browser> starting = CompletableFuture.supplyAsync(Browser::new);
+        try {
+            cluster = RondoCluster.startWithConsoles(3, "--enable-admin-command", "yes");
+        } finally {
+            browser = starting.join();
         }
+        for (ServerProcess node : cluster.nodes()) {
+            RespConnection admin = node.connect();
+            admins.add(admin);
+            admin.command("CONFIG", "SET", "requirepass", "secret");
+        }
+        browser.open(RondoCluster.consoleOf(cluster.node(0)));
+        browser.type("//dialog//input[@name='password']", "wrong");
+        browser.await("//dialog//*[@role='alert']", "WRONGPASS");
+        browser.type("//dialog//input[@name='password']", "secret");
+        browser.await("//*[@id='user']", "default");
+        browser.await(HEALTH, "3 nodes, all slots served");
+    }
+
+    @AfterAll
+    static void stop() {
+        try {
+            browser.close();
+        } finally {
+            for (RespConnection admin : admins) {
+                admin.command("CONFIG", "SET", "requirepass", "");
+                admin.close();
+            }
+            if (cluster != null) {
+                cluster.close();
+            }
+        }
+    }
+
+    /** Sends a command to all nodes. The one that serves its key runs it. */
+    private static void run(String... command) {
+        admins.forEach(admin -> admin.command(command));
+    }
+
+    private static void show(String view) {
+        browser.click("//nav/a[text()='" + view + "']");
+    }
+
+    private static void push(String button) {
+        browser.click("//button[text()='" + button + "']");
+    }
+
+    /** Runs the commands of clients again and again, until an expression of JavaScript is true. */
+    private static void useKeysUntil(String expression) {
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(50))
+                .until(() -> {
+                    run("GET", "cold");
+                    for (int i = 0; i < 5; i++) {
+                        run("SET", "hot", "x".repeat(1000));
+                        run("BITCOUNT", "hot");
+                    }
+                    return browser.value(expression).equals("true");
+                });
+    }
+
+    @Test
+    void theRingShowsThePrimariesTheCopiesAndTheLinksOfAllNodes() {
+        show("Cluster");
+        for (String part : List.of("path.primary", "path.copy", "g")) {
+            browser.awaitValue(
+                    "3",
+                    "new Set([...document.querySelectorAll('#ring " + part
+                            + "')].map((each) => getComputedStyle(each).color)).size");
+        }
+        browser.awaitValue("3", "document.querySelectorAll('#ring line:not(.broken)').length");
+        for (ServerProcess node : cluster.nodes()) {
+            browser.await("//*[@id='nodes']/tr[contains(., ':" + node.port() + "')]", "reachable", "B ");
+        }
+    }
+
+    @Test
+    void theLoadOfClientsShowsInTheChartsTheHotKeysAndTheHotSlots() {
+        show("Cluster");
+        push("Measure");
+        push("Find");
+        useKeysUntil("document.querySelectorAll('#hot-keys tr').length === 2");
+        browser.await("//*[@id='hot-keys']/tr[1]", "hot", "KB");
+        browser.await("//*[@id='hot-keys']/tr[2]", "cold");
+        long slot = admins.get(0).command("CLUSTER", "KEYSLOT", "hot").asLong();
+        browser.await("//*[@id='hot-slots']/tr[1]", slot + " ", "KB");
+        for (String chart : List.of("rate-chart", "latency-chart")) {
+            useKeysUntil("[0, 1, 2].some((node) => " + HAS_LINE + "('" + chart + "', node))");
+        }
+        useKeysUntil("[...document.querySelectorAll('#rate-chart .u-value')].some((each) => each.textContent > 5)");
+        push("Stop measuring");
+        browser.await("//*[@id='hot-slots-hint']", "not measured");
+    }
+
+    @Test
+    void theKeyBrowserShowsEachType() {
+        run("SET", "my:string", "<b>bold</b>", "EX", "864000");
+        run("HSET", "my:hash", "name", "Ada");
+        run("RPUSH", "my:list", "first", "second");
+        run("SADD", "my:set", "red");
+        run("ZADD", "my:zset", "1.5", "Grace");
+        run("XADD", "my:stream", "7-1", "level", "high");
+        show("Keys");
+        browser.value("document.querySelector('[name=pattern]').value = ''");
+        browser.type("//input[@name='pattern']", "my:*");
+        browser.await("//*[@id='found']", "6 keys");
+        assertValue("my:string", "string, 11 bytes, expires in 10 days", "bold\\u003C/b>");
+        assertValue("my:hash", "hash, 1 field,", "Field Value", "name Ada");
+        assertValue("my:list", "list, 2 elements", "1 second");
+        assertValue("my:set", "set, 1 member,", "red");
+        assertValue("my:zset", "sorted set", "Grace 1.5");
+        assertValue("my:stream", "stream, 1 entry,", "7-1 level: high");
+    }
+
+    private static void assertValue(String key, String... texts) {
+        push(key);
+        browser.await("//*[@id='value']", texts);
+    }
+
+    @Test
+    void theCommandLineFindsTheNodeOfEachKeyAndNeedsNoMouse() {
+        browser.tabTo("Commands");
+        browser.press(ENTER);
+        browser.awaitValue("\"command\"", "document.activeElement.id");
+        // These keys are in different thirds of the slots.
+        browser.press("INCRBY a 11" + ENTER + "INCRBY b 22" + ENTER + "INCRBY c 9007199254740993" + ENTER);
+        browser.await(OUTPUT, "(integer) 11", "(integer) 22", "(integer) 9007199254740993");
+        browser.press(UP + UP + ENTER + "BLPOP queue 0" + ENTER);
+        browser.await(OUTPUT, "(integer) 44", "BLPOP can wait for long");
+    }
+
+    @Test
+    void copiesAreComparedAndSlotsArePlannedAnew() {
+        show("Cluster");
+        push("Rebalance");
+        browser.await(NOTICE, "planned anew");
+        assertTrue(admins.get(0).command("INFO", "commandstats").asText().contains("rondo|rebalance:calls=1,"));
+        push("Compare copies");
+        browser.await("//*[@id='comparison']", "copies hold what their primaries do");
+        browser.awaitValue("true", "/^\\d\\d,\\d{3} /.test(document.querySelector('#comparison').textContent)");
+        assertEquals("false", browser.value("document.querySelector('#comparison').classList.contains('bad')"));
+        // Slots 0 and 1 are equal, 2 differs, and the copy of 3 lags behind.
+        assertEquals(
+                "[2,1,[2]]",
+                browser.value(
+                        """
+                import('/copies.js').then(({ compare }) => compare([
+                  { id: 'a', digests: ['a', [0, 3, 5, 77]] },
+                  { id: 'b', digests: ['a', [0, 1, 5, 77, 2, 2, 5, 78, 3, 3, 4, 79]] },
+                ])).then(({ equal, undecided, differing }) => [equal, undecided, differing.map(({ slot }) => slot)])"""));
+    }
+
+    @Test
+    void darkModeChangesThePageAndTheCharts() {
+        show("Cluster");
+        String background = "getComputedStyle(document.body).backgroundColor";
+        assertEquals("\"rgb(245, 246, 248)\"", browser.value(background));
+        browser.preferDarkColours();
+        browser.awaitValue("\"rgb(18, 21, 27)\"", background);
+        useKeysUntil("[0, 1, 2].some((node) => " + HAS_LINE + "('rate-chart', node))");
+    }
+
+    /** This test is the last one, because slots can move after it. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void linksAreBrokenAndHealedWithTheMouseAndWithTheKeyboard() {
+        show("Cluster");
+        String farLink = LINKS + "/tr[not(contains(., '" + cluster.node(0).port() + "'))]";
+        browser.click(farLink + "//button");
+        push("Break link");
+        browser.await(farLink, "broken both ways");
+        browser.awaitValue("\"bad\"", "document.querySelector('#health').className");
+        browser.awaitValue("true", BROKEN_LINES + " > 0");
+        push("Heal");
+        browser.await(NOTICE, "The link is healed");
+        browser.awaitValue("0", BROKEN_LINES);
+
+        browser.tabTo("Break");
+        browser.press(ENTER);
+        browser.await("//dialog[@open]", "Break the link");
+        browser.press(ESCAPE);
+        browser.awaitValue("\"Break\"", "document.activeElement.textContent");
+        browser.press(ENTER + DOWN);
+        browser.tabTo("Break link");
+        browser.press(ENTER);
+        browser.await(LINKS, "→");
+        browser.tabTo("Heal all");
+        browser.press(ENTER);
+        browser.await(NOTICE, "1 link healed");
+        browser.awaitValue("0", BROKEN_LINES);
     }
 }

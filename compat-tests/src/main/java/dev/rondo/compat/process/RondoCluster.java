@@ -110,6 +110,11 @@ public final class RondoCluster implements AutoCloseable {
         return startWithSecondPorts(RondoNodes::launch, "--replica-port", size, directives);
     }
 
+    /** Like {@link #start}, with a console on each node. {@link #consoleOf} tells its address. */
+    public static RondoCluster startWithConsoles(int size, String... directives) {
+        return startWithSecondPorts(RondoNodes::launch, "--console-port", size, directives);
+    }
+
     private static RondoCluster startWithSecondPorts(Launch plain, String directive, int size, String... directives) {
         Launch launch = (port, others, all) -> {
             List<String> own = new ArrayList<>(List.of(all));
@@ -122,6 +127,11 @@ public final class RondoCluster implements AutoCloseable {
     /** The gateway port of a node. */
     public static int gatewayOf(ServerProcess node) {
         return node.port() + FreePorts.GATEWAY_OFFSET;
+    }
+
+    /** The URL of the console of a node. */
+    public static String consoleOf(ServerProcess node) {
+        return "http://127.0.0.1:" + (node.port() + FreePorts.GATEWAY_OFFSET) + "/";
     }
 
     /** The replica port of a node. */

@@ -140,11 +140,12 @@ final class Browser implements AutoCloseable {
                 "{\"actions\": [{\"type\": \"key\", \"id\": \"keyboard\", \"actions\": [" + actions + "]}]}");
     }
 
-    /** Presses Tab until the focus is on a link or a button with this text. */
+    /** Presses Tab until the focus is on a link or a button with this text or title. */
     void tabTo(String text) {
         for (int i = 0; i < MAX_TABS; i++) {
             press(TAB);
-            if (value("document.activeElement.textContent === " + json(text)).equals("true")) {
+            if (value("[document.activeElement.textContent, document.activeElement.title].includes(" + json(text) + ")")
+                    .equals("true")) {
                 return;
             }
         }

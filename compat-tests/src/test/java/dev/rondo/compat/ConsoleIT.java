@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.ServerProcess;
+import dev.rondo.compat.wire.Reply;
 import dev.rondo.compat.wire.RespConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,9 @@ class ConsoleIT {
     private static final List<RespConnection> admins = new ArrayList<>();
 
     private static RondoCluster cluster;
+    /** The two nodes that are not the coordinator. The page comes from the first one. */
+    private static List<ServerProcess> followers;
+
     private static Browser browser;
 
     @BeforeAll
@@ -64,12 +68,14 @@ class ConsoleIT {
         } finally {
             browser = starting.join();
         }
+        followers =
+                cluster.nodes().stream().filter(node -> !isCoordinator(node)).toList();
         for (ServerProcess node : cluster.nodes()) {
             RespConnection admin = node.connect();
             admins.add(admin);
             admin.command("CONFIG", "SET", "requirepass", "secret");
         }
-        browser.open(RondoCluster.consoleOf(cluster.node(0)));
+        browser.open(RondoCluster.consoleOf(followers.get(0)));
         browser.type("//dialog//input[@name='password']", "wrong");
         browser.await("//dialog//*[@role='alert']", "WRONGPASS");
         browser.type("//dialog//input[@name='password']", "secret");
@@ -77,16 +83,21 @@ class ConsoleIT {
         browser.await(HEALTH, "3 nodes, all slots served");
     }
 
+    private static boolean isCoordinator(ServerProcess node) {
+        return node.ask("RONDO", "NODES").asList().stream()
+                .map(Reply::asList)
+                .anyMatch(facts ->
+                        facts.get(11).asText().equals("myself") && facts.get(13).asLong() == 1);
+    }
+
     @AfterAll
     static void stop() {
         try {
             browser.close();
         } finally {
-            for (RespConnection admin : admins) {
-                admin.command("CONFIG", "SET", "requirepass", "");
-                admin.close();
-            }
+            admins.forEach(RespConnection::close);
             if (cluster != null) {
+                cluster.nodes().forEach(cluster::kill); // the sides of the last test would need seconds to merge
                 cluster.close();
             }
         }
@@ -194,7 +205,9 @@ class ConsoleIT {
         show("Cluster");
         push("Rebalance");
         browser.await(NOTICE, "planned anew");
-        assertTrue(admins.get(0).command("INFO", "commandstats").asText().contains("rondo|rebalance:calls=1,"));
+        assertTrue(admins.stream()
+                .anyMatch(
+                        admin -> admin.command("INFO", "commandstats").asText().contains("rondo|rebalance:calls=1,")));
         push("Compare copies");
         browser.await("//*[@id='comparison']", "copies hold what their primaries do");
         browser.awaitValue("true", "/^\\d\\d,\\d{3} /.test(document.querySelector('#comparison').textContent)");
@@ -220,33 +233,42 @@ class ConsoleIT {
         useKeysUntil("[0, 1, 2].some((node) => " + HAS_LINE + "('rate-chart', node))");
     }
 
-    /** This test is the last one, because slots can move after it. */
     @Test
-    @Order(Integer.MAX_VALUE)
-    void linksAreBrokenAndHealedWithTheMouseAndWithTheKeyboard() {
+    void aLinkIsBrokenOneWayAndHealedWithTheKeyboard() {
+        int own = followers.get(0).port();
+        int other = followers.get(1).port();
+        String link = Math.min(own, other) + " – " + Math.max(own, other);
         show("Cluster");
-        String farLink = LINKS + "/tr[not(contains(., '" + cluster.node(0).port() + "'))]";
-        browser.click(farLink + "//button");
-        push("Break link");
-        browser.await(farLink, "broken both ways");
-        browser.awaitValue("\"bad\"", "document.querySelector('#health').className");
-        browser.awaitValue("true", BROKEN_LINES + " > 0");
-        push("Heal");
-        browser.await(NOTICE, "The link is healed");
-        browser.awaitValue("0", BROKEN_LINES);
-
-        browser.tabTo("Break");
+        browser.tabTo("Break the link " + link);
         browser.press(ENTER);
-        browser.await("//dialog[@open]", "Break the link");
+        browser.await("//dialog[@open]", link);
         browser.press(ESCAPE);
         browser.awaitValue("\"Break\"", "document.activeElement.textContent");
         browser.press(ENTER + DOWN);
         browser.tabTo("Break link");
         browser.press(ENTER);
-        browser.await(LINKS, "→");
+        browser.await(LINKS, "broken " + own + " → " + other);
+        browser.awaitValue("true", BROKEN_LINES + " > 0");
         browser.tabTo("Heal all");
         browser.press(ENTER);
         browser.await(NOTICE, "1 link healed");
         browser.awaitValue("0", BROKEN_LINES);
+    }
+
+    /** This test is the last one, because slots move in it. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aLinkBetweenTwoOtherNodesCanBeHealedAfterTheClusterHasExcludedOneOfThem() {
+        String link = LINKS + "/tr[not(contains(., '" + followers.get(0).port() + "'))]";
+        show("Cluster");
+        browser.click(link + "//button");
+        push("Break link");
+        browser.await(link, "broken both ways");
+        if (!cluster.isRaft()) { // with Raft, a member stays one
+            browser.await(HEALTH, "is excluded");
+        }
+        push("Heal");
+        browser.await(NOTICE, "The link is healed");
+        browser.awaitValue("false", "document.querySelector('#links').textContent.includes('broken')");
     }
 }

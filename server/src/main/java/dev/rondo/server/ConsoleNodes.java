@@ -6,51 +6,75 @@ import dev.rondo.server.console.NodeAddress;
 import dev.rondo.server.console.Nodes;
 import dev.rondo.server.gateway.Gateway;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that the console of this node can talk to, this node first. Nodes that this one can't reach on the bus are
- * among them, because a broken link does not keep clients away.
+ * The nodes that the console of this node can talk to, this node first. Confined to the console's event loop.
  *
- * @param cluster null without a cluster
- * @param gateway null without a cluster
- * @param host the address at which this node listens
+ * <p>A broken link does not keep clients away. So a node stays in the list when the cluster excludes it, until the
+ * console loses its connection too. Otherwise nobody could heal a link that the excluded node has broken.
  */
-record ConsoleNodes(@Nullable ClusterService cluster, @Nullable Gateway gateway, String host, int port)
-        implements Nodes {
+final class ConsoleNodes implements Nodes {
+    private static final int MAX_FORMER_MEMBERS = 16;
+
+    private final @Nullable ClusterService cluster;
+    private final @Nullable Gateway gateway;
+    private final String host;
+    private final int port;
+    /** The other members and the former ones, by address. The one that was seen last is at the end. */
+    private final Map<String, Member> others = new LinkedHashMap<>();
+
+    /**
+     * Without a cluster, {@code cluster} and {@code gateway} are null.
+     *
+     * @param host the address at which this node listens
+     */
+    ConsoleNodes(@Nullable ClusterService cluster, @Nullable Gateway gateway, String host, int port) {
+        this.cluster = cluster;
+        this.gateway = gateway;
+        this.port = port;
+        // Two addresses stand for all others.
+        this.host = switch (host) {
+            case "0.0.0.0" -> "127.0.0.1";
+            case "::" -> "::1";
+            default -> host;
+        };
+    }
+
     @Override
     public List<NodeAddress> all() {
-        // Two addresses stand for all others.
-        String local =
-                switch (host) {
-                    case "0.0.0.0" -> "127.0.0.1";
-                    case "::" -> "::1";
-                    default -> host;
-                };
         if (cluster == null) {
-            return List.of(new NodeAddress(local + ":" + port, local, port, true));
+            return List.of(new NodeAddress(host + ":" + port, host, port, true));
         }
-        Member self = cluster.self();
+        String self = cluster.self().address();
+        List<Member> members = new ArrayList<>(cluster.known());
+        members.removeIf(member -> member.address().equals(self));
+        for (Member member : members) {
+            others.remove(member.address());
+            others.put(member.address(), member);
+        }
+        while (others.size() > members.size() + MAX_FORMER_MEMBERS) {
+            others.remove(others.keySet().iterator().next());
+        }
         List<NodeAddress> nodes = new ArrayList<>();
-        nodes.add(new NodeAddress(self.address(), local, port, true));
-        for (Member member : cluster.known()) {
-            if (!member.id().equals(self.id())) {
-                nodes.add(new NodeAddress(member.address(), member.host(), member.port(false), false));
-            }
-        }
+        nodes.add(new NodeAddress(self, host, port, true));
+        others.forEach((name, member) -> nodes.add(new NodeAddress(name, member.host(), member.port(false), false)));
         return nodes;
     }
 
     @Override
+    public void lost(NodeAddress node) {
+        others.remove(node.name()); // a member comes back with the next list
+    }
+
+    @Override
     public byte[] passFor(NodeAddress node) {
-        if (cluster != null && gateway != null) {
-            for (Member member : cluster.known()) {
-                if (member.address().equals(node.name())) {
-                    return gateway.passFor(member);
-                }
-            }
-        }
-        return new byte[0]; // the node has just left, and nobody accepts this pass
+        all(); // brings back a member that was lost
+        Member member = others.get(node.name());
+        // Without a member, the node has just left. Nobody accepts an empty pass.
+        return member == null || gateway == null ? new byte[0] : gateway.passFor(member);
     }
 }

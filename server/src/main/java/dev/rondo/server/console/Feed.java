@@ -104,6 +104,7 @@ final class Feed implements Watch.Events {
 
     @Override
     public void silent(NodeAddress node, String reason) {
+        nodes.lost(node);
         send("silent", node.name() + " " + reason.replaceAll("\\s+", " "));
     }
 

@@ -2,10 +2,13 @@ package dev.rondo.server.console;
 
 import java.util.List;
 
-/** The nodes that the console can talk to. Never waits. */
+/** The nodes that the console can talk to. Called on the console's event loop; never waits. */
 public interface Nodes {
-    /** All nodes. The first one is the node of the console. */
+    /** The members of the cluster, and former ones that are not lost. The first one is the node of the console. */
     List<NodeAddress> all();
+
+    /** Called when the console has failed to connect to a node, or has lost the connection. */
+    void lost(NodeAddress node);
 
     /** Announces a pass to another node over the cluster bus, and returns it. It is good for one RONDO PASS. */
     byte[] passFor(NodeAddress node);

@@ -60,8 +60,9 @@ async function rebalance() {
 async function compareCopies() {
   const result = find('comparison');
   write(result, '');
+  const members = answering().filter(({ state }) => !['excluded', 'unreachable'].includes(state));
   const { equal, undecided, differing } = compare(await Promise.all(
-    answering().map(async ({ id, name }) => ({ id, digests: await ask(name, 'RONDO', 'DIGEST') }))));
+    members.map(async ({ id, name }) => ({ id, digests: await ask(name, 'RONDO', 'DIGEST') }))));
   const holderOf = ({ holder }) => [...nodes.values()].find(({ id }) => id === holder)?.name ?? holder;
   const places = differing.slice(0, MAX_DIFFERENCES).map((copy) => `slot ${copy.slot} on ${holderOf(copy)}`);
   result.classList.toggle('bad', differing.length > 0);

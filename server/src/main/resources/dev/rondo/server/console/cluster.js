@@ -114,7 +114,10 @@ const topics = {
         copies: facts['replica-slots'],
       });
     }
-    [...nodes.keys()].filter((name) => !seen.has(name)).forEach(forget);
+    for (const each of [...nodes.values()].filter(({ name, state }) => !seen.has(name) && state !== 'excluded')) {
+      tell(`${label(each.name)} is no longer a member.`);
+      Object.assign(each, { state: 'excluded', isCoordinator: false, primarySlots: 0, copies: 0 });
+    }
   },
 
   slots(of, reply) {

@@ -99,9 +99,11 @@ function condition() {
   const names = (some) => some.map(({ name }) => label(name)).join(', ');
   const starting = sorted().filter(isStarting);
   const away = sorted().filter((each) => !isStarting(each) && (each.isSilent || each.state === 'unreachable'));
+  const excluded = sorted().filter(({ state }) => state === 'excluded');
   if (!slots.length) return ['busy', obstacle && 'This user may not see the cluster'];
   if (unserved) return ['bad', many(unserved, 'slot is not served', 'slots are not served')];
   if (away.length) return ['bad', `${names(away)} can't be reached`];
+  if (excluded.length) return ['bad', `${names(excluded)} is excluded from the cluster`];
   if (broken) return ['bad', many(broken, 'broken link', 'broken links')];
   if (moving) return ['busy', many(moving, 'slot is moving', 'slots are moving')];
   if (starting.length) return ['busy', `${names(starting)} is starting`];
@@ -173,7 +175,9 @@ function updateLink(row, link) {
   row.link = link;
   row.cells[1].className = link.isUp ? 'good' : 'bad';
   write(row.cells[1], link.isUp ? 'up' : link.cuts.length ? describeCuts(link.cuts) : 'down');
-  write(row.querySelector('button'), link.cuts.length ? 'Heal' : 'Break');
+  const button = row.querySelector('button');
+  write(button, link.cuts.length ? 'Heal' : 'Break');
+  button.title = `${button.textContent} the link ${row.cells[0].textContent}`;
 }
 
 export function render() {

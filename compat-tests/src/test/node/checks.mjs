@@ -1,4 +1,4 @@
-// What both scripts have in common: named checks, each of which prints one line, and the talk with NodeClientsIT.
+// What all scripts have in common: named checks, each of which prints one line, and the talk with ClientScript.
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 

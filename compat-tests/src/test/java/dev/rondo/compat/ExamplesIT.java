@@ -1,6 +1,5 @@
 package dev.rondo.compat;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,22 +18,15 @@ import dev.rondo.examples.RateLimiter;
 import dev.rondo.examples.RedissonLock;
 import dev.rondo.examples.SimpleLock;
 import dev.rondo.examples.StreamWorkers;
-import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -43,7 +35,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Each example does what it says it does. Those that only print run in this JVM, which saves the start of another. */
+/**
+ * Each example does what it says it does. Those that only print run in this JVM, which saves the start of another.
+ * GatewayProgramsIT runs the example for Spring Boot.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExamplesIT {
     private static final int SECONDS = 6;
@@ -198,46 +193,6 @@ class ExamplesIT {
         } finally {
             worker.destroy();
         }
-    }
-
-    /** The cache, the sessions and their end, through the gateway. */
-    @Test
-    @Tag("spring")
-    void springBootKeepsPricesAndCarts() throws IOException, InterruptedException {
-        int port = RondoNodes.freePort();
-        Process shop = script(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-jar",
-                "spring-boot/target/shop.jar",
-                "--server.address=127.0.0.1",
-                "--server.port=" + port,
-                "--spring.data.redis.port=" + gateway(),
-                "--spring.session.timeout=1s"));
-        try {
-            String output = "";
-            BufferedReader lines = shop.inputReader();
-            while (!output.contains("Started Shop")) {
-                output += Objects.requireNonNull(lines.readLine(), output) + "\n";
-            }
-            assertEquals("1", ask(port, "GET", "visits"));
-            assertEquals("120", ask(port, "GET", "prices/apple"));
-            assertEquals("120", ask(port, "GET", "prices/apple"));
-            assertEquals("1", ask(port, "POST", "cart/apple"));
-            Awaitility.await().until(() -> ask(port, "GET", "abandoned").equals("1"));
-        } finally {
-            shop.destroy();
-        }
-    }
-
-    private static String ask(int port, String method, String path) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
-        return HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body();
     }
 
     /** Starts a program in the folder of the examples. It ends after two minutes at the latest. */

@@ -37,19 +37,25 @@ final class ClientScript implements AutoCloseable {
 
     /** Starts a script in Node.js. */
     static ClientScript inNode(String script, String mode, List<ServerProcess> nodes) {
-        return start("node", "node", script, mode, nodes);
+        return start("node", "node", script, mode, addresses(nodes));
+    }
+
+    /** Starts a script in Node.js that knows only the gateway of a node. */
+    static ClientScript inNodeAtGateway(String script, ServerProcess node) {
+        return start("node", "node", script, "gateway", "127.0.0.1:" + RondoCluster.gatewayOf(node));
     }
 
     /** Starts a script in the Python that has redis-py: {@code ./rondo test} says which that is. */
     static ClientScript inPython(String script, String mode, List<ServerProcess> nodes) {
         String python = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
-        return start("python", python, script, mode, nodes);
+        return start("python", python, script, mode, addresses(nodes));
     }
 
-    private static ClientScript start(
-            String folder, String program, String script, String mode, List<ServerProcess> nodes) {
-        String addresses =
-                nodes.stream().map(node -> "127.0.0.1:" + node.port()).collect(Collectors.joining(","));
+    private static String addresses(List<ServerProcess> nodes) {
+        return nodes.stream().map(node -> "127.0.0.1:" + node.port()).collect(Collectors.joining(","));
+    }
+
+    private static ClientScript start(String folder, String program, String script, String mode, String addresses) {
         try {
             return new ClientScript(new ProcessBuilder(program, script, mode, addresses)
                     .directory(RepositoryRoot.find()
@@ -96,7 +102,7 @@ final class ClientScript implements AutoCloseable {
     }
 
     /** Waits until the script has come to a point, which it says in a line of its own. */
-    private void awaitPoint(String point) {
+    void awaitPoint(String point) {
         String line = nextLine();
         while (line != null) {
             if (line.equals(point)) {
@@ -107,7 +113,16 @@ final class ClientScript implements AutoCloseable {
         throw failure("ended and did not say \"" + point + "\"");
     }
 
-    private void tell(String word) {
+    /** The words after this prefix, in the first line that has it. */
+    List<String> printed(String prefix) {
+        return lines.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> List.of(line.substring(prefix.length()).strip().split(" ", -1)))
+                .findFirst()
+                .orElseThrow(() -> failure("did not print \"" + prefix + "\""));
+    }
+
+    void tell(String word) {
         try {
             Writer input = process.outputWriter();
             input.write(word + "\n");

@@ -151,16 +151,13 @@ final class ClientRouting {
                         .thenComparing(Served.BY_ID));
     }
 
-    /**
-     * The primary of this node where it presents itself as a replica: the first one of its copies, by id. Without
-     * copies, this node.
-     */
+    /** The primary of this node where it presents itself as a replica. See {@link ReplicaNodes#ownPrimary}. */
     Member ownPrimary() {
-        return served(self.port() == 0).stream()
+        List<Member> primaries = served(self.port() == 0).stream()
                 .filter(run -> run.copies().stream().anyMatch(copy -> copy.id().equals(self.id())))
                 .map(Served::primary)
-                .min(Served.BY_ID)
-                .orElse(self);
+                .toList();
+        return ReplicaNodes.ownPrimary(self, primaries);
     }
 
     /** Maximal runs of slots with the same owners. Clients are redirected to the first owner. */

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,8 @@ import java.util.TreeSet;
 
 /**
  * The nodes as replicas, as clients see them. In Redis Cluster a replica has one primary, but a node keeps copies of
- * slots of several ones. So it is shown as several replicas at the same address, one for each primary. The first of
- * them has the id that the node gives itself at its replica port, and that never changes. Immutable.
+ * slots of several ones. So it is shown as several replicas at the same address, one for each primary. One of them
+ * has the id that the node gives itself at its replica port, and that never changes. Immutable.
  */
 final class ReplicaNodes {
     /**
@@ -43,13 +44,25 @@ final class ReplicaNodes {
     }
 
     private static Map<NodeId, Replica> replicas(Member member, NavigableSet<Member> primaries) {
-        Member first = primaries.isEmpty() ? member : primaries.first();
+        Member first = ownPrimary(member, primaries);
         Map<NodeId, Replica> replicas = new LinkedHashMap<>();
         replicas.put(first.id(), new Replica(ownId(member), member, first));
-        for (Member other : primaries.tailSet(first, false)) {
-            replicas.put(other.id(), new Replica(member.id().ofCopies(other.id()), member, other));
+        for (Member other : primaries) {
+            replicas.putIfAbsent(other.id(), new Replica(member.id().ofCopies(other.id()), member, other));
         }
         return replicas;
+    }
+
+    /**
+     * The primary that a node names at its replica port: the next of its primaries after its own id, in a circle. So
+     * the nodes name different ones, and a tool that asks each address sees a replica of every primary. A node without
+     * copies names itself.
+     */
+    static Member ownPrimary(Member member, Collection<Member> primaries) {
+        return primaries.stream()
+                .min(Comparator.comparing((Member primary) -> Served.BY_ID.compare(primary, member) < 0)
+                        .thenComparing(Served.BY_ID))
+                .orElse(member);
     }
 
     /** The id that a node gives itself at its replica port. */

@@ -71,6 +71,19 @@ class ReplicaNodesTest {
     }
 
     @Test
+    void everyPrimaryIsNamedByOneReplicaPort() {
+        List<Served> runs = List.of(
+                new Served(0, 0, a, List.of(b, c)),
+                new Served(1, 1, b, List.of(a, c)),
+                new Served(2, 2, c, List.of(a, b)));
+        ReplicaNodes nodes = new ReplicaNodes(List.of(a, b, c), runs);
+        assertEquals(ReplicaNodes.ownId(a), nodes.id(a, b));
+        assertEquals(ReplicaNodes.ownId(b), nodes.id(b, c));
+        assertEquals(ReplicaNodes.ownId(c), nodes.id(c, a));
+        assertEquals(6, nodes.all().size());
+    }
+
+    @Test
     void aNodeWithoutCopiesIsItsOwnReplica() {
         ReplicaNodes nodes = new ReplicaNodes(List.of(a), List.of(new Served(0, 9, a, List.of())));
         assertEquals(List.of(new Replica(ReplicaNodes.ownId(a), a, a)), nodes.all());

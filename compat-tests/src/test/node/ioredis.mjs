@@ -1,8 +1,10 @@
-// ioredis against Rondo: node ioredis.mjs plain|cluster|failover HOST:PORT,... NodeClientsIT starts the nodes.
+// ioredis against Rondo: node ioredis.mjs plain|cluster|failover|replicas HOST:PORT,...
+// NodeClientsIT and ReplicaPortIT start the nodes.
 import assert from 'node:assert/strict';
 import { Redis, Cluster, ReplyError } from 'ioredis';
 import { allBytes, check, commandLine, eventually, finish } from './checks.mjs';
 import { goOnWithoutANode } from './failover.mjs';
+import { readFromReplicas } from './replicas.mjs';
 
 const { mode, nodes } = commandLine();
 const TAG = '{io}';
@@ -519,5 +521,12 @@ async function failoverChecks() {
     subscriber.disconnect();
 }
 
-await { plain: plainChecks, cluster: clusterChecks, failover: failoverChecks }[mode]();
+async function replicaChecks() {
+    await withClient(clusterClient({ connectionName: 'ioredis', cluster: { scaleReads: 'slave' } }), redis => {
+        const addresses = role => redis.nodes(role).map(({ options }) => `${options.host}:${options.port}`);
+        return readFromReplicas('ioredis', redis, () => addresses('master'), () => addresses('slave'));
+    });
+}
+
+await { plain: plainChecks, cluster: clusterChecks, failover: failoverChecks, replicas: replicaChecks }[mode]();
 finish();

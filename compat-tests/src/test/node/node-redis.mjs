@@ -1,4 +1,5 @@
-// node-redis against Rondo: node node-redis.mjs plain|cluster|failover HOST:PORT,... NodeClientsIT starts the nodes.
+// node-redis against Rondo: node node-redis.mjs plain|cluster|failover|replicas HOST:PORT,...
+// NodeClientsIT and ReplicaPortIT start the nodes.
 import assert from 'node:assert/strict';
 import {
     BasicClientSideCache, BasicPooledClientSideCache, createClient, createClientPool, createCluster, defineScript,
@@ -6,6 +7,7 @@ import {
 } from 'redis';
 import { allBytes, check, commandLine, eventually, finish } from './checks.mjs';
 import { goOnWithoutANode } from './failover.mjs';
+import { readFromReplicas } from './replicas.mjs';
 
 const { mode, nodes } = commandLine();
 const TAG = '{nr}';
@@ -571,5 +573,12 @@ async function failoverChecks() {
     subscriber.destroy();
 }
 
-await { plain: plainChecks, cluster: clusterChecks, failover: failoverChecks }[mode]();
+async function replicaChecks() {
+    await withClient(clusterClient({ useReplicas: true, defaults: { name: 'node-redis' } }), redis => {
+        const addresses = known => known.map(node => node.address);
+        return readFromReplicas('node-redis', redis, () => addresses(redis.masters), () => addresses(redis.replicas));
+    });
+}
+
+await { plain: plainChecks, cluster: clusterChecks, failover: failoverChecks, replicas: replicaChecks }[mode]();
 finish();

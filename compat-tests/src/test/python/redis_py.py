@@ -1,5 +1,6 @@
 """redis-py against Rondo: python3 redis_py.py plain|cluster|failover HOST:PORT,... PythonClientIT starts the nodes.
 
+With "replicas" it reads from the replica ports of ReplicaPortIT.
 With "pauses" it writes until its input ends, and tells ./rondo chaos pauses how long its threads stood still.
 """
 import logging
@@ -400,6 +401,20 @@ def failover_checks(nodes):
     check("the last acknowledged value of every key is there", stopped)
 
 
+def replica_checks(host, port):
+    client = RedisCluster(host, port, read_from_replicas=True, client_name="redis-py")
+
+    def read():
+        for key in (f"redis-py{i}" for i in range(100)):
+            client.set(key, key)
+            equal([client.get(key), client.get(key)], [key.encode()] * 2)  # the primary and its replica take turns
+
+    check("reads see what was written", read)
+    print("primaries:", *(node.name for node in client.get_primaries()))
+    print("replicas:", *(node.name for node in client.get_replicas()))
+    tell("read", "seen")
+
+
 def tell_pauses(nodes):
     """Answers as WritingProgram wants it: the longest and the present pause in milliseconds, and the errors."""
     writers = [Writer(connector(nodes), number) for number in range(8)]
@@ -424,6 +439,8 @@ def main():
         cluster_checks(*nodes[0], len(nodes))
     elif mode == "failover":
         failover_checks(nodes)
+    elif mode == "replicas":
+        replica_checks(*nodes[0])
     else:
         tell_pauses(nodes)
     sys.exit(1 if failed else 0)

@@ -102,6 +102,32 @@ class ClientRoutingTest {
     }
 
     @Test
+    void copiesInTheZoneOfTheAskedNodeComeFirstAndTheOthersByTheirIds() {
+        Member primary = withReplicaPort(1, "north");
+        Member east = withReplicaPort(2, "east");
+        Member west = withReplicaPort(3, "west");
+        Member alsoWest = withReplicaPort(4, "west");
+        node.table = SlotTable.builder(2, List.of(primary, east, west, alsoWest))
+                .owners(COPIED_THERE, List.of(primary.id(), alsoWest.id(), west.id(), east.id()))
+                .build();
+        assertEquals(List.of(west, alsoWest, east), copiesToldBy(alsoWest));
+        assertEquals(List.of(east, west, alsoWest), copiesToldBy(east));
+        assertEquals(List.of(east, west, alsoWest), copiesToldBy(primary));
+    }
+
+    private static Member withReplicaPort(int number, String zone) {
+        Member plain = SimulatedMembers.member(number);
+        int port = plain.port();
+        return new Member(
+                plain.id(), plain.incarnation(), plain.host(), port, 0, port + 1000, plain.busPort(), zone, 1);
+    }
+
+    private List<Member> copiesToldBy(Member asked) {
+        ClientRouting routing = new ClientRouting(asked, () -> node.table, node.roles, () -> nowNs);
+        return routing.served(false).get(0).copies();
+    }
+
+    @Test
     void whoWaitsForASuccessorLooksAgainWhenTheMemberIsBack() {
         clientRouting.suspected(Set.of(Identity.of(victim)));
         int[] retried = {0};

@@ -10,12 +10,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that share a secret, and how an operator changes it while the cluster serves. */
 class ClusterSecretIT {
+    private static final String OTHER_SECRET = "has another cluster secret than this one";
 
     @TempDir
     private Path folder;
@@ -34,9 +37,22 @@ class ClusterSecretIT {
             cluster.primaryOf("key").ask("SET", "key", "value");
             restartEachWith(cluster, "cluster-secret after\ncluster-old-secret before");
             restartEachWith(cluster, "cluster-secret after");
+            assertEquals(0, refusedCalls(cluster.node(0)));
+
+            assertIsRefused(cluster, "before", OTHER_SECRET);
+            assertTrue(refusedCalls(cluster.node(0)) > 0);
+            assertTrue(
+                    cluster.node(0).output().contains(OTHER_SECRET),
+                    cluster.node(0).tail());
             assertEquals("value", cluster.primaryOf("key").ask("GET", "key").asText());
-            assertIsRefused(cluster, "before", "has another cluster secret than this one");
         }
+    }
+
+    private static long refusedCalls(ServerProcess node) {
+        String info = node.ask("INFO", "cluster").asText();
+        Matcher field = Pattern.compile("cluster_bus_refused_calls:(\\d+)").matcher(info);
+        assertTrue(field.find(), info);
+        return Long.parseLong(field.group(1));
     }
 
     /** Nodes with the old configuration and the new one are a cluster all the time. */

@@ -301,6 +301,10 @@ final class Bus implements AutoCloseable {
         return addresses.size();
     }
 
+    long refusedCalls() {
+        return discovery.refusedCalls();
+    }
+
     Map<NodeId, LinkStats> links() {
         Map<NodeId, LinkStats> stats = new HashMap<>();
         links.forEach((identity, link) -> {

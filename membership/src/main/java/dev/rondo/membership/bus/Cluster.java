@@ -102,6 +102,11 @@ public final class Cluster implements AutoCloseable {
         return bus.links();
     }
 
+    /** Number of calls to the bus that were refused because the caller has another cluster name or secret. */
+    public long refusedCalls() {
+        return bus.refusedCalls();
+    }
+
     // ---- actions ---------------------------------------------------------------------------------------------------
 
     /**

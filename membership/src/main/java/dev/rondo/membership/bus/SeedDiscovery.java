@@ -222,7 +222,12 @@ public final class SeedDiscovery extends TCPPING implements SealedServer.Strange
         return new Refusal(mark, is_server, local_addr);
     }
 
-    /** Only writes to the log, because anybody can claim anything here. */
+    /** Number of calls that this member has refused because of their cluster name or secret. */
+    long refusedCalls() {
+        return callers.count();
+    }
+
+    /** Only counts and logs, because anybody can claim anything here. */
     @Override
     public void called(IpAddress caller, ClusterMark theirs) {
         if (is_server) {

@@ -285,6 +285,7 @@ class ClusterTest {
                 LocalCluster.member(2, port),
                 LocalCluster.config(port, List.of(seed)).withSecret("s3cret"));
         eventually(() -> cluster.isSettled(List.of(one, two), 1));
+        assertEquals(0, one.cluster().refusedCalls());
 
         String need = "; nodes of one cluster need the same cluster-";
         assertEquals(
@@ -296,6 +297,7 @@ class ClusterTest {
         assertEquals(
                 "the node at " + seed + " belongs to the cluster 'rondo' and this one to 'other'" + need + "name",
                 refusal(seed, config -> config.withSecret("s3cret").withClusterName("other")));
+        assertTrue(one.cluster().refusedCalls() >= 3, "each of the three has called at least once");
         assertEquals(2, one.table().members().size());
     }
 

@@ -119,7 +119,11 @@ public final class ClusterMetrics {
                 .counters(
                         "rondo_bus_received_bytes",
                         "Bytes from another node",
-                        values -> links(values, LinkStats::receivedBytes));
+                        values -> links(values, LinkStats::receivedBytes))
+                .counter(
+                        "rondo_bus_refused_calls",
+                        "Calls of nodes with another cluster secret or name",
+                        cluster.refusedBusCalls());
     }
 
     private void links(Metrics.Values values, ToLongFunction<LinkStats> figure) {

@@ -323,6 +323,12 @@ public final class ClusterService implements AutoCloseable {
         return bus == null ? Map.of() : bus.links();
     }
 
+    /** See {@link Cluster#refusedCalls}; 0 before {@link #join}. */
+    long refusedBusCalls() {
+        Cluster bus = cluster.getNow(null);
+        return bus == null ? 0 : bus.refusedCalls();
+    }
+
     /** The bus, once {@link #join} has started it. */
     public Cluster bus() {
         return cluster.join();

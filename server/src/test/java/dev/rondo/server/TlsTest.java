@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
@@ -14,13 +17,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Clients with TLS, and those that a port with TLS refuses. */
 class TlsTest {
@@ -110,23 +118,47 @@ class TlsTest {
     }
 
     @Test
-    void whoIsRefusedIsCounted() {
-        long before = failures();
-        try (WireClient plain = new WireClient(port, null)) {
-            plain.send("AUTH", "s3cret");
-            assertThrows(UncheckedIOException.class, plain::read);
-        }
-        for (ClientTls refused : List.of(authority.client(), authority.client("late"))) {
-            assertThrows(UncheckedIOException.class, () -> {
-                try (WireClient client = new WireClient(port, refused)) {
-                    client.call("PING"); // with TLS 1.3, the client learns of its refusal only here
-                }
-            });
-        }
-        Awaitility.await().until(() -> failures() == before + 3);
+    void whoIsRefusedIsCountedAndLoggedWithTheReason() {
+        assertIsRefused(null, "the client does not use TLS");
+        assertIsRefused(authority.client(), "Empty client certificate chain");
+        assertIsRefused(authority.client("late"), "NotAfter");
         try (WireClient client = connect()) {
             assertEquals("PONG", client.call("PING"));
         }
+    }
+
+    /** The log has one reason a second at most. So the client tries until its reason is there. */
+    private static void assertIsRefused(@Nullable ClientTls tls, String reason) {
+        Queue<String> logged = new ConcurrentLinkedQueue<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                logged.add(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Logger log = (Logger) LoggerFactory.getLogger("dev.rondo.server.net.TlsEntrance");
+        log.addAppender(appender);
+        try {
+            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> {
+                assertIsRefusedAndCounted(tls);
+                return !logged.isEmpty();
+            });
+        } finally {
+            log.detachAppender(appender);
+        }
+        String line = logged.remove();
+        assertTrue(line.contains(reason) && !line.contains("s3cret"), line);
+    }
+
+    private static void assertIsRefusedAndCounted(@Nullable ClientTls tls) {
+        long before = failures();
+        assertThrows(UncheckedIOException.class, () -> {
+            try (WireClient client = new WireClient(port, tls)) {
+                client.call("AUTH", "s3cret"); // with TLS 1.3, the client learns of its refusal only here
+            }
+        });
+        Awaitility.await().until(() -> failures() == before + 1);
     }
 
     @Test

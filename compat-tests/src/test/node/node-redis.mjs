@@ -1,11 +1,12 @@
-// node-redis against Rondo: node node-redis.mjs plain|cluster|failover|replicas HOST:PORT,...
+// node-redis against Rondo: node node-redis.mjs plain|cluster|failover|replicas|leave HOST:PORT,...
 // NodeClientsIT and ReplicaPortIT start the nodes.
 import assert from 'node:assert/strict';
+import { subscribe } from 'node:diagnostics_channel';
 import {
     BasicClientSideCache, BasicPooledClientSideCache, createClient, createClientPool, createCluster, defineScript,
     RESP_TYPES, WatchError,
 } from 'redis';
-import { allBytes, check, commandLine, eventually, finish } from './checks.mjs';
+import { Writers, allBytes, check, commandLine, eventually, finish, tell } from './checks.mjs';
 import { goOnWithoutANode } from './failover.mjs';
 import { readFromReplicas } from './replicas.mjs';
 
@@ -580,5 +581,35 @@ async function replicaChecks() {
     });
 }
 
-await { plain: plainChecks, cluster: clusterChecks, failover: failoverChecks, replicas: replicaChecks }[mode]();
+/** The first node leaves. */
+async function leaveChecks() {
+    const notices = new Set();
+    subscribe('node-redis:maintenance', ({ notification }) => notices.add(notification));
+    // This client gets no MOVED, and does not ask for the slots when a connection ends. It can only learn from notices.
+    const idle = await clusterClient({ topologyRefreshOnReconnectionAttemptStrategy: false }).connect();
+    const busy = await clusterClient().connect();
+    const writers = new Writers((key, value) => busy.set(key, value), key => busy.get(key));
+    const portsOfSlots = () => new Set(idle.slots.map(shard => shard.master.port));
+    assert.equal(portsOfSlots().size, nodes.length);
+    await writers.goOn();
+    await tell('writing', 'left');
+
+    await check('an idle client learns the new nodes of the slots from notices', async () => {
+        await eventually('no slot is at the node that has left', () => !portsOfSlots().has(nodes[0].port));
+        assert.deepEqual(notices, new Set(['SMIGRATING', 'SMIGRATED']));
+    });
+
+    await check('a busy client loses no write and gets no error', async () => {
+        await writers.goOn();
+        assert.deepEqual(await writers.stop(), []);
+        assert.deepEqual(writers.failures, []);
+    });
+
+    idle.destroy();
+    busy.destroy();
+}
+
+await {
+    plain: plainChecks, cluster: clusterChecks, failover: failoverChecks, replicas: replicaChecks, leave: leaveChecks,
+}[mode]();
 finish();

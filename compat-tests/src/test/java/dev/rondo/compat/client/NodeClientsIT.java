@@ -1,10 +1,13 @@
 package dev.rondo.compat.client;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.compat.process.ServerProcess;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("node")
 class NodeClientsIT {
     private static final int FAILOVER_CHECKS = 5;
+    private static final int LEAVE_CHECKS = 2;
 
     /** A client, its script, and how many checks that has, which must all have run. */
     enum Client {
@@ -57,6 +61,18 @@ class NodeClientsIT {
         try (RondoCluster cluster = RondoCluster.start(3);
                 ClientScript script = ClientScript.inNode(client.script, "failover", cluster.nodes())) {
             script.awaitFailover(cluster, FAILOVER_CHECKS);
+        }
+    }
+
+    /** Not with Raft, which sends no SMIGRATING. */
+    @Test
+    void nodeRedisFollowsTheNoticesOfANodeThatLeaves() {
+        try (RondoCluster cluster = RondoCluster.start(3, "--commit-mode", "async");
+                ClientScript script = ClientScript.inNode(Client.NODE_REDIS.script, "leave", cluster.nodes())) {
+            script.awaitPoint("writing");
+            assertEquals(0, cluster.node(0).stop());
+            script.tell("left");
+            script.awaitChecks(LEAVE_CHECKS);
         }
     }
 }

@@ -43,6 +43,10 @@ final class Routine implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        try {
+            awaitRounds(0); // throws the failure of a late round
+        } finally {
+            thread.shutdownNow();
+        }
     }
 }

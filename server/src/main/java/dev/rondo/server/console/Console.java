@@ -59,6 +59,7 @@ public final class Console implements AutoCloseable {
         this.nodes = nodes;
         this.logins = new Logins(users, nodes);
         this.refusals = new Refusals(commands);
+        loop.scheduleWithFixedDelay(sessions::endOld, 1, 1, TimeUnit.MINUTES);
     }
 
     /** Accepts connections on loopback. */

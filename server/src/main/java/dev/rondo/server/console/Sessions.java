@@ -41,15 +41,15 @@ final class Sessions {
 
     /** The login of a session; null if there is no such session any more. */
     @Nullable Login find(@Nullable String id) {
+        endOld();
         Session session = byId.get(id);
-        if (session == null) {
-            return null;
-        }
-        if (nanoTime.getAsLong() - session.beganNs > TimeUnit.SECONDS.toNanos(LIFETIME_S)) {
-            byId.remove(id);
-            return null;
-        }
-        return session.login;
+        return session == null ? null : session.login;
+    }
+
+    /** Ends the sessions whose time is over. Must be called regularly, so that their passwords leave the memory. */
+    void endOld() {
+        long nowNs = nanoTime.getAsLong();
+        byId.values().removeIf(session -> nowNs - session.beganNs > TimeUnit.SECONDS.toNanos(LIFETIME_S));
     }
 
     void end(@Nullable String id) {

@@ -192,10 +192,10 @@ final class Admission {
         Occupant occupant = slot.occupant();
         if (occupant == null) {
             return Verdict.RUNS;
-        } else if (occupant.isOverdue()) {
-            return reject(client, spec, reply, occupant.busyError());
         } else if (client.isShared()) {
             return sendBack(client, slot, reply);
+        } else if (occupant.isOverdue()) {
+            return reject(client, spec, reply, occupant.busyError());
         }
         occupant.await(suspend(client, arguments, occupant::forget));
         return Verdict.SUSPENDED;
@@ -217,8 +217,10 @@ final class Admission {
             return growth;
         } else if (!commitMode.mayWrite(slot)) {
             return reject(client, spec, reply, Errors.NOT_ENOUGH_REPLICAS);
+        } else if (!commitMode.refusesWrite(slot)) {
+            return Verdict.RUNS;
         }
-        return commitMode.refusesWrite(slot) ? reject(client, spec, reply, CommitMode.LOG_FULL) : Verdict.RUNS;
+        return client.isShared() ? sendBack(client, slot, reply) : reject(client, spec, reply, CommitMode.LOG_FULL);
     }
 
     /** Whether the client may use this node's copy of the slot. The replica port promises more than READONLY alone. */
@@ -229,7 +231,10 @@ final class Admission {
                 && (!client.isAtReplicaPort() || ownership.isFollowing(slot));
     }
 
-    /** Answers a request that can't wait here, because those of other clients are behind it. */
+    /**
+     * Answers a request that can't wait here, because those of other clients are behind it. The gateway repeats it, so
+     * later ones for the slot must not run before it.
+     */
     private static Verdict sendBack(Client client, Slot slot, ReplyWriter reply) {
         client.refused(slot.index(), true);
         reply.error(TRY_AGAIN);

@@ -1,41 +1,46 @@
 package dev.rondo.server.gateway;
 
 /**
- * How long a request has waited in the gateway for a node that takes it, and why. The time that it has spent on nodes
- * does not count, because a command like BLPOP may wait there for as long as it wants. Times are values of {@link
- * System#nanoTime}. For one thread.
+ * For how long the attempts to get a request to a node have failed, and why. Only a failure can end the patience, so a
+ * request that has waited for others still gets another attempt. Times are values of {@link System#nanoTime}. For one
+ * thread.
  */
 final class Delay {
-    private String problem = "";
-    private long earlierNs; // of the waits that have ended
-    private long sinceNs;
-    private boolean isWaiting;
+    private String problem;
+    private long firstFailureNs;
+    private long lastFailureNs;
+    private boolean isPaused;
+    private long pausedAtNs;
 
-    /** Notes that the request is not under way, with the error for its client if it stays so. */
-    void waits(String why, long nowNs) {
+    /** Begins with the first failure; see {@link #failed}. */
+    Delay(String why, long nowNs) {
         problem = why;
-        if (!isWaiting) {
-            isWaiting = true;
-            sinceNs = nowNs;
+        firstFailureNs = nowNs;
+        lastFailureNs = nowNs;
+    }
+
+    /** Notes a failed attempt, with the error for the client if it was the last one. */
+    void failed(String why, long nowNs) {
+        problem = why;
+        lastFailureNs = nowNs;
+        if (isPaused) {
+            isPaused = false;
+            firstFailureNs += nowNs - pausedAtNs;
         }
     }
 
-    /** Notes that the request is under way. */
-    void sent(long nowNs) {
-        earlierNs = waitedNs(nowNs);
-        isWaiting = false;
+    /** The time until the next failure does not count, because a command like BLPOP may wait on its node. */
+    void pause(long nowNs) {
+        isPaused = true;
+        pausedAtNs = nowNs;
     }
 
-    boolean hasBegun() {
-        return !problem.isEmpty();
+    /** The time from the first failure to the last one, in nanoseconds. */
+    long lastedNs() {
+        return lastFailureNs - firstFailureNs;
     }
 
-    /** The sum of all waits, in nanoseconds. */
-    long waitedNs(long nowNs) {
-        return earlierNs + (isWaiting ? nowNs - sinceNs : 0);
-    }
-
-    /** The reason for the last wait. */
+    /** The reason for the last failure. */
     String problem() {
         return problem;
     }

@@ -361,7 +361,7 @@ final class GatewayHandler implements RequestHandler {
                     place.accept(late);
                 })
                 .alone()
-                .script(spec.lane() != CommandSpec.Lane.EVENT_LOOP);
+                .of(spec);
         if (blocks) { // a client that goes away must not get an element
             client.blocked(ELSEWHERE);
             client.connection().suspend(request::abandon);

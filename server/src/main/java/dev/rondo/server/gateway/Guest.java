@@ -180,7 +180,7 @@ final class Guest {
 
     /** Called when a request must be sent again. */
     void delayed(Request request, String problem) {
-        request.delay().waits(problem, System.nanoTime());
+        request.failed(problem, System.nanoTime());
         peers.figures().repeated.increment();
         leave(request);
         if (request.keepsLink() && watching != null) { // WATCH begins again
@@ -242,7 +242,7 @@ final class Guest {
         isAlone = underWay > 0 && isAlone;
         long nowNs = System.nanoTime();
         Request first = waiting.peek();
-        while (first != null && mayFollow(first) && (isHopeless(first, nowNs) || isSentLate(first, nowNs))) {
+        while (first != null && mayFollow(first) && endsWait(first, nowNs)) {
             waiting.remove();
             first = waiting.peek();
         }
@@ -256,17 +256,8 @@ final class Guest {
         return underWay == 0 || !isAlone && !request.letsNobodyPass();
     }
 
-    private boolean isSentLate(Request request, long nowNs) {
-        if (isSent(request)) {
-            request.delay().sent(nowNs);
-            return true;
-        }
-        request.delay().waits(peers.problem(request), nowNs);
-        return false;
-    }
-
-    /** Whether it makes no sense to wait any longer. Then the request has an answer. */
-    private boolean isHopeless(Request request, long nowNs) {
+    /** Sends a request that waits, or answers it if waiting makes no sense. Returns false if it still waits. */
+    private boolean endsWait(Request request, long nowNs) {
         Member node = request.node();
         boolean isGone = node != null && !peers.isReachable(node);
         if (isGone || request.isAbandoned() || request.isCutOff()) {
@@ -274,10 +265,15 @@ final class Guest {
             closeLinkOf(request);
             return true;
         }
-        Delay delay = request.delay();
-        boolean isLost = delay.hasBegun() && peers.isLost(request, nowNs);
-        if (delay.waitedNs(nowNs) < PATIENCE_NS && !isLost) {
-            return false;
+        if (!request.isOutOfPatience()) {
+            if (isSent(request)) {
+                request.sentLate(nowNs);
+                return true;
+            }
+            request.failed(peers.problem(request), nowNs);
+            if (!peers.isLost(request, nowNs)) {
+                return false;
+            }
         }
         peers.figures().givenUp.increment();
         closeLinkOf(request);

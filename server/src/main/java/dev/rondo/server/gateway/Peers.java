@@ -180,7 +180,11 @@ final class Peers {
     }
 
     private @Nullable Member ownerFor(Request request) {
-        return request.isDelayed() ? ownerOf(request.slot) : probableOwnerOf(request.slot);
+        Member probable = request.isDelayed() ? null : probableOwnerOf(request.slot);
+        Link link = probable == null ? null : common.get(probable.id());
+        // A node may have restarted since the slot was last used. Its earlier life must not replace the present link.
+        boolean isCurrent = link != null && link.member.incarnation() == probable.incarnation();
+        return isCurrent ? probable : ownerOf(request.slot);
     }
 
     private Link commonLink(Member member, Connection near) {

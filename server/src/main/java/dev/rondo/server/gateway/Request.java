@@ -1,11 +1,14 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Flag;
 import dev.rondo.server.resp.Ascii;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,7 @@ final class Request implements Link.Answer {
     private @Nullable Member node;
     private boolean needsOwnLink;
     private boolean isScript;
+    private boolean blocks;
     private boolean isBound;
     private boolean keepsLink;
     private boolean isAbandoned;
@@ -82,9 +86,10 @@ final class Request implements Link.Answer {
         return this;
     }
 
-    /** Says whether the request runs a script, which can return any error after it has written. */
-    Request script(boolean yes) {
-        isScript = yes;
+    /** Names the command. A script can return any error after it has written, and BLPOP may wait on its node. */
+    Request of(CommandSpec spec) {
+        isScript = spec.lane() != CommandSpec.Lane.EVENT_LOOP;
+        blocks = spec.is(Flag.BLOCKING);
         return this;
     }
 
@@ -227,7 +232,7 @@ final class Request implements Link.Answer {
 
     /** Answers the request, which is not under way, with an error. */
     void giveUp() {
-        answer.accept(error(delay().problem()));
+        answer.accept(error(Objects.requireNonNull(delay).problem()));
     }
 
     /** Whether the connection that watches keys has ended. Then the request must not run on another one. */
@@ -251,12 +256,26 @@ final class Request implements Link.Answer {
         return delay != null;
     }
 
-    /** The waits of the request. From the first call on, it counts as delayed. */
-    Delay delay() {
+    /** Notes that the request could not be sent, or came back. */
+    void failed(String why, long nowNs) {
+        String problem = why.startsWith("MOVED ") ? Errors.SLOT_NOT_SERVED : why; // the client knows no clusters
         if (delay == null) {
-            delay = new Delay();
+            delay = new Delay(problem, nowNs);
+        } else {
+            delay.failed(problem, nowNs);
         }
-        return delay;
+    }
+
+    /** Notes that a request that had to wait is under way. */
+    void sentLate(long nowNs) {
+        if (blocks && delay != null) {
+            delay.pause(nowNs);
+        }
+    }
+
+    /** Whether its attempts have failed for so long that its client gets an error. */
+    boolean isOutOfPatience() {
+        return delay != null && delay.lastedNs() >= Guest.PATIENCE_NS;
     }
 
     // ---- replies ----

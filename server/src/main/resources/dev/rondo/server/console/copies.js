@@ -14,7 +14,7 @@ function* copiesOf({ id, digests }) {
   }
 }
 
-/** Takes the id and the reply of each node. Returns the numbers of equal copies and undecided slots, and the others. */
+/** Takes the id and reply of each node. Counts equal copies and undecided slots, and lists copies that differ. */
 export function compare(replies) {
   const all = replies.flatMap((reply) => [...copiesOf(reply)]);
   const originals = new Map(all.filter(({ holder, primary }) => holder === primary)

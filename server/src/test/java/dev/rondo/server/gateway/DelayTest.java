@@ -5,16 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 class DelayTest {
-    @Test
-    void allWaitsInTheGatewayCountButNotTheTimeOnNodes() {
-        Delay delay = new Delay();
-        delay.waits("no connection", -10);
-        delay.waits("no node", -5);
-        delay.sent(0);
-        assertEquals(10, delay.waitedNs(1000));
+    private final Delay delay = new Delay("no connection", -10);
 
-        delay.waits("LOADING", 1000);
-        assertEquals(15, delay.waitedNs(1005));
+    @Test
+    void itLastsFromTheFirstFailureToTheLastOne() {
+        assertEquals(0, delay.lastedNs());
+        delay.failed("LOADING", 1000);
+        assertEquals(1010, delay.lastedNs());
         assertEquals("LOADING", delay.problem());
+    }
+
+    @Test
+    void theTimeThatABlockingCommandSpendsOnItsNodeDoesNotCount() {
+        delay.pause(0);
+        delay.failed("no node", 1000);
+        delay.failed("no node", 1005);
+        assertEquals(15, delay.lastedNs());
     }
 }

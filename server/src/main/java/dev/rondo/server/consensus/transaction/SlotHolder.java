@@ -59,7 +59,8 @@ final class SlotHolder implements Occupant {
 
     @Override
     public String busyError() {
-        return "TRYAGAIN A transaction over several slots keeps this slot until it is known whether it takes effect";
+        return "TRYAGAIN A transaction over several slots keeps this slot until it is known whether it takes effect"
+                + "; nothing was changed";
     }
 
     @Override

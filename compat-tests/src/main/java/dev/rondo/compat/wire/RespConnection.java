@@ -172,6 +172,9 @@ public final class RespConnection implements Closeable {
     /** Closes with a reset, which leaves no TIME_WAIT behind and looks to the server like a client that died. */
     @Override
     public void close() {
+        if (socket.isClosed()) {
+            return; // setSoLinger would fail
+        }
         try {
             socket.setSoLinger(true, 0);
             socket.close();

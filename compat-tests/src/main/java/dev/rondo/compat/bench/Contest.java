@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param seconds how long a measurement takes
  * @param warmUpSeconds how long each cluster gets load before
- * @param firstRequests the size of the first run, whose speed decides about the size of the next
+ * @param firstRequests the number of requests in the first run. Its speed determines the size of the next run
  */
 record Contest(int rounds, double seconds, double warmUpSeconds, int firstRequests) {
     private static final List<String> TESTS = List.of("SET", "GET");

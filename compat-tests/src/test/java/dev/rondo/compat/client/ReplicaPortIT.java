@@ -171,7 +171,7 @@ class ReplicaPortIT {
                 .toList();
     }
 
-    /** Checks that each replica port has a connection with this name whose last command was a read. */
+    /** Checks that each replica port has a connection with this name. Its last command must be a read. */
     private static void assertEveryReplicaPortWasReadBy(String name) {
         for (ServerProcess node : cluster.nodes()) {
             String clients = node.ask("CLIENT", "LIST").asText();

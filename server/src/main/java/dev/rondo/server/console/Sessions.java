@@ -46,7 +46,7 @@ final class Sessions {
         return session == null ? null : session.login;
     }
 
-    /** Ends the sessions whose time is over. Must be called regularly, so that their passwords leave the memory. */
+    /** Ends expired sessions. Must be called regularly, so that their passwords leave the memory. */
     void endOld() {
         long nowNs = nanoTime.getAsLong();
         byId.values().removeIf(session -> nowNs - session.beganNs > TimeUnit.SECONDS.toNanos(LIFETIME_S));

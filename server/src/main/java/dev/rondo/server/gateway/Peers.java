@@ -166,7 +166,11 @@ final class Peers {
         if (own != null && (!own.isClosed() || request.isCutOff())) {
             return own;
         }
-        Member member = request.node() != null ? request.node() : ownerFor(request);
+        Link usual = request.isAlone() || request.isDelayed() ? null : usualLink(request.slot);
+        if (usual != null) {
+            return usual;
+        }
+        Member member = request.node() != null ? request.node() : ownerOf(request.slot);
         if (member == null) {
             return null;
         }
@@ -179,12 +183,11 @@ final class Peers {
         return link;
     }
 
-    private @Nullable Member ownerFor(Request request) {
-        Member probable = request.isDelayed() ? null : probableOwnerOf(request.slot);
-        Link link = probable == null ? null : common.get(probable.id());
-        // A node may have restarted since the slot was last used. Its earlier life must not replace the present link.
-        boolean isCurrent = link != null && link.member.incarnation() == probable.incarnation();
-        return isCurrent ? probable : ownerOf(request.slot);
+    /** The open common link to the probable owner of a slot. Null if there is none, or if that node has restarted. */
+    private @Nullable Link usualLink(int slot) {
+        Member owner = slot < 0 ? null : probableOwnerOf(slot);
+        Link link = owner == null ? null : common.get(owner.id());
+        return link != null && !link.isClosed() && link.member.incarnation() == owner.incarnation() ? link : null;
     }
 
     private Link commonLink(Member member, Connection near) {

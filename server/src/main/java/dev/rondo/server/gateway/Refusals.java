@@ -12,7 +12,7 @@ final class Refusals {
 
     private Refusals() {}
 
-    /** For the error of a command, whose code is enough. */
+    /** For the error of a command. Here the error code is enough. */
     static boolean isRefusal(String error) {
         return CODES.stream().anyMatch(error::startsWith);
     }

@@ -103,10 +103,11 @@ public final class HeapMeter implements AutoCloseable {
 
     /** Updates the limit. Must be called several times a second, after the memory accounting is updated. */
     public void tick() {
-        memory.heapBytes((long) (heapBytes * MOST_USED) - minSurplus());
+        long surplusBytes = minSurplus();
+        memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
         SoftHeapLimit limit = softLimit;
         if (limit != null) {
-            limit.follow(memory.usedBytes());
+            limit.follow(memory.usedBytes(), surplusBytes);
         }
         long nowNs = System.nanoTime();
         if (memory.isHeapFull() && nowNs - warnedAtNs >= NS_BETWEEN_WARNINGS) {

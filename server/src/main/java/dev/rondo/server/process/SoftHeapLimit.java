@@ -44,9 +44,18 @@ final class SoftHeapLimit {
         }
     }
 
-    /** Adjusts the limit to the size of the data. Must be called regularly. */
-    void follow(long dataBytes) {
-        long wanted = Math.min(heapBytes, MIN_BYTES + TIMES_DATA * dataBytes);
+    /** The limit for a heap of any size. See {@link #follow}. */
+    static long wantedBytes(long dataBytes, long otherBytes) {
+        return TIMES_DATA * dataBytes + Math.max(MIN_BYTES, TIMES_DATA * otherBytes);
+    }
+
+    /**
+     * Adjusts the limit to the size of the data. Must be called regularly.
+     *
+     * @param otherBytes what collections leave besides the data, such as the Raft logs
+     */
+    void follow(long dataBytes, long otherBytes) {
+        long wanted = Math.min(heapBytes, wantedBytes(dataBytes, otherBytes));
         if (isOurs && Math.abs(wanted - bytes) > bytes / 8) {
             options.setVMOption(OPTION, Long.toString(wanted));
             bytes = wanted;

@@ -19,16 +19,26 @@ class SoftHeapLimitTest {
 
     @AfterEach
     void restore() {
-        options.setVMOption("SoftMaxHeapSize", before);
+        if (!present().equals(before)) { // once it is set, the option counts as the user's
+            options.setVMOption("SoftMaxHeapSize", before);
+        }
     }
 
     @Test
     void itFollowsTheDataUpToTheHeapsSize() {
         long heapBytes = Runtime.getRuntime().maxMemory();
         SoftHeapLimit limit = new SoftHeapLimit();
-        limit.follow(0);
+        limit.follow(0, 0);
         assertEquals(Math.min(heapBytes, GB), Long.parseLong(present()));
-        limit.follow(heapBytes);
+        limit.follow(heapBytes, 0);
         assertEquals(heapBytes, Long.parseLong(present()));
+    }
+
+    /** Otherwise the collector runs all the time when the Raft logs have filled the first gigabyte. */
+    @Test
+    void muchMemoryBesidesTheDataCountsToo() {
+        assertEquals(GB, SoftHeapLimit.wantedBytes(0, GB / 10));
+        assertEquals(3 * GB, SoftHeapLimit.wantedBytes(0, GB));
+        assertEquals(9 * GB, SoftHeapLimit.wantedBytes(2 * GB, GB));
     }
 }

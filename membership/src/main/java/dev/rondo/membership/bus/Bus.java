@@ -3,6 +3,7 @@ package dev.rondo.membership.bus;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -256,26 +257,34 @@ final class Bus implements AutoCloseable {
     }
 
     /** Sends an application message; returns false if the node is not in the view or the bus is closed. */
-    boolean send(NodeId to, byte[] buffer, int offset, int length, Delivery delivery) {
+    boolean send(NodeId to, Delivery delivery, ByteBuffer... parts) {
         Identity identity = incarnations.get(to);
         Address address = identity == null ? null : addresses.get(identity);
-        return identity != null && address != null && send(identity, address, buffer, offset, length, delivery);
+        return identity != null && address != null && send(identity, address, delivery, parts);
     }
 
     /** As {@link #send}, but also to a node outside the view, if its address is known from before. */
-    boolean sendAnywhere(NodeId to, byte[] buffer, int offset, int length, Delivery delivery) {
-        if (send(to, buffer, offset, length, delivery)) {
+    boolean sendAnywhere(NodeId to, Delivery delivery, ByteBuffer... parts) {
+        if (send(to, delivery, parts)) {
             return true;
         }
         Identity identity = lastLives.get(to);
         Address address = identity == null ? null : outsiders.get(identity);
-        return identity != null && address != null && send(identity, address, buffer, offset, length, delivery);
+        return identity != null && address != null && send(identity, address, delivery, parts);
     }
 
-    private boolean send(Identity identity, Address address, byte[] buffer, int offset, int length, Delivery delivery) {
+    private boolean send(Identity identity, Address address, Delivery delivery, ByteBuffer[] parts) {
+        int length = 0;
+        for (ByteBuffer part : parts) {
+            length += part.remaining();
+        }
         byte[] bytes = new byte[1 + length];
         bytes[0] = MailKind.APPLICATION.code();
-        System.arraycopy(buffer, offset, bytes, 1, length);
+        int at = 1;
+        for (ByteBuffer part : parts) {
+            part.get(part.position(), bytes, at, part.remaining());
+            at += part.remaining();
+        }
         Message message = new BytesMessage(address, bytes);
         delivery.mark(message);
         try {

@@ -6,9 +6,9 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import java.io.IOException;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -117,8 +117,7 @@ public final class Cluster implements AutoCloseable {
      * @return true if the message is on its way; false if the member is not in the view or this node is closing
      */
     public boolean send(NodeId to, byte[] buffer, int offset, int length) {
-        Objects.checkFromIndexSize(offset, length, buffer.length);
-        return !membership.isClosed() && bus.send(to, buffer, offset, length, Delivery.ORDERED);
+        return !membership.isClosed() && bus.send(to, Delivery.ORDERED, ByteBuffer.wrap(buffer, offset, length));
     }
 
     /**
@@ -126,8 +125,7 @@ public final class Cluster implements AutoCloseable {
      * acknowledgements that later ones repeat.
      */
     public boolean sendUnordered(NodeId to, byte[] buffer, int offset, int length) {
-        Objects.checkFromIndexSize(offset, length, buffer.length);
-        return !membership.isClosed() && bus.send(to, buffer, offset, length, Delivery.UNORDERED);
+        return !membership.isClosed() && bus.send(to, Delivery.UNORDERED, ByteBuffer.wrap(buffer, offset, length));
     }
 
     /**
@@ -136,11 +134,10 @@ public final class Cluster implements AutoCloseable {
      *
      * @param ordered whether to send like {@link #send}; otherwise like {@link #sendUnordered}. Then the listener of
      *     the other node gets the message on the thread that reads all sockets, and must not block
+     * @param parts their remaining bytes are the message. So a caller can put a header in front without a copy
      */
-    public boolean sendAnywhere(NodeId to, byte[] buffer, int offset, int length, boolean ordered) {
-        Objects.checkFromIndexSize(offset, length, buffer.length);
-        return !membership.isClosed()
-                && bus.sendAnywhere(to, buffer, offset, length, ordered ? Delivery.ORDERED : Delivery.EXPRESS);
+    public boolean sendAnywhere(NodeId to, boolean ordered, ByteBuffer... parts) {
+        return !membership.isClosed() && bus.sendAnywhere(to, ordered ? Delivery.ORDERED : Delivery.EXPRESS, parts);
     }
 
     /**

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.LocalCluster.FakeServer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -67,8 +68,8 @@ class ClusterSplitTest {
         await().atMost(Duration.ofSeconds(15))
                 .until(
                         () -> { // before the node that is alone joins anew, too
-                            other.cluster().sendAnywhere(alone.id(), news, 0, 1, false);
-                            alone.cluster().sendAnywhere(other.id(), news, 0, 1, false);
+                            other.cluster().sendAnywhere(alone.id(), false, ByteBuffer.wrap(news));
+                            alone.cluster().sendAnywhere(other.id(), false, ByteBuffer.wrap(news));
                             return !alone.messages.isEmpty() && !other.messages.isEmpty();
                         });
     }

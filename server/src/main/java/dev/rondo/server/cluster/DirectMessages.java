@@ -2,6 +2,7 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.bus.Cluster;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,25 +40,27 @@ public final class DirectMessages {
     /**
      * Sends a message to the authority of another node. The message may get lost.
      *
+     * @param head the first part of the message, which {@code body} follows
      * @param isLarge whether the bus keeps the order of messages and sends lost fragments again. The call may then
      *     block. Otherwise it never blocks, but one lost fragment loses the message. The receiver must not block
      */
-    public void toAuthority(NodeId to, byte[] message, boolean isLarge) {
-        send(to, FOR_AUTHORITY, message, isLarge);
+    public void toAuthority(NodeId to, ByteBuffer head, ByteBuffer body, boolean isLarge) {
+        send(to, isLarge, mark(FOR_AUTHORITY), head, body);
     }
 
     /** Sends a short message to the gateway of another node. Does not wait. The message may get lost. */
     public void toGateway(NodeId to, byte[] message) {
-        send(to, FOR_GATEWAY, message, false);
+        send(to, false, mark(FOR_GATEWAY), ByteBuffer.wrap(message));
     }
 
-    private void send(NodeId to, byte mark, byte[] message, boolean isLarge) {
-        byte[] marked = new byte[1 + message.length];
-        marked[0] = mark;
-        System.arraycopy(message, 0, marked, 1, message.length);
+    private static ByteBuffer mark(byte first) {
+        return ByteBuffer.wrap(new byte[] {first});
+    }
+
+    private void send(NodeId to, boolean isLarge, ByteBuffer... parts) {
         Cluster present = bus.get();
         if (present != null) {
-            present.sendAnywhere(to, marked, 0, marked.length, isLarge);
+            present.sendAnywhere(to, isLarge, parts);
         }
     }
 

@@ -10,8 +10,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,30 +33,21 @@ final class LargeMessages implements AutoCloseable {
         }
     }
 
-    private final BiConsumer<NodeId, byte[]> network;
     private final ThreadFactory threads;
     private final Map<NodeId, Queue> queues = new ConcurrentHashMap<>();
 
-    /**
-     * Creates an object without threads.
-     *
-     * @param network sends a message, and may block
-     */
-    LargeMessages(BiConsumer<NodeId, byte[]> network, ThreadFactory threads) {
-        this.network = network;
+    /** Creates an object without threads. */
+    LargeMessages(ThreadFactory threads) {
         this.threads = threads;
     }
 
-    void send(NodeId to, byte[] message) {
-        send(to, message.length, () -> message);
-    }
-
     /**
-     * Sends a message that the receiver's thread creates, because that can take long.
+     * Lets the receiver's thread send a message.
      *
      * @param sizeBytes about its size
+     * @param sending makes the message and sends it; may block
      */
-    void send(NodeId to, long sizeBytes, Supplier<byte[]> message) {
+    void send(NodeId to, long sizeBytes, Runnable sending) {
         Queue queue = queues.computeIfAbsent(to, node -> new Queue(threads));
         if (queue.waitingBytes.get() > MAX_WAITING_BYTES) {
             return;
@@ -66,7 +55,7 @@ final class LargeMessages implements AutoCloseable {
         queue.waitingBytes.addAndGet(sizeBytes);
         try {
             queue.thread.execute(() -> {
-                Guard.run(log, "A large message can't be sent", () -> network.accept(to, message.get()));
+                Guard.run(log, "A large message can't be sent", sending);
                 queue.waitingBytes.addAndGet(-sizeBytes);
             });
         } catch (RejectedExecutionException e) { // the node stops

@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -154,8 +155,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             throws IOException {
         this.holdBack = holdBack;
         this.seeds = seeds;
-        this.largeMessages = new LargeMessages(
-                (to, message) -> service.directMessages().toAuthority(to, message, true), daemon("raft-sender"));
+        this.largeMessages = new LargeMessages(daemon("raft-sender"));
         this.service = service;
         this.roster = new Roster(service.self().id(), System::nanoTime);
         this.databases = databases;
@@ -450,10 +450,23 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     // ---- messages ----
 
     private void send(NodeId to, Lane.Kind kind, byte[] body) {
-        if (body.length > LARGE_BYTES) {
-            largeMessages.send(to, message(kind, body));
+        send(to, kind, body.length, () -> ByteBuffer.wrap(body));
+    }
+
+    /**
+     * Another thread makes and sends a large body, because that could delay the heartbeats of the raft thread.
+     *
+     * @param sizeBytes about the size of the body
+     */
+    private void send(NodeId to, Lane.Kind kind, long sizeBytes, Supplier<ByteBuffer> body) {
+        ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES)
+                .put((byte) kind.ordinal())
+                .putLong(clusterMark)
+                .flip();
+        if (sizeBytes > LARGE_BYTES) {
+            largeMessages.send(to, sizeBytes, () -> service.directMessages().toAuthority(to, head, body.get(), true));
         } else {
-            service.directMessages().toAuthority(to, message(kind, body), false);
+            service.directMessages().toAuthority(to, head, body.get(), false);
         }
     }
 
@@ -476,11 +489,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
-    private byte[] message(Lane.Kind kind, byte[] body) {
-        ByteBuffer message = ByteBuffer.allocate(HEAD_BYTES + body.length);
-        return message.put((byte) kind.ordinal()).putLong(clusterMark).put(body).array();
-    }
-
     /** Sends messages of Raft groups. */
     private void send(MemberId to, List<GroupMessage> messages) {
         NodeId node = roster.node(to);
@@ -501,13 +509,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         sendPacket(node, packet, bytes);
     }
 
-    /** The raft thread does not encode large packets itself, because that could delay its heartbeats. */
     private void sendPacket(NodeId to, List<GroupMessage> packet, long bytes) {
-        if (bytes > LARGE_BYTES) {
-            largeMessages.send(to, bytes, () -> message(Lane.Kind.RAFT, PacketCodec.encode(packet)));
-        } else {
-            send(to, Lane.Kind.RAFT, PacketCodec.encode(packet));
-        }
+        send(to, Lane.Kind.RAFT, bytes, () -> PacketCodec.encode(packet));
     }
 
     @Override
@@ -522,22 +525,22 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 strangers.happened(from.hex());
                 return;
             }
-            byte[] body = Arrays.copyOfRange(buffer, offset + HEAD_BYTES, offset + length);
+            Supplier<byte[]> body = () -> Arrays.copyOfRange(buffer, offset + HEAD_BYTES, offset + length);
             switch (kind) {
-                case NEWS -> roster.heard(from, News.of(body));
+                case NEWS -> roster.heard(from, News.of(body.get()));
                 case RAFT -> {
                     GroupHost running = host;
                     if (running != null) {
                         roster.sentRaftMessage(from);
-                        running.receive(PacketCodec.decode(body));
+                        running.receive(PacketCodec.decode(buffer, offset + HEAD_BYTES, length - HEAD_BYTES));
                     }
                 }
-                case CHECKPOINT_REQUEST -> copies.requested(from, body);
-                case CHECKPOINT_PART -> copies.received(from, body);
-                case TRANSACTION -> transactions.received(from, body);
-                case TIME -> clock.heard(from, body);
-                case LIBRARIES -> libraries.received(from, body);
-                case LIBRARIES_KEPT -> libraries.kept(from, body);
+                case CHECKPOINT_REQUEST -> copies.requested(from, body.get());
+                case CHECKPOINT_PART -> copies.received(from, body.get());
+                case TRANSACTION -> transactions.received(from, body.get());
+                case TIME -> clock.heard(from, body.get());
+                case LIBRARIES -> libraries.received(from, body.get());
+                case LIBRARIES_KEPT -> libraries.kept(from, body.get());
                 case RETIRING -> roster.retires(from);
             }
         } catch (IOException | RuntimeException e) {

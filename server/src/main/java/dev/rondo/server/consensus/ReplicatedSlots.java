@@ -182,11 +182,11 @@ final class ReplicatedSlots implements Machine {
 
     /** A slot's lock can be held for seconds, by a change or by a reader. So the raft thread does not take it here. */
     @Override
-    public CompletableFuture<?> apply(int group, List<byte[]> records) {
+    public CompletableFuture<?> apply(int group, Iterable<byte[]> records) {
         return change(group, () -> apply(records), replayer);
     }
 
-    private void apply(List<byte[]> records) {
+    private void apply(Iterable<byte[]> records) {
         for (byte[] change : records) {
             Slot slot = keyspace.slot(SlotChanges.slotOf(change));
             locked(slot, () -> {

@@ -27,7 +27,7 @@ class LargeMessagesTest {
 
     private final Semaphore slowNetwork = new Semaphore(0);
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
-    private final LargeMessages messages = new LargeMessages(this::transmit, this::thread);
+    private final LargeMessages messages = new LargeMessages(this::thread);
 
     @AfterEach
     void close() {
@@ -39,6 +39,10 @@ class LargeMessagesTest {
         thread.setDaemon(true);
         threads.add(thread);
         return thread;
+    }
+
+    private void send(NodeId to, byte[] message) {
+        messages.send(to, message.length, () -> transmit(to, message));
     }
 
     private void transmit(NodeId to, byte[] message) {
@@ -64,7 +68,7 @@ class LargeMessagesTest {
     void theOrderStays() {
         Integer[] sizes = IntStream.range(0, 500).boxed().toArray(Integer[]::new);
         for (int size : sizes) {
-            messages.send(FAST, new byte[size]);
+            send(FAST, new byte[size]);
         }
         awaitSent(FAST, sizes);
         assertEquals(1, threads.size());
@@ -72,8 +76,8 @@ class LargeMessagesTest {
 
     @Test
     void aSlowReceiverDelaysOnlyItsOwnMessages() {
-        messages.send(SLOW, new byte[1]);
-        messages.send(FAST, new byte[2]);
+        send(SLOW, new byte[1]);
+        send(FAST, new byte[2]);
         awaitSent(FAST, 2);
         assertEquals(List.of(), sent.get(SLOW));
         slowNetwork.release();
@@ -83,27 +87,21 @@ class LargeMessagesTest {
     @Test
     void whatIsTooMuchForAReceiverIsDropped() {
         for (int i = 0; i < 5; i++) {
-            messages.send(SLOW, HUGE);
+            send(SLOW, HUGE);
         }
-        messages.send(FAST, HUGE);
+        send(FAST, HUGE);
         awaitSent(FAST, HUGE.length);
         slowNetwork.release(10);
         awaitSent(SLOW, HUGE.length, HUGE.length);
-        messages.send(SLOW, new byte[1]);
+        send(SLOW, new byte[1]);
         awaitSent(SLOW, HUGE.length, HUGE.length, 1);
-    }
-
-    @Test
-    void theThreadOfTheReceiverCreatesTheMessage() {
-        messages.send(FAST, 7, () -> new byte[threads.indexOf(Thread.currentThread()) + 7]);
-        awaitSent(FAST, 7);
     }
 
     @Test
     void aFailureDoesNotAffectTheNextMessages() {
         for (int count = 1; count <= 4; count++) {
             int expected = count;
-            messages.send(BROKEN, HUGE);
+            send(BROKEN, HUGE);
             await().until(() -> sent.get(BROKEN).size() == expected);
         }
         assertEquals(1, threads.size());
@@ -111,14 +109,14 @@ class LargeMessagesTest {
 
     @Test
     void theEndDoesNotWaitForSlowReceivers() throws InterruptedException {
-        messages.send(SLOW, new byte[1]);
-        messages.send(SLOW, new byte[2]);
+        send(SLOW, new byte[1]);
+        send(SLOW, new byte[2]);
         await().until(slowNetwork::hasQueuedThreads);
         messages.close();
         for (Thread each : threads) {
             each.join();
         }
-        messages.send(SLOW, new byte[3]);
+        send(SLOW, new byte[3]);
         assertEquals(List.of(), sent.get(SLOW));
         assertEquals(1, threads.size());
     }

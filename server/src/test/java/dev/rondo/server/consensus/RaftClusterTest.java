@@ -153,7 +153,10 @@ class RaftClusterTest {
         SlotState slot = service.replication().states().of(0);
         await().until(() -> {
             Message heartbeat = new Message.Heartbeat(leader, self, term.incrementAndGet(), 0, 0);
-            receive(newcomer, Lane.Kind.RAFT, MARK, PacketCodec.encode(List.of(new GroupMessage(0, heartbeat))));
+            ByteBuffer packet = PacketCodec.encode(List.of(new GroupMessage(0, heartbeat)));
+            byte[] body = new byte[packet.remaining()];
+            packet.get(body);
+            receive(newcomer, Lane.Kind.RAFT, MARK, body);
             return slot.phase() == SlotState.Phase.IN_SYNC;
         });
     }

@@ -172,12 +172,12 @@ final class Applier {
         if (isGathering && tail.isEmpty() && group.role() == RaftGroup.Role.FOLLOWER && hasRoom(entries)) {
             return false; // no reply waits for a follower, and many records at once cost less each
         }
-        List<byte[]> records = new ArrayList<>();
+        List<byte[]> commands = new ArrayList<>();
         long lastIndex = appliedIndex;
         for (Entry entry : entries) {
             if (tail.isEmpty()) {
                 if (entry.content() instanceof Entry.Command command) {
-                    Records.split(command.bytes(), records);
+                    commands.add(command.bytes());
                 }
             } else if (!isInState(entry)) {
                 diverged();
@@ -185,8 +185,8 @@ final class Applier {
             }
             lastIndex = entry.index();
         }
-        if (!records.isEmpty()) {
-            apply(records, lastIndex);
+        if (!commands.isEmpty()) {
+            apply(Records.of(commands), lastIndex);
             return false;
         }
         appliedIndex = lastIndex;
@@ -210,7 +210,7 @@ final class Applier {
     }
 
     /** Lets the machine apply records in the background. They are those of the entries up to an index. */
-    private void apply(List<byte[]> records, long lastIndex) {
+    private void apply(Iterable<byte[]> records, long lastIndex) {
         isApplying = true;
         isGathering = lastIndex == group.commitIndex();
         machine.apply(number, records)

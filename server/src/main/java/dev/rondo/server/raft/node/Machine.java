@@ -2,7 +2,6 @@ package dev.rondo.server.raft.node;
 
 import dev.rondo.server.raft.MemberId;
 import dev.rondo.server.raft.Snapshot;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,7 @@ public interface Machine {
      * asked to do with this group before. Until the future is complete, the node passes on nothing else of this group,
      * neither records nor news, and the group goes on storing and voting. If the future fails, the node stops.
      */
-    CompletableFuture<?> apply(int group, List<byte[]> records);
+    CompletableFuture<?> apply(int group, Iterable<byte[]> records);
 
     /** The state has everything that was ever committed. The machine must serve from now on. */
     void leads(int group, LeaderTerm term);

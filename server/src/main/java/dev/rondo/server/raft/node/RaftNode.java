@@ -57,6 +57,7 @@ public final class RaftNode {
     private final @Nullable GroupDriver[] groups;
     private final ArrayDeque<GroupDriver> touched = new ArrayDeque<>();
     private final Map<MemberId, List<GroupMessage>> outgoing = new LinkedHashMap<>();
+    private final Alarms alarms;
     private long nextTickNs;
     private boolean hasProgressed;
     /** The groups that this node is leaving. It can join them again when that is on disk. */
@@ -88,7 +89,8 @@ public final class RaftNode {
         this.duties = duties;
         this.writer = new StoreWriter(outside.store(), outside.writer(), this::later);
         this.groups = new @Nullable GroupDriver[options.groups()];
-        this.nextTickNs = outside.nanoTime().getAsLong() + options.tick().toNanos();
+        this.alarms = new Alarms(options.groups());
+        this.nextTickNs = nowNs() + options.tick().toNanos();
         outside.store().groups().forEach(this::host);
         for (int group = 0; group < groups.length; group++) {
             if (groups[group] == null) {
@@ -281,12 +283,13 @@ public final class RaftNode {
 
     /** Waits until there may be something to do. */
     public void await() {
-        mailbox.await(nextTickNs - outside.nanoTime().getAsLong());
+        mailbox.await(alarms.firstNs(nextTickNs) - nowNs());
     }
 
     /** Time in which the thread has not run does not count. Otherwise it would miss messages that wait for it. */
     private boolean tick() {
-        long nowNs = outside.nanoTime().getAsLong();
+        long nowNs = nowNs();
+        alarms.ring(nowNs, this::touch);
         if (nowNs - nextTickNs < 0) {
             return false;
         }
@@ -304,8 +307,11 @@ public final class RaftNode {
         for (int i = 0; i < count; i++) {
             GroupDriver driver = touched.remove();
             driver.isTouched = false;
-            if (driver == groups[driver.number()] && driver.step()) {
-                touch(driver);
+            if (driver == groups[driver.number()]) {
+                alarms.cancel(driver.number());
+                if (driver.step()) {
+                    touch(driver);
+                }
             }
         }
         return count > 0;
@@ -371,6 +377,22 @@ public final class RaftNode {
             driver.isTouched = true;
             touched.add(driver);
         }
+    }
+
+    private void touch(int group) {
+        GroupDriver driver = groups[group];
+        if (driver != null) {
+            touch(driver);
+        }
+    }
+
+    /** A step of a group cancels its alarm. */
+    Alarms alarms() {
+        return alarms;
+    }
+
+    long nowNs() {
+        return outside.nanoTime().getAsLong();
     }
 
     /** Sends a message together with the others of this run. */

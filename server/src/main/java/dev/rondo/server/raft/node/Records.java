@@ -1,7 +1,9 @@
 package dev.rondo.server.raft.node;
 
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 
 /** The form of records in an entry of the log. Each has its length in four bytes, and then its own bytes. */
 final class Records {
@@ -34,17 +36,43 @@ final class Records {
         return entry.array();
     }
 
-    /** Appends the records of an entry to a list. */
-    static void split(byte[] entry, List<byte[]> records) {
-        ByteBuffer rest = ByteBuffer.wrap(entry);
-        while (rest.hasRemaining()) {
+    /**
+     * Returns the records of some entries, in their order. Each is copied only when it is asked for. So the thread that
+     * applies a record does this work, and finds the record in the processor's cache. The iterator throws an {@link
+     * IllegalStateException} if an entry is damaged.
+     */
+    static Iterable<byte[]> of(List<byte[]> entries) {
+        return () -> new Reader(entries.iterator());
+    }
+
+    private static final class Reader implements Iterator<byte[]> {
+        private final Iterator<byte[]> entries;
+        private ByteBuffer rest = ByteBuffer.allocate(0);
+
+        Reader(Iterator<byte[]> entries) {
+            this.entries = entries;
+        }
+
+        @Override
+        public boolean hasNext() {
+            while (!rest.hasRemaining() && entries.hasNext()) {
+                rest = ByteBuffer.wrap(entries.next());
+            }
+            return rest.hasRemaining();
+        }
+
+        @Override
+        public byte[] next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
             int length = rest.remaining() < OVERHEAD_BYTES ? -1 : rest.getInt();
             if (length < 0 || length > rest.remaining()) {
-                throw new IllegalStateException("a committed entry of " + entry.length + " bytes is damaged");
+                throw new IllegalStateException("a committed entry of " + rest.limit() + " bytes is damaged");
             }
-            byte[] each = new byte[length];
-            rest.get(each);
-            records.add(each);
+            byte[] record = new byte[length];
+            rest.get(record);
+            return record;
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.rondo.server.raft.MemberId;
 import dev.rondo.server.raft.Message;
 import dev.rondo.server.raft.Message.Ballot;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,7 +40,7 @@ public final class PacketCodec {
     private PacketCodec() {}
 
     /** Returns the packet with these messages. */
-    public static byte[] encode(List<GroupMessage> messages) {
+    public static ByteBuffer encode(List<GroupMessage> messages) {
         ByteWriter out = new ByteWriter(GroupMessage.sizeBytes(messages));
         out.writeByte(VERSION);
         Message previous = null;
@@ -58,16 +59,16 @@ public final class PacketCodec {
             writeFields(out, message);
             previous = message;
         }
-        return out.toArray();
+        return ByteBuffer.wrap(out.array(), 0, out.size());
     }
 
     /**
-     * Returns the messages of a packet.
+     * Returns the messages of the packet in a part of a buffer. They do not refer to the buffer.
      *
      * @throws IOException if the bytes are not a packet of this version. No bytes do more harm than that
      */
-    public static List<GroupMessage> decode(byte[] packet) throws IOException {
-        ByteReader in = new ByteReader(packet, 0, packet.length);
+    public static List<GroupMessage> decode(byte[] buffer, int offset, int length) throws IOException {
+        ByteReader in = new ByteReader(buffer, offset, offset + length);
         int version = in.readByte();
         if (version != VERSION) {
             throw new IOException("a Raft packet has version " + version + ", but this node knows only " + VERSION);

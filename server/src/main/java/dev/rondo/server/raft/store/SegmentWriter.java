@@ -18,7 +18,7 @@ final class SegmentWriter implements Closeable {
     private final LogFile file;
     private final SegmentHeader header;
     private final FrameHeader frameHeader;
-    private final int stepBytes;
+    private final byte[] zeros; // one step of growth
     private final ByteWriter frame = new ByteWriter();
     private long framePosition;
     private long fileEnd; // as a log position
@@ -29,7 +29,7 @@ final class SegmentWriter implements Closeable {
         this.file = file;
         this.header = header;
         this.frameHeader = new FrameHeader(header.salt());
-        this.stepBytes = stepBytes;
+        this.zeros = new byte[stepBytes];
         beginFrame(position);
     }
 
@@ -134,8 +134,8 @@ final class SegmentWriter implements Closeable {
 
     private void growFile() throws IOException {
         if (framePosition > fileEnd) {
-            file.write(framePosition - header.start(), new byte[stepBytes], 0, stepBytes);
-            fileEnd = framePosition + stepBytes;
+            file.write(framePosition - header.start(), zeros, 0, zeros.length);
+            fileEnd = framePosition + zeros.length;
         }
     }
 

@@ -202,7 +202,9 @@ final class ListMachine implements Machine {
     }
 
     @Override
-    public CompletableFuture<?> apply(int group, List<byte[]> records) {
+    public CompletableFuture<?> apply(int group, Iterable<byte[]> committed) {
+        List<byte[]> records = new ArrayList<>();
+        committed.forEach(records::add);
         State state = states[group];
         assertEquals(0, state.applyingBytes, "the machine has not applied the last records yet");
         state.applyingBytes = records.stream().mapToInt(each -> each.length).sum();

@@ -104,7 +104,7 @@ class RaftThreadTest {
         }
 
         @Override
-        public CompletableFuture<?> apply(int group, List<byte[]> records) {
+        public CompletableFuture<?> apply(int group, Iterable<byte[]> records) {
             synchronized (groups[group]) {
                 assertNull(groups[group].serving);
                 records.forEach(

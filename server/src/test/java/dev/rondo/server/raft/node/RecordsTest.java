@@ -15,7 +15,8 @@ class RecordsTest {
     @Test
     void anEntryKeepsTheRecordsApart() {
         List<byte[]> read = new ArrayList<>();
-        Records.split(Records.join(RECORDS), read);
+        Records.of(List.of(Records.join(RECORDS.subList(0, 2)), Records.join(RECORDS.subList(2, 3))))
+                .forEach(read::add);
         assertArrayEquals(RECORDS.toArray(), read.toArray());
     }
 
@@ -31,6 +32,7 @@ class RecordsTest {
     void aDamagedEntryIsAnError() {
         byte[] entry = Records.join(RECORDS);
         byte[] torn = Arrays.copyOf(entry, entry.length - 1);
-        assertThrows(IllegalStateException.class, () -> Records.split(torn, new ArrayList<>()));
+        assertThrows(
+                IllegalStateException.class, () -> Records.of(List.of(torn)).forEach(record -> {}));
     }
 }

@@ -16,6 +16,7 @@ import dev.rondo.server.raft.Position;
 import dev.rondo.server.raft.Snapshot;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -71,7 +72,7 @@ class PacketCodecTest {
     @Test
     void messagesArriveAsTheyWereSent() throws IOException {
         List<GroupMessage> all = inGroups(MESSAGES);
-        assertEquals(all, PacketCodec.decode(PacketCodec.encode(all)));
+        assertEquals(all, decode(encode(all)));
         assertEquals(
                 Message.class.getPermittedSubclasses().length,
                 MESSAGES.stream().map(Message::getClass).distinct().count());
@@ -84,7 +85,7 @@ class PacketCodecTest {
             new Random(size).nextBytes(command);
             Message request = new Message.AppendRequest(
                     A, B, 3, new Position(0, 0), List.of(Groups.entry(1, 3, command), Groups.entry(2, 3, command)), 0);
-            List<GroupMessage> found = PacketCodec.decode(PacketCodec.encode(List.of(new GroupMessage(5, request))));
+            List<GroupMessage> found = decode(encode(List.of(new GroupMessage(5, request))));
             Message.AppendRequest received =
                     (Message.AppendRequest) found.get(0).message();
             assertEquals(2, received.entries().size());
@@ -99,14 +100,14 @@ class PacketCodecTest {
         List<GroupMessage> heartbeats = IntStream.range(0, 64)
                 .mapToObj(group -> new GroupMessage(group, new Message.Heartbeat(A, B, 100, 1_000_000, 50_000)))
                 .toList();
-        assertTrue(PacketCodec.encode(heartbeats).length < 64 * 12);
+        assertTrue(encode(heartbeats).length < 64 * 12);
     }
 
     @Test
     void anotherVersionIsNamed() {
-        byte[] packet = PacketCodec.encode(inGroups(MESSAGES));
+        byte[] packet = encode(inGroups(MESSAGES));
         packet[0] = 9;
-        IOException refusal = assertThrows(IOException.class, () -> PacketCodec.decode(packet));
+        IOException refusal = assertThrows(IOException.class, () -> decode(packet));
         assertTrue(refusal.getMessage().contains("version 9"), refusal.getMessage());
     }
 
@@ -116,7 +117,7 @@ class PacketCodecTest {
         List<Message> examples = new ArrayList<>(MESSAGES);
         examples.add(new Message.AppendRequest(
                 A, B, 3, new Position(0, 0), List.of(Groups.entry(1, 3, new byte[] {1, 2, 3})), 0));
-        byte[] packet = PacketCodec.encode(inGroups(examples));
+        byte[] packet = encode(inGroups(examples));
         int refusals = 0;
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] changed = changed(packet, random);
@@ -132,7 +133,7 @@ class PacketCodecTest {
 
     private static boolean isRefused(byte[] packet) {
         try {
-            PacketCodec.decode(packet);
+            decode(packet);
             return false;
         } catch (IOException e) {
             return true;
@@ -155,5 +156,19 @@ class PacketCodecTest {
             changed[0] = packet[0];
         }
         return changed;
+    }
+
+    private static byte[] encode(List<GroupMessage> messages) {
+        ByteBuffer packet = PacketCodec.encode(messages);
+        byte[] bytes = new byte[packet.remaining()];
+        packet.get(bytes);
+        return bytes;
+    }
+
+    /** Decodes a packet that has other bytes before and behind it. */
+    private static List<GroupMessage> decode(byte[] packet) throws IOException {
+        byte[] buffer = new byte[packet.length + 2];
+        System.arraycopy(packet, 0, buffer, 1, packet.length);
+        return PacketCodec.decode(buffer, 1, packet.length);
     }
 }

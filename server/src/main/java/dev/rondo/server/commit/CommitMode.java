@@ -16,8 +16,11 @@ public interface CommitMode {
             "NOREPLICAS The write was applied here, but another node has taken the slot over: it may or"
                     + " may not last.";
 
+    /** The end of an error for a request without any effect. It lets a gateway repeat a script. */
+    String NOTHING_CHANGED = "; nothing was changed";
+
     /** The error for a request that {@link #refusesWrite} has stopped. */
-    String LOG_FULL = "TRYAGAIN The Raft log of this slot is full until its next checkpoint; nothing was changed";
+    String LOG_FULL = "TRYAGAIN The Raft log of this slot is full until its next checkpoint" + NOTHING_CHANGED;
 
     /** The commit path for writes without a waiting client. */
     CommitPath path();

@@ -1,5 +1,7 @@
 package dev.rondo.server.gateway;
 
+import static dev.rondo.server.commit.CommitMode.NOTHING_CHANGED;
+
 import dev.rondo.server.command.Errors;
 import java.util.List;
 
@@ -25,6 +27,6 @@ final class Refusals {
         return error.startsWith("MOVED " + slot + " ")
                 || error.equals(Errors.SLOT_NOT_SERVED)
                 || error.equals(Errors.LOADING)
-                || error.startsWith("TRYAGAIN ") && error.endsWith("; nothing was changed");
+                || error.startsWith("TRYAGAIN ") && error.endsWith(NOTHING_CHANGED);
     }
 }

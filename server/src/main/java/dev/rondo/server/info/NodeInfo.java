@@ -359,6 +359,8 @@ public final class NodeInfo {
                 .field("tracking_total_items", tracking.items())
                 .field("tracking_total_prefixes", tracking.prefixes())
                 .field("total_error_replies", stats.sum(shard -> shard.errorReplies))
+                .field("total_reads_processed", network.reads.sum())
+                .field("total_writes_processed", network.writes.sum())
                 .field("protocol_errors", network.protocolErrors.sum())
                 .field("client_query_buffer_limit_disconnections", network.queryLimitDisconnections.sum())
                 .field("client_output_buffer_limit_disconnections", network.outputLimitDisconnections.sum())

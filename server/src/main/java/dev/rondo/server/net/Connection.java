@@ -181,7 +181,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         int received = bytes.readableBytes();
-        listener.stats().bytesReceived.add(received);
+        listener.stats().received(received);
         if (closing) { // input after the last request that gets a reply
             bytes.release();
             return;
@@ -291,7 +291,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void write(byte[] bytes, int size) {
-        listener.stats().bytesSent.add(size);
+        listener.stats().sent(size);
         ByteBuf out = context.alloc().ioBuffer(size);
         out.writeBytes(bytes, 0, size);
         context.write(out, context.voidPromise());
@@ -310,7 +310,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             if (chunk == null) {
                 break;
             }
-            listener.stats().bytesSent.add(chunk.readableBytes());
+            listener.stats().sent(chunk.readableBytes());
             ChannelFuture sent = context.writeAndFlush(chunk);
             if (!sent.isDone() || chunks == CHUNKS_AT_ONCE) {
                 chunkUnderWay = true;

@@ -12,6 +12,8 @@ public final class NetworkStats {
     /** Connections that ended because their TLS handshake failed. */
     public final LongAdder tlsHandshakesFailed = new LongAdder();
 
+    public final LongAdder reads = new LongAdder();
+    public final LongAdder writes = new LongAdder();
     public final LongAdder bytesReceived = new LongAdder();
     public final LongAdder bytesSent = new LongAdder();
     public final LongAdder protocolErrors = new LongAdder();
@@ -25,6 +27,18 @@ public final class NetworkStats {
     final List<LoopMeter> loops = new CopyOnWriteArrayList<>();
     private volatile long loopRoundsAtReset;
     private volatile long loopBusyNsAtReset;
+
+    /** Counts one read from a client. */
+    void received(int bytes) {
+        reads.increment();
+        bytesReceived.add(bytes);
+    }
+
+    /** Counts one write to a client. */
+    void sent(int bytes) {
+        writes.increment();
+        bytesSent.add(bytes);
+    }
 
     /** The number of rounds of all event loops. */
     public long loopRounds() {
@@ -45,6 +59,8 @@ public final class NetworkStats {
         connectionsReceived.reset();
         connectionsRejected.reset();
         tlsHandshakesFailed.reset();
+        reads.reset();
+        writes.reset();
         bytesReceived.reset();
         bytesSent.reset();
         protocolErrors.reset();

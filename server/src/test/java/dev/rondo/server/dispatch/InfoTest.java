@@ -103,6 +103,8 @@ class InfoTest {
         assertEquals("1", stats.get("keyspace_misses"));
         assertEquals("1", stats.get("total_connections_received"));
         assertTrue(Long.parseLong(stats.get("total_net_input_bytes")) > 50);
+        assertTrue(Long.parseLong(stats.get("total_reads_processed")) > 1);
+        assertTrue(Long.parseLong(stats.get("total_writes_processed")) > 1);
         assertEquals("master", info.get("Replication").get("role"));
         assertEquals("0", info.get("Cluster").get("cluster_enabled"));
         assertTrue(

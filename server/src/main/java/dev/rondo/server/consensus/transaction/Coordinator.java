@@ -1,5 +1,7 @@
 package dev.rondo.server.consensus.transaction;
 
+import static dev.rondo.server.commit.CommitMode.NOTHING_CHANGED;
+
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
@@ -44,14 +46,14 @@ final class Coordinator {
             Math.max(2 * Transactions.MAX_BYTES, Runtime.getRuntime().maxMemory() / 16);
 
     private static final String NOT_RESERVED =
-            "TRYAGAIN Not all slots of this request were free within 4 seconds; nothing was changed";
+            "TRYAGAIN Not all slots of this request were free within 4 seconds" + NOTHING_CHANGED;
     private static final String TOO_MANY =
-            "TRYAGAIN This node runs too many requests over several slots; nothing was changed";
+            "TRYAGAIN This node runs too many requests over several slots" + NOTHING_CHANGED;
     private static final String NOT_LEADER =
-            "TRYAGAIN This node has stopped leading during the request; nothing was changed";
+            "TRYAGAIN This node has stopped leading during the request" + NOTHING_CHANGED;
     private static final String TOO_LARGE = "ERR The keys of a request over several slots can have at most "
-            + (Transactions.MAX_BYTES >> 20) + " MB; nothing was changed";
-    private static final String FAULT = "ERR Internal error in a request over several slots; nothing was changed";
+            + (Transactions.MAX_BYTES >> 20) + " MB" + NOTHING_CHANGED;
+    private static final String FAULT = "ERR Internal error in a request over several slots" + NOTHING_CHANGED;
     private static final String FAULT_WHILE_DECIDING =
             "ERR Internal error in a request over several slots: it may or may not take effect";
 

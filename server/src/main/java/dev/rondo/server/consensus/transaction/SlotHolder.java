@@ -1,5 +1,7 @@
 package dev.rondo.server.consensus.transaction;
 
+import static dev.rondo.server.commit.CommitMode.NOTHING_CHANGED;
+
 import dev.rondo.server.keyspace.Occupant;
 import dev.rondo.server.keyspace.Waitlist;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +62,7 @@ final class SlotHolder implements Occupant {
     @Override
     public String busyError() {
         return "TRYAGAIN A transaction over several slots keeps this slot until it is known whether it takes effect"
-                + "; nothing was changed";
+                + NOTHING_CHANGED;
     }
 
     @Override

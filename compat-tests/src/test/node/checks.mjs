@@ -83,7 +83,7 @@ export async function tell(point, word) {
  * `read(key)` are the client's.
  */
 export class Writers {
-    static #COUNT = 8;
+    static COUNT = 8;
     static #KEYS_EACH = 50;
 
     #write;
@@ -91,13 +91,13 @@ export class Writers {
     #acknowledged = new Map();
     #stopped = false;
     #loops;
-    #writes = new Array(Writers.#COUNT).fill(0);
+    #writes = new Array(Writers.COUNT).fill(0);
     failures = [];
 
     constructor(write, read) {
         this.#write = write;
         this.#read = read;
-        this.#loops = Array.from({ length: Writers.#COUNT }, (_, i) => this.#loop(i));
+        this.#loops = Array.from({ length: Writers.COUNT }, (_, i) => this.#loop(i));
     }
 
     async #loop(writer) {

@@ -35,6 +35,7 @@
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
+    <async-profiler.version>4.1</async-profiler.version>
     <redisson.version>3.52.0</redisson.version>
     <spring-data-redis.version>4.1.2</spring-data-redis.version>
     <reactor.version>3.6.6</reactor.version>
@@ -104,6 +105,11 @@
         <groupId>io.lettuce</groupId>
         <artifactId>lettuce-core</artifactId>
         <version>${lettuce.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.profiler</groupId>
+        <artifactId>async-profiler</artifactId>
+        <version>${async-profiler.version}</version>
       </dependency>
       <dependency>
         <groupId>org.redisson</groupId>

@@ -1,71 +1,85 @@
 package dev.rondo.compat.bench;
 
+import dev.rondo.compat.bench.Contender.Result;
+import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
 
-/** One row of the table: the results of one test at one pipeline depth, for Redis and Rondo, over all rounds. */
+/** The results of one workload on several servers, over all rounds. For one thread. */
 final class Comparison {
-    private final String test;
-    private final int depth;
-    private final List<Measurement> redis = new ArrayList<>();
-    private final List<Measurement> rondo = new ArrayList<>();
+    private final String label;
+    private final Workload load;
+    private final Map<Contender, List<Result>> results = new HashMap<>();
 
-    Comparison(String test, int depth) {
-        this.test = test;
-        this.depth = depth;
+    /** @param label the name of the workload in tables, without the depth */
+    Comparison(String label, Workload load) {
+        this.label = label;
+        this.load = load;
     }
 
-    String test() {
-        return test;
+    String label() {
+        return label;
     }
 
-    int depth() {
-        return depth;
+    Workload load() {
+        return load;
     }
 
-    /** Measures both servers once more. Rondo goes first in every other round. */
-    void measure(int round, Supplier<Measurement> ofRedis, Supplier<Measurement> ofRondo) {
-        boolean redisFirst = round % 2 == 0;
-        if (redisFirst) {
-            redis.add(ofRedis.get());
-        }
-        rondo.add(ofRondo.get());
-        if (!redisFirst) {
-            redis.add(ofRedis.get());
+    /** Measures all servers once more. In each round, another one goes first. */
+    void measure(int round, List<Contender> servers) {
+        for (int i = 0; i < servers.size(); i++) {
+            Contender server = servers.get((round + i) % servers.size());
+            add(server, server.run(load));
         }
     }
 
-    /** Median over all rounds of the throughput of Rondo divided by that of Redis. */
-    double ratio() {
-        double[] ratios = new double[redis.size()];
-        for (int i = 0; i < ratios.length; i++) {
-            ratios[i] = rondo.get(i).requestsPerSecond() / redis.get(i).requestsPerSecond();
-        }
-        return Measurement.median(ratios);
+    void add(Contender server, Result result) {
+        results.computeIfAbsent(server, any -> new ArrayList<>()).add(result);
     }
 
-    /** Prints a Markdown table of medians. */
-    static void print(String title, String peer, List<Comparison> rows) {
-        System.out.printf("| %s | depth | %s req/s | Rondo req/s | ratio | p50 ms | p99 ms |%n", title, peer);
-        System.out.println("|---|---|---|---|---|---|---|");
-        rows.forEach(Comparison::print);
-        System.out.println();
+    /** Median over all rounds of the throughput of a server divided by that of its peer. */
+    double speedRatio(Contender server, Contender peer) {
+        return ratio(server, peer, result -> result.measurement().requestsPerSecond());
     }
 
-    private void print() {
-        Measurement ofRedis = Measurement.median(redis);
-        Measurement ofRondo = Measurement.median(rondo);
-        System.out.printf(
-                "| %s | %d | %,.0f | %,.0f | **%.2f** | %.2f / %.2f | %.2f / %.2f |%n",
-                test,
-                depth,
-                ofRedis.requestsPerSecond(),
-                ofRondo.requestsPerSecond(),
-                ratio(),
-                ofRedis.p50Ms(),
-                ofRondo.p50Ms(),
-                ofRedis.p99Ms(),
-                ofRondo.p99Ms());
+    private double ratio(Contender server, Contender peer, ToDoubleFunction<Result> figure) {
+        return Measurement.medianRatio(results.get(server), results.get(peer), figure);
+    }
+
+    private double median(Contender server, ToDoubleFunction<Result> figure) {
+        return Measurement.median(results.get(server), figure);
+    }
+
+    /** Prints a Markdown table of medians. Where a cell has two figures, the first is that of the peer. */
+    static void print(PrintStream out, String title, Contender peer, Contender rondo, List<Comparison> rows) {
+        out.printf(
+                "| %s | depth | %s req/s | %s req/s | ratio | p50 ms | p99 ms | server time, us | its ratio |%n",
+                title, peer.name(), rondo.name());
+        out.println("|---|---|---|---|---|---|---|---|---|");
+        rows.forEach(row -> out.println(row.line(peer, rondo)));
+        out.println();
+    }
+
+    String line(Contender peer, Contender rondo) {
+        return String.format(
+                Locale.ROOT,
+                "| %s | %d | %,.0f | %,.0f | **%.2f** | %s | %s | %s | **%.2f** |",
+                label,
+                load.depth(),
+                median(peer, result -> result.measurement().requestsPerSecond()),
+                median(rondo, result -> result.measurement().requestsPerSecond()),
+                speedRatio(rondo, peer),
+                pair(peer, rondo, result -> result.measurement().p50Ms()),
+                pair(peer, rondo, result -> result.measurement().p99Ms()),
+                pair(peer, rondo, Result::serverUs),
+                ratio(rondo, peer, Result::serverUs));
+    }
+
+    private String pair(Contender peer, Contender rondo, ToDoubleFunction<Result> figure) {
+        return String.format(Locale.ROOT, "%.2f / %.2f", median(peer, figure), median(rondo, figure));
     }
 }

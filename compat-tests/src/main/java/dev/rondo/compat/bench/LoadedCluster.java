@@ -79,18 +79,12 @@ final class LoadedCluster {
 
     /** Median over all rounds. */
     double median(String test, ToDoubleFunction<Result> figure) {
-        return Measurement.median(results.get(test).stream().mapToDouble(figure).toArray());
+        return Measurement.median(results.get(test), figure);
     }
 
     /** Median over all rounds of the throughput of this cluster divided by that of the other one. */
     double ratioTo(LoadedCluster other, String test) {
-        List<Result> mine = results.get(test);
-        List<Result> others = other.results.get(test);
-        double[] ratios = new double[mine.size()];
-        for (int i = 0; i < ratios.length; i++) {
-            ratios[i] = mine.get(i).measurement.requestsPerSecond()
-                    / others.get(i).measurement.requestsPerSecond();
-        }
-        return Measurement.median(ratios);
+        return Measurement.medianRatio(
+                results.get(test), other.results.get(test), result -> result.measurement.requestsPerSecond());
     }
 }

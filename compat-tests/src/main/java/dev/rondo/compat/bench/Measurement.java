@@ -1,6 +1,8 @@
 package dev.rondo.compat.bench;
 
 import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * The result of one run of redis-benchmark.
@@ -34,6 +36,18 @@ public record Measurement(double requestsPerSecond, double p50Ms, double p99Ms) 
                 median(runs.stream().mapToDouble(Measurement::requestsPerSecond).toArray()),
                 median(runs.stream().mapToDouble(Measurement::p50Ms).toArray()),
                 median(runs.stream().mapToDouble(Measurement::p99Ms).toArray()));
+    }
+
+    /** The median over all rounds of a figure. */
+    static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
+        return median(rounds.stream().mapToDouble(figure).toArray());
+    }
+
+    /** The median over all rounds of a figure divided by that of another server in the same round. */
+    static <T> double medianRatio(List<T> rounds, List<T> others, ToDoubleFunction<T> figure) {
+        return median(IntStream.range(0, rounds.size())
+                .mapToDouble(round -> figure.applyAsDouble(rounds.get(round)) / figure.applyAsDouble(others.get(round)))
+                .toArray());
     }
 
     static double median(double[] values) {

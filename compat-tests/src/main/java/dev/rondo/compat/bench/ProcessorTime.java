@@ -21,23 +21,24 @@ final class ProcessorTime {
 
     private ProcessorTime() {}
 
+    /** The time of the servers, and of their children that have ended. redis-server forks to write its files. */
     static double secondsOf(List<ServerProcess> servers) {
         return servers.stream()
-                .mapToDouble(server -> seconds(Long.toString(server.pid()), USER, SYSTEM))
+                .mapToDouble(server -> seconds(Long.toString(server.pid())))
                 .sum();
     }
 
     /** The time of this process, and of the programs that it has started and that have ended. */
     static double secondsOfLoad() {
-        return seconds("self", USER, SYSTEM, USER_OF_CHILDREN, SYSTEM_OF_CHILDREN);
+        return seconds("self");
     }
 
-    private static double seconds(String process, int... fields) {
+    private static double seconds(String process) {
         try {
             String line = Files.readString(Path.of("/proc", process, "stat"));
             String[] values = line.substring(line.lastIndexOf(')') + 2).split(" ");
             long ticks = 0;
-            for (int field : fields) {
+            for (int field : List.of(USER, SYSTEM, USER_OF_CHILDREN, SYSTEM_OF_CHILDREN)) {
                 ticks += Long.parseLong(values[field - FIRST]);
             }
             return ticks / TICKS_PER_SECOND;

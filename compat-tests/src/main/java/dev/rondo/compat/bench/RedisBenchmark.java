@@ -1,14 +1,8 @@
 package dev.rondo.compat.bench;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 /** Runs the program redis-benchmark. Each run has a fixed number of requests and a time limit. */
 public final class RedisBenchmark {
@@ -50,45 +44,10 @@ public final class RedisBenchmark {
         if (cluster) {
             command.add("--cluster");
         }
-        return Measurement.parse(output(command), test);
+        return Measurement.parse(Program.output(command, timeoutS), test);
     }
 
     private static String text(int number) {
         return Integer.toString(number);
-    }
-
-    private String output(List<String> command) {
-        try {
-            Path file = Files.createTempFile("redis-benchmark", ".out");
-            try {
-                return output(command, file);
-            } finally {
-                Files.delete(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot run " + command.get(0), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
-    }
-
-    private String output(List<String> command, Path file) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(file.toFile())
-                .start();
-        try {
-            if (!process.waitFor(timeoutS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(command + " took longer than " + timeoutS + " s");
-            }
-        } finally {
-            process.destroyForcibly();
-        }
-        String output = Files.readString(file, StandardCharsets.UTF_8);
-        if (process.exitValue() != 0) {
-            throw new IllegalStateException("redis-benchmark gave up: " + output.strip());
-        }
-        return output;
     }
 }

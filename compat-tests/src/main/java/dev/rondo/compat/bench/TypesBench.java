@@ -81,45 +81,43 @@ final class TypesBench implements Callable<Integer> {
         List<Comparison> rows = new ArrayList<>();
         for (int depth : depths) {
             for (String test : tests) {
-                rows.add(new Comparison(test, depth));
+                rows.add(new Comparison(test, workload(test, depth)));
             }
         }
         try (ServerProcess redis = RedisServers.plain();
                 ServerProcess rondo = RondoNodes.plainAsUsersDo()) {
-            compare(rows, redis, rondo);
+            List<Contender> servers = List.of(new Contender("redis-server", redis), new Contender("Rondo", rondo));
+            compare(rows, servers);
+            rows.sort(Comparator.comparingInt(row -> tests.indexOf(row.label())));
+            Comparison.print(System.out, "All types", servers.get(0), servers.get(1), rows);
         }
-        rows.sort(Comparator.comparingInt(row -> tests.indexOf(row.test())));
-        Comparison.print("All types", "redis-server", rows);
         return 0;
     }
 
-    private void compare(List<Comparison> rows, ServerProcess redis, ServerProcess rondo) {
+    private void compare(List<Comparison> rows, List<Contender> servers) {
         for (int round = -1; round < rounds; round++) {
             int depth = 0;
             for (Comparison row : rows) {
-                if (row.depth() != depth) { // each pass through the tests starts without collections
-                    depth = row.depth();
-                    removeCollections(redis);
-                    removeCollections(rondo);
+                if (row.load().depth() != depth) { // each pass through the tests starts without collections
+                    depth = row.load().depth();
+                    servers.forEach(TypesBench::removeCollections);
                 }
                 if (round < 0) { // warm-up: the JVM compiles
-                    run(redis, row);
-                    run(rondo, row);
+                    servers.forEach(server -> server.run(row.load()));
                 } else {
-                    row.measure(round, () -> run(redis, row), () -> run(rondo, row));
+                    row.measure(round, servers);
                 }
             }
         }
     }
 
-    private static void removeCollections(ServerProcess server) {
-        server.ask("DEL", "mylist", "myset", "myhash", "myzset");
+    private static void removeCollections(Contender server) {
+        server.processes().get(0).ask("DEL", "mylist", "myset", "myhash", "myzset");
     }
 
-    private Measurement run(ServerProcess server, Comparison row) {
-        int requests = Math.min(MAX_REQUESTS, requestsAtDepth1 * (row.depth() == 1 ? 1 : 4));
-        boolean isRange = row.test().startsWith("LRANGE");
-        return new RedisBenchmark(clients, dataBytes, requests)
-                .run(server.port(), false, row.test(), row.depth(), isRange ? requests / LRANGE_SHARE : requests);
+    private Workload workload(String test, int depth) {
+        int keys = Math.min(MAX_REQUESTS, requestsAtDepth1 * (depth == 1 ? 1 : 4));
+        int requests = test.startsWith("LRANGE") ? keys / LRANGE_SHARE : keys;
+        return new Workload(test, depth, clients, dataBytes, keys, requests);
     }
 }

@@ -18,11 +18,13 @@ public final class RedisCluster implements AutoCloseable {
     private RedisCluster() {}
 
     /** Starts the cluster, and waits until it serves all slots. */
-    public static RedisCluster start(int replicasOfEach) {
+    public static RedisCluster start(int replicasOfEach, String... directives) {
+        List<String> all = new ArrayList<>(List.of("--cluster-enabled", "yes", "--cluster-node-timeout", "5000"));
+        all.addAll(List.of(directives));
         RedisCluster cluster = new RedisCluster();
         try {
             for (int i = 0; i < PRIMARIES * (1 + replicasOfEach); i++) {
-                cluster.nodes.add(RedisServers.plain("--cluster-enabled", "yes", "--cluster-node-timeout", "5000"));
+                cluster.nodes.add(RedisServers.plain(all.toArray(String[]::new)));
             }
             cluster.create(replicasOfEach);
             return cluster;

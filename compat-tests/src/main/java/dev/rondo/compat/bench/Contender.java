@@ -1,0 +1,45 @@
+package dev.rondo.compat.bench;
+
+import dev.rondo.compat.process.ServerProcess;
+import java.util.List;
+
+/**
+ * A server or a cluster that redis-benchmark measures.
+ *
+ * @param processes all of its nodes. The benchmark connects to the first one
+ */
+record Contender(String name, List<ServerProcess> processes) {
+    private static final double US_PER_S = 1e6;
+    /** redis-benchmark draws its keys at random. This leaves less than one in a hundred unwritten. */
+    private static final int WRITES_PER_KEY = 5;
+    /** In a cluster, redis-benchmark uses the given number of keys on each primary. */
+    private static final int PRIMARIES = 3;
+
+    private static final int FILL_DEPTH = 16;
+
+    /**
+     * The result of one run.
+     *
+     * @param serverUs processor time of all nodes for each request, in microseconds
+     */
+    record Result(Measurement measurement, double serverUs) {}
+
+    Contender(String name, ServerProcess process) {
+        this(name, List.of(process));
+    }
+
+    Result run(Workload load) {
+        double beforeSeconds = ProcessorTime.secondsOf(processes);
+        Measurement measurement = new RedisBenchmark(load.clients(), load.dataBytes(), load.keys())
+                .run(processes.get(0).port(), processes.size() > 1, load.test(), load.depth(), load.requests());
+        double seconds = ProcessorTime.secondsOf(processes) - beforeSeconds;
+        return new Result(measurement, seconds / load.requests() * US_PER_S);
+    }
+
+    /** Replaces all keys by those of a workload, so that GET finds values of the right size. */
+    void fill(Workload load) {
+        processes.forEach(process -> process.ask("FLUSHALL")); // replicas refuse it, and get it from their primaries
+        int requests = WRITES_PER_KEY * load.keys() * Math.min(processes.size(), PRIMARIES);
+        run(new Workload("SET", FILL_DEPTH, load.clients(), load.dataBytes(), load.keys(), requests));
+    }
+}

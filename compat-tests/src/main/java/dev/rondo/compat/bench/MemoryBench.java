@@ -1,0 +1,154 @@
+package dev.rondo.compat.bench;
+
+import dev.rondo.compat.process.RedisServers;
+import dev.rondo.compat.process.RondoCluster;
+import dev.rondo.compat.process.ServerProcess;
+import dev.rondo.compat.wire.RespConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code rondo bench memory}: the memory that a key takes in redis-server and in a Rondo node. Each shape of data gets
+ * new processes.
+ */
+@Command(
+        name = "memory",
+        mixinStandardHelpOptions = true,
+        description = "Measures the memory for each key in redis-server and in Rondo.")
+final class MemoryBench implements Callable<Integer> {
+    private static final int ELEMENTS = 10;
+    private static final int PIPELINE = 1000;
+    private static final Pattern USED_MEMORY = Pattern.compile("used_memory:(\\d+)");
+    private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
+
+    /** Keys have 16 bytes. Collections have 10 elements of 10 bytes. */
+    enum Shape {
+        STRING,
+        EXPIRING,
+        HASH,
+        SET,
+        ZSET,
+        LIST;
+
+        List<String> command(int number) {
+            String key = padded("key:", number, 16);
+            return switch (this) {
+                case STRING -> List.of("SET", key, padded("value:", number, 100));
+                case EXPIRING -> List.of("SET", key, padded("value:", number, 100), "EX", "86400");
+                case HASH -> collection("HSET", key, "field:");
+                case SET -> collection("SADD", key, "");
+                case ZSET -> collection("ZADD", key, "1");
+                case LIST -> collection("RPUSH", key, "");
+            };
+        }
+
+        /** @param before the start of a word that comes before each element; empty if there is none */
+        private static List<String> collection(String command, String key, String before) {
+            List<String> words = new ArrayList<>(List.of(command, key));
+            for (int i = 0; i < ELEMENTS; i++) {
+                if (!before.isEmpty()) {
+                    words.add(before + i);
+                }
+                words.add(padded("member:", i, 10));
+            }
+            return words;
+        }
+
+        private static String padded(String start, int number, int length) {
+            String digits = Integer.toString(number);
+            return start + "0".repeat(length - start.length() - digits.length()) + digits;
+        }
+    }
+
+    /** Bytes for each key: what the server has allocated, and by how much its process has grown. */
+    private record Growth(double allocated, double resident) {}
+
+    @Option(names = "--keys", description = "how many keys are written (default: ${DEFAULT-VALUE})")
+    private int keys = 1_000_000;
+
+    @Option(names = "--shapes", split = ",", description = "among ${COMPLETION-CANDIDATES} (default: all)")
+    private List<Shape> shapes = List.of(Shape.values());
+
+    @Override
+    public Integer call() {
+        System.out.printf(
+                Locale.ROOT,
+                "Java %s; %,d keys of 16 bytes; strings of 100 bytes, collections of %d elements of 10 bytes%n%n",
+                System.getProperty("java.version"),
+                keys,
+                ELEMENTS);
+        System.out.println(
+                "| Bytes for each key | redis-server | Rondo | ratio | redis-server's process | Rondo's | ratio |");
+        System.out.println("|---|---|---|---|---|---|---|");
+        for (Shape shape : shapes) {
+            try (ServerProcess redis = RedisServers.plain();
+                    RondoCluster rondo = RondoCluster.startAsUsersDo(1, "--save", "")) {
+                print(
+                        shape,
+                        fill(redis, shape, MemoryBench::usedMemory),
+                        fill(rondo.node(0), shape, MemoryBench::liveHeap));
+            }
+        }
+        return 0;
+    }
+
+    private static void print(Shape shape, Growth redis, Growth rondo) {
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %.0f | %.0f | **%.2f** | %.0f | %.0f | **%.2f** |%n",
+                shape.name().toLowerCase(Locale.ROOT),
+                redis.allocated,
+                rondo.allocated,
+                rondo.allocated / redis.allocated,
+                redis.resident,
+                rondo.resident,
+                rondo.resident / redis.resident);
+    }
+
+    private Growth fill(ServerProcess server, Shape shape, ToLongFunction<ServerProcess> allocated) {
+        long allocatedBefore = allocated.applyAsLong(server);
+        long residentBefore = server.residentBytes();
+        try (RespConnection connection = server.connect()) {
+            for (int first = 0; first < keys; first += PIPELINE) {
+                int end = Math.min(keys, first + PIPELINE);
+                for (int number = first; number < end; number++) {
+                    connection.queue(shape.command(number));
+                }
+                connection.flush();
+                for (int number = first; number < end; number++) {
+                    connection.read();
+                }
+            }
+        }
+        long stored = server.ask("DBSIZE").asLong();
+        if (stored != keys) {
+            throw new IllegalStateException(server + " has stored only " + stored + " of " + keys + " keys");
+        }
+        long resident = server.residentBytes() - residentBefore; // first, because the other count collects garbage
+        return new Growth((double) (allocated.applyAsLong(server) - allocatedBefore) / keys, (double) resident / keys);
+    }
+
+    private static long usedMemory(ServerProcess redis) {
+        return number(USED_MEMORY, redis.ask("INFO", "memory").asText());
+    }
+
+    /** The JVM's own count of all reachable objects. Rondo's {@code used_memory} is only an estimate. */
+    private static long liveHeap(ServerProcess rondo) {
+        return number(HISTOGRAM_TOTAL, Jcmd.run(rondo, "GC.class_histogram"));
+    }
+
+    private static long number(Pattern pattern, String text) {
+        Matcher matcher = pattern.matcher(text);
+        if (!matcher.find()) {
+            throw new IllegalStateException("no " + pattern + " in " + text);
+        }
+        return Long.parseLong(matcher.group(1));
+    }
+}

@@ -297,6 +297,7 @@
               <configuration>
                 <forkCount>3</forkCount>
                 <excludedGroups>alone,in-pairs,${excluded.tags}</excludedGroups>
+                <runOrder>alphabetical</runOrder> <!-- the last packages have short tests, so all forks end together -->
               </configuration>
             </execution>
           </executions>

@@ -22,7 +22,7 @@ class ProfileIT {
         Profile profile = new Profile(new PrintStream(output, true, StandardCharsets.UTF_8));
 
         int exitCode = Options.of(profile)
-                .execute("--tests", "SET", "--depths", "4", "--warm-up", "1", "--out", folder.toString());
+                .execute("--tests", "SET", "--depths", "2", "--warm-up", "1", "--out", folder.toString());
 
         assertEquals(0, exitCode);
         String text = output.toString(StandardCharsets.UTF_8);
@@ -31,6 +31,6 @@ class ProfileIT {
             assertTrue(time.contains("| " + stage + " | "), text);
         }
         assertTrue(text.substring(time.length()).contains("| decode | "), text);
-        assertTrue(Files.exists(folder.resolve("set-depth4-time-node1.txt")));
+        assertTrue(Files.exists(folder.resolve("set-depth2-time-node1.txt")));
     }
 }

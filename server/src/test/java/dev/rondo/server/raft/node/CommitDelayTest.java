@@ -35,7 +35,7 @@ class CommitDelayTest {
         return propose(0);
     }
 
-    /** Commits a number of entries whose clients never return in time. Returns how many of them cause a delay. */
+    /** Commits entries, and lets each delay run out. Returns the number of delays. */
     private int delaysInVain(int entries) {
         int delays = 0;
         for (int i = 0; i < entries; i++) {

@@ -127,8 +127,25 @@ public final class ClusterTester {
 
     private Optional<Mismatch> compareSuccessor(int steps, Side model, List<String> tags) {
         cluster.awaitServed();
-        try (Side candidate = Side.asItIs(cluster.primaryOf(tagged(tags.get(0))).port())) {
+        ServerProcess successor = cluster.primaryOf(tagged(tags.get(0)));
+        for (String key : model.inspect("KEYS", "*").asTexts()) {
+            ServerProcess primary = cluster.primaryOf(key);
+            Optional<Mismatch> mismatch = primary == successor ? Optional.empty() : takeOut(steps, model, key, primary);
+            if (mismatch.isPresent()) {
+                return mismatch;
+            }
+        }
+        try (Side candidate = Side.asItIs(successor.port())) {
             return KeyspaceComparison.ofCopy(model, candidate).run(steps);
+        }
+    }
+
+    /** Compares a key without one of the tags, which another node has taken over, and removes it from the model. */
+    private static Optional<Mismatch> takeOut(int steps, Side model, String key, ServerProcess primary) {
+        try (Side candidate = Side.asItIs(primary.port())) {
+            return KeyspaceComparison.ofCopy(model, candidate).firstAspect(steps, List.of(key));
+        } finally {
+            model.inspect("DEL", key);
         }
     }
 

@@ -112,6 +112,20 @@ public final class Differences {
                             candidate,
                             (one, other) -> isSameScore(one, other) || one.equals("0") && other.equals("-0")));
 
+    private static final Known MINUS_ZERO_IN_ANY_ORDER = new Known(
+            "ZSCAN of a skiplist keeps the sign of minus zero too, and has the members in another order",
+            (command, model, candidate) -> command.name().equals("ZSCAN")
+                    && ReplyRule.UNORDERED.same(withoutMinusZero(model), withoutMinusZero(candidate)));
+
+    private static Reply withoutMinusZero(Reply reply) {
+        if (reply.items() == null) {
+            return reply.equals(Reply.bulk("-0")) ? Reply.bulk("0") : reply;
+        }
+        return Reply.of(
+                reply.type(),
+                reply.asList().stream().map(Differences::withoutMinusZero).toList());
+    }
+
     private static final Known SHORT_SCORES = new Known(
             "Redis 7.2 prints scores with as few digits as tell them apart, and rounds distances after multiplying",
             (command, model, candidate) -> command.name().matches("B?Z.*|GEO.*")
@@ -274,6 +288,7 @@ public final class Differences {
             REPEATED_MEMBERS,
             SHORT_SCORES,
             MINUS_ZERO,
+            MINUS_ZERO_IN_ANY_ORDER,
             IDLE_CONSUMERS,
             NEW_CONSUMERS,
             LAST_SEQUENCE,

@@ -125,7 +125,8 @@ final class KeyspaceComparison {
     /** A question to both servers about a key, and the rule for comparing the answers. */
     private record Aspect(List<String> question, ReplyRule rule) {}
 
-    private Optional<Mismatch> firstAspect(int steps, List<String> keys) {
+    /** Compares only these keys of the model, in the selected database. */
+    Optional<Mismatch> firstAspect(int steps, List<String> keys) {
         List<Aspect> aspects = new ArrayList<>();
         List<String> types = typesOf(keys, model);
         for (int i = 0; i < keys.size(); i++) {

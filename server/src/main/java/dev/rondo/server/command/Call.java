@@ -12,9 +12,8 @@ import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.pubsub.KeyspaceEvents;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
-import dev.rondo.server.type.HashValue;
+import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.Limits;
-import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.Value;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -291,6 +290,11 @@ public final class Call extends Invocation {
         return slot != null ? slot : keyspace().slotOf(key);
     }
 
+    /** The slot of an entry. It must be locked. */
+    public Slot slotOf(Entry entry) {
+        return slot != null ? slot : keyspace().slotOf(entry.key());
+    }
+
     // ---- keys ----
 
     /** Finds a live key for a command that only reads it. Counts a hit or a miss. */
@@ -365,8 +369,8 @@ public final class Call extends Invocation {
             }
             return null;
         }
-        if (entry.value() instanceof HashValue hash && hash.earliestExpiryMs() < nowMs() && home.isPrimary()) {
-            return maintenance.removeFields(home, entry, hash) ? entry : null;
+        if (entry.earliestPartExpiryMs() < nowMs() && home.isPrimary()) {
+            return maintenance.removeFields(home, entry) ? entry : null;
         }
         return entry;
     }
@@ -384,7 +388,7 @@ public final class Call extends Invocation {
 
     /** The entry's value, which must be a string. */
     public static Object stringOf(Entry entry) {
-        if (!StringValue.isString(entry.value())) {
+        if (entry.type() != DataType.STRING) {
             throw CommandException.wrongType();
         }
         return entry.value();
@@ -416,10 +420,11 @@ public final class Call extends Invocation {
 
     /** The entry's value, which must have the given type. */
     public static <V extends Value> V valueOf(Entry entry, Class<V> type) {
-        if (!type.isInstance(entry.value())) {
+        Object value = entry.value();
+        if (!type.isInstance(value)) {
             throw CommandException.wrongType();
         }
-        return type.cast(entry.value());
+        return type.cast(value);
     }
 
     /** Maximum sizes up to which collections use their compact encodings. */
@@ -465,14 +470,14 @@ public final class Call extends Invocation {
 
     /** Replaces the value of an entry and keeps its expiry. */
     public void replace(Entry entry, Object value) {
-        Slot home = slotOf(entry.key());
+        Slot home = slotOf(entry);
         home.setValue(entry, value);
         written(home, entry);
     }
 
     /** Sets the expiry of an entry, or removes it with {@link Entry#NO_EXPIRY}. */
     public void expireAt(Entry entry, long atMs) {
-        Slot home = slotOf(entry.key());
+        Slot home = slotOf(entry);
         home.setExpiry(entry, atMs);
         written(home, entry);
     }
@@ -514,7 +519,7 @@ public final class Call extends Invocation {
 
     /** Must be called after the value of an entry was changed in place. */
     public void changed(Entry entry) {
-        Slot home = slotOf(entry.key());
+        Slot home = slotOf(entry);
         home.changed(entry);
         written(home, entry);
     }
@@ -522,7 +527,7 @@ public final class Call extends Invocation {
     /** Like {@link #changed(Entry)}, and publishes the event of the change. */
     public void changed(Entry entry, EventClass of, String event) {
         changed(entry);
-        event(of, event, entry.key());
+        event(of, event, entry);
     }
 
     /**
@@ -530,7 +535,7 @@ public final class Call extends Invocation {
      * ignore changes of consumer groups and changes of the encoding.
      */
     public void changedQuietly(Entry entry) {
-        Slot home = slotOf(entry.key());
+        Slot home = slotOf(entry);
         home.changed(entry);
         home.setVersion(entry, stamp(home));
         home.touchedQuietly(entry.key());
@@ -545,7 +550,7 @@ public final class Call extends Invocation {
      */
     public void changedOrEmptied(Entry entry, EventClass of, String event) {
         if (((Value) entry.value()).size() == 0) {
-            event(of, event, entry.key());
+            event(of, event, entry);
             delete(entry.key());
         } else {
             changed(entry, of, event);
@@ -554,13 +559,13 @@ public final class Call extends Invocation {
 
     /** Notifies clients that watch a key, although the command has not changed the value. */
     public void touched(Entry entry) {
-        slotOf(entry.key()).touched(entry.key(), clientOrNull());
+        slotOf(entry).touched(entry, clientOrNull());
     }
 
     /** Sets the version of a changed entry and sends all notifications. The slot already contains the change. */
     private void written(Slot home, Entry entry) {
         home.setVersion(entry, stamp(home));
-        home.touched(entry.key(), clientOrNull());
+        home.touched(entry, clientOrNull());
         dirty = true;
     }
 
@@ -579,6 +584,13 @@ public final class Call extends Invocation {
     public void event(EventClass of, String event, byte[] key) {
         if (events.isChosen(of)) {
             event(of, event, slotOf(key), key);
+        }
+    }
+
+    /** Like {@link #event(EventClass, String, byte[])}, for the key of an entry. */
+    public void event(EventClass of, String event, Entry entry) {
+        if (events.isChosen(of)) {
+            event(of, event, entry.key());
         }
     }
 

@@ -18,7 +18,7 @@ public final class KeyExpiry {
     /** Sets the expiry, in Unix milliseconds. */
     public static void set(Call call, Entry entry, long atMs) {
         call.expireAt(entry, atMs);
-        call.event(EventClass.GENERIC, "expire", entry.key());
+        call.event(EventClass.GENERIC, "expire", entry);
         call.propagate(PEXPIREAT, entry.key(), Ascii.decimal(atMs));
     }
 
@@ -28,7 +28,7 @@ public final class KeyExpiry {
             return false;
         }
         call.expireAt(entry, Entry.NO_EXPIRY);
-        call.event(EventClass.GENERIC, "persist", entry.key());
+        call.event(EventClass.GENERIC, "persist", entry);
         call.propagate(PERSIST, entry.key());
         return true;
     }

@@ -51,7 +51,7 @@ public record KeyWait(
             return new Taker() {
                 @Override
                 public boolean isReady(@Nullable Entry entry) {
-                    return entry != null && DataType.of(entry.value()) == type;
+                    return entry != null && entry.type() == type;
                 }
 
                 @Override

@@ -36,29 +36,31 @@ public final class Maintenance {
     public void removeAny(Slot home, Entry entry) {
         if (entry.isExpired(call.nowMs())) {
             remove(home, entry);
-        } else if (entry.value() instanceof HashValue hash) {
-            removeFields(home, entry, hash);
+        } else if (entry.earliestPartExpiryMs() < call.nowMs()) {
+            removeFields(home, entry);
         }
     }
 
     /** Removes an expired entry. This node must be the primary of the slot. */
     void remove(Slot home, Entry entry) {
+        byte[] key = entry.key();
         call.changing(home);
-        home.remove(entry.key(), entry.version());
-        home.expired(entry.key(), call.clientOrNull());
+        home.remove(key, entry.version());
+        home.expired(key, call.clientOrNull());
         call.stats().expired++;
-        call.event(EventClass.EXPIRED, "expired", home, entry.key());
-        call.addMaintenance(home, entry, DEL, entry.key());
+        call.event(EventClass.EXPIRED, "expired", home, key);
+        call.addMaintenance(home, entry, DEL, key);
     }
 
     /** Evicts an entry to make room for others. This node must be the primary of the slot. */
     public void evict(Slot home, Entry entry) {
+        byte[] key = entry.key();
         call.changing(home);
-        home.remove(entry.key(), entry.version());
-        home.touched(entry.key());
+        home.remove(key, entry.version());
+        home.touched(key);
         call.stats().evicted++;
-        call.event(EventClass.EVICTED, "evicted", home, entry.key());
-        call.addMaintenance(home, entry, DEL, entry.key());
+        call.event(EventClass.EVICTED, "evicted", home, key);
+        call.addMaintenance(home, entry, DEL, key);
     }
 
     /**
@@ -66,7 +68,7 @@ public final class Maintenance {
      * command.
      */
     public void completed(Entry entry) {
-        Slot home = call.slotOf(entry.key());
+        Slot home = call.slotOf(entry);
         home.changed(entry);
         home.touched(entry.key(), call.clientOrNull());
         if (!call.isApplying()) {
@@ -78,9 +80,10 @@ public final class Maintenance {
      * Removes expired fields of a hash. Returns whether the key still exists. This node must be the primary of the
      * slot.
      */
-    boolean removeFields(Slot home, Entry entry, HashValue hash) {
+    boolean removeFields(Slot home, Entry entry) {
         call.changing(home);
         home.changing(entry);
+        HashValue hash = (HashValue) entry.value();
         return removed(home, entry, hash, hash.removeExpired(call.nowMs(), MAX_FIELDS));
     }
 
@@ -94,11 +97,11 @@ public final class Maintenance {
      * @return whether the key still exists
      */
     public boolean removeNamedFields(Entry entry, int from, int to, int step) {
-        HashValue hash = (HashValue) entry.value();
-        if (call.isApplying() || hash.earliestExpiryMs() >= call.nowMs()) {
+        if (call.isApplying() || entry.earliestPartExpiryMs() >= call.nowMs()) {
             return true;
         }
-        call.slotOf(entry.key()).changing(entry);
+        call.slotOf(entry).changing(entry);
+        HashValue hash = (HashValue) entry.value();
         List<byte[]> expired = new ArrayList<>();
         for (int i = from; i < to; i += step) {
             byte[] field = call.argument(i);
@@ -106,7 +109,7 @@ public final class Maintenance {
                 expired.add(field);
             }
         }
-        return removed(call.slotOf(entry.key()), entry, hash, expired);
+        return removed(call.slotOf(entry), entry, hash, expired);
     }
 
     /**

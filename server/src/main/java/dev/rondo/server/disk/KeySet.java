@@ -4,10 +4,7 @@ import dev.rondo.server.type.HashTable;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keys of one slot. It refers to the arrays that the slot's entries have, so it takes 11 to 21 bytes for each key. Not
- * thread-safe.
- */
+/** Keys of one slot. Besides their arrays, it takes 11 to 21 bytes for each key. Not thread-safe. */
 final class KeySet {
     private static final int FIRST_PLACES = 8;
 

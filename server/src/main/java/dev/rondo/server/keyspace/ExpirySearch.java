@@ -1,7 +1,6 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -41,8 +40,8 @@ final class ExpirySearch {
     }
 
     /** Records when parts of a new or changed value expire. Returns whether any do. */
-    boolean noteParts(Value value) {
-        long atMs = value.earliestExpiryMs();
+    boolean noteParts(Entry entry) {
+        long atMs = entry.earliestPartExpiryMs();
         if (atMs == Long.MAX_VALUE) {
             return false;
         }
@@ -98,7 +97,7 @@ final class ExpirySearch {
             cursor = entries.scan(cursor, entry -> {
                 visited[0]++;
                 passEntries++;
-                long partAtMs = entry.value instanceof Value value ? value.earliestExpiryMs() : Long.MAX_VALUE;
+                long partAtMs = entry.earliestPartExpiryMs();
                 passPartsExpire |= partAtMs != Long.MAX_VALUE;
                 if (entry.isExpired(nowMs) || partAtMs < nowMs) {
                     expired.add(entry);

@@ -3,6 +3,7 @@ package dev.rondo.server.keyspace;
 import dev.rondo.server.type.ObjectSize;
 import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.Value;
+import org.jspecify.annotations.Nullable;
 
 /** Estimates the memory of entries from the layout of their objects. Pure functions. */
 public final class Footprint {
@@ -15,28 +16,30 @@ public final class Footprint {
 
     /** Bytes of an entry with its key, its value and its share of the table. Requires the slot's lock. */
     public static long of(Entry entry) {
-        return ofKey(entry.key()) + ofValue(entry.value);
+        return ofEntry(entry) + ofValue(entry.unpacked());
     }
 
-    /** Bytes of an entry with its key, but without its value. */
-    static long ofKey(byte[] key) {
-        return ENTRY_BYTES + ObjectSize.ofArray(key.length);
+    /** Bytes of an entry with its array, but without a value that has objects of its own. */
+    private static long ofEntry(Entry entry) {
+        return ENTRY_BYTES + ObjectSize.ofArray(entry.array().length);
     }
 
-    /** Bytes of a value as last recorded in the account of its slot. */
-    static long accounted(Object value) {
+    /** Bytes of an entry as last recorded in the account of its slot. */
+    static long accounted(Entry entry) {
+        Object value = entry.unpacked();
         if (value instanceof Value collection) {
-            return collection.accountedBytes();
+            return ofEntry(entry) + collection.accountedBytes();
         }
-        return value instanceof StringValue.RawString raw ? raw.accountedBytes() : ofValue(value);
+        return ofEntry(entry) + (value instanceof StringValue.RawString raw ? raw.accountedBytes() : ofValue(value));
     }
 
-    /** Measures a value for the account of its slot. Takes only a few steps, whatever the size of the value. */
-    static long account(Object value) {
+    /** Measures an entry for the account of its slot. Takes only a few steps, whatever the size of the value. */
+    static long account(Entry entry) {
+        Object value = entry.unpacked();
         if (value instanceof Value collection) {
-            return collection.account();
+            return ofEntry(entry) + collection.account();
         }
-        return value instanceof StringValue.RawString raw ? raw.account() : ofValue(value);
+        return ofEntry(entry) + (value instanceof StringValue.RawString raw ? raw.account() : ofValue(value));
     }
 
     /** Bytes of {@code count} entries without their keys and values. */
@@ -44,7 +47,10 @@ public final class Footprint {
         return count * ENTRY_BYTES;
     }
 
-    private static long ofValue(Object value) {
+    private static long ofValue(@Nullable Object value) {
+        if (value == null) {
+            return 0;
+        }
         if (value instanceof Value collection) {
             return collection.footprintBytes();
         }

@@ -14,7 +14,6 @@ public final class Prefetcher {
     /** Minimum number of keys. With fewer, the waits overlap too little to pay for the walk. */
     public static final int MIN_KEYS = 4;
 
-    private static final int CACHE_LINE_BYTES = 64;
     /** Maximum number of bytes to load from a value. After these, the processor itself detects the sequential read. */
     private static final int MAX_VALUE_BYTES = 256;
 
@@ -46,7 +45,7 @@ public final class Prefetcher {
         for (int i = 0; i < keys; i++) {
             Entry entry = entries[i];
             if (entry != null) {
-                sum += look(entry);
+                sum += entry.load(MAX_VALUE_BYTES);
                 entries[i] = null;
             }
         }
@@ -56,16 +55,5 @@ public final class Prefetcher {
     /** A value without a meaning that depends on everything that was read. */
     int seen() {
         return seen;
-    }
-
-    private static int look(Entry entry) {
-        int sum = entry.key().length;
-        if (entry.value instanceof byte[] bytes) {
-            int end = Math.min(bytes.length, MAX_VALUE_BYTES);
-            for (int at = 0; at < end; at += CACHE_LINE_BYTES) {
-                sum += bytes[at];
-            }
-        }
-        return sum;
     }
 }

@@ -2,7 +2,6 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -55,6 +54,7 @@ public final class Slot {
     private final int index;
     private final ReentrantLock lock = new ReentrantLock();
     private HashTable<Entry> entries = new HashTable<>();
+    private @Nullable List<Entry> unpacked; // to be packed when the slot is unlocked; null if there are none
     private final ExpirySearch expiry = new ExpirySearch();
     private long sequence;
     private long lastVersion;
@@ -111,6 +111,11 @@ public final class Slot {
             assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
             if (queues != null) {
                 queues.announce(this);
+            }
+            if (unpacked != null && lock.getHoldCount() == 1) {
+                List<Entry> changed = unpacked;
+                unpacked = null;
+                pack(changed);
             }
         } finally {
             lock.unlock();
@@ -378,7 +383,10 @@ public final class Slot {
         return role != Role.PRIMARY || lock.isLocked() ? null : entries.glance(hash);
     }
 
-    /** Adds an entry for a key that is not present. Takes ownership of the array. */
+    /**
+     * Adds an entry for a key that is not present. Takes ownership of the array and of the value. A collection may be
+     * changed in place until the slot is unlocked.
+     */
     public Entry add(byte[] key, Object value) {
         assert isLockedByMe();
         for (Image image : images) {
@@ -387,22 +395,33 @@ public final class Slot {
         Entry entry = new Entry(key, HashTable.hash(key), value);
         entries.add(entry);
         contents.keys.add(index);
-        resized(Footprint.ofKey(key) + Footprint.account(value));
-        notePartExpiry(value);
+        noteValue(entry, 0);
         return entry;
     }
 
     /** Replaces the value and keeps the expiry. */
     public void setValue(Entry entry, Object value) {
-        changing(entry);
-        long before = Footprint.accounted(entry.value);
-        entry.value = value;
-        resized(Footprint.account(value) - before);
-        notePartExpiry(value);
+        keepInImages(entry);
+        long before = Footprint.accounted(entry);
+        entry.value(value);
+        noteValue(entry, before);
     }
 
-    /** Must be called before the value of an entry is changed in place. Other changes do it by themselves. */
+    /**
+     * Must be called before the value of an entry is taken to be changed in place. Until the slot is unlocked, {@link
+     * Entry#value} then returns the collection itself, and not a copy.
+     */
     public void changing(Entry entry) {
+        keepInImages(entry);
+        if (entry.isPackedCollection()) {
+            long before = Footprint.accounted(entry);
+            entry.unpack();
+            resized(Footprint.account(entry) - before);
+            packLater(entry);
+        }
+    }
+
+    private void keepInImages(Entry entry) {
         assert isLockedByMe();
         for (Image image : images) {
             image.changing(entry);
@@ -412,14 +431,41 @@ public final class Slot {
     /** Must be called after the value of an entry was changed in place. */
     public void changed(Entry entry) {
         assert isLockedByMe();
-        assert Arrays.stream(images).allMatch(image -> image.has(entry)) : "a change that was not announced";
-        account(entry);
-        notePartExpiry(entry.value);
+        assert !entry.isPackedCollection() && Arrays.stream(images).allMatch(image -> image.has(entry))
+                : "a change that was not announced";
+        noteValue(entry, Footprint.accounted(entry));
     }
 
-    private void account(Entry entry) {
-        long before = Footprint.accounted(entry.value);
-        resized(Footprint.account(entry.value) - before);
+    /** Takes note of a new or changed value. The account had {@code bytesBefore} for its entry. */
+    private void noteValue(Entry entry, long bytesBefore) {
+        resized(Footprint.account(entry) - bytesBefore);
+        if (expiry.noteParts(entry)) {
+            contents.expiries.add(index);
+        }
+        if (entry.mayPack()) {
+            packLater(entry);
+        }
+    }
+
+    private void packLater(Entry entry) {
+        if (unpacked == null) {
+            unpacked = new ArrayList<>(1);
+        } else if (unpacked.get(unpacked.size() - 1) == entry) {
+            return;
+        }
+        unpacked.add(entry);
+    }
+
+    /** Packs the collections that were added or changed. Nobody uses their objects any more. */
+    private void pack(List<Entry> changed) {
+        for (int i = 0; i < changed.size(); i++) {
+            Entry entry = changed.get(i);
+            if (entries.contains(entry)) {
+                long before = Footprint.accounted(entry);
+                entry.pack();
+                resized(Footprint.accounted(entry) - before);
+            }
+        }
     }
 
     private void resized(long byBytes) {
@@ -443,20 +489,14 @@ public final class Slot {
         return bytes;
     }
 
-    private void notePartExpiry(Object value) {
-        if (value instanceof Value collection && expiry.noteParts(collection)) {
-            contents.expiries.add(index);
-        }
-    }
-
     public void setVersion(Entry entry, long version) {
-        changing(entry);
+        keepInImages(entry);
         entry.version = version;
     }
 
     /** Sets the expiry of the key: a Unix time in milliseconds, or {@link Entry#NO_EXPIRY}. */
     public void setExpiry(Entry entry, long atMs) {
-        changing(entry);
+        keepInImages(entry);
         countExpiring((atMs == Entry.NO_EXPIRY ? 0 : 1) - (entry.hasExpiry() ? 1 : 0));
         entry.expireAtMs = atMs;
         if (atMs != Entry.NO_EXPIRY) {
@@ -482,8 +522,8 @@ public final class Slot {
     private @Nullable Entry takeOut(byte[] key) {
         Entry removed = entries.remove(key, HashTable.hash(key));
         if (removed != null) {
-            changing(removed);
-            resized(-Footprint.ofKey(key) - Footprint.accounted(removed.value));
+            keepInImages(removed);
+            resized(-Footprint.accounted(removed));
             if (removed.hasExpiry()) {
                 countExpiring(-1);
             }
@@ -561,6 +601,9 @@ public final class Slot {
         }
         tellWatchersOfSwap(other);
         other.tellWatchersOfSwap(this);
+        List<Entry> othersUnpacked = other.unpacked;
+        other.unpacked = unpacked;
+        unpacked = othersUnpacked;
         HashTable<Entry> others = other.entries;
         other.entries = entries;
         entries = others;
@@ -894,12 +937,19 @@ public final class Slot {
 
     /** Must be called after every other change of {@code key}. */
     public void touched(byte[] key) {
-        touched(key, null);
+        touched(key, null, null);
     }
 
     /** As {@link #touched(byte[])}, with the client that made the change. */
     public void touched(byte[] key, @Nullable Object by) {
         touched(key, by, by);
+    }
+
+    /** As {@link #touched(byte[], Object)}. Copies the key only if anybody is interested. */
+    public void touched(Entry entry, @Nullable Object by) {
+        if (tracked != null || tracking.listener() != null || observers != null || watchers != null || queues != null) {
+            touched(entry.key(), by, by);
+        }
     }
 
     /** As {@link #touched(byte[])}, for an expired key, with the client that found it expired. */

@@ -24,12 +24,12 @@ public final class ScriptCache {
     /** A script, and its size including the compiled code. */
     private static final class Cached extends HashTable.Node<Cached> {
         private final Script script;
-        private final long bytes;
+        private final long sizeBytes;
 
         Cached(Script script) {
             super(script.body());
             this.script = script;
-            this.bytes = script.body().length + MemoryGauge.measure(script.code()) + BYTES_PER_SCRIPT;
+            this.sizeBytes = script.body().length + MemoryGauge.measure(script.code()) + BYTES_PER_SCRIPT;
         }
     }
 
@@ -102,11 +102,11 @@ public final class ScriptCache {
         byText.add(cached);
         if (stays) {
             loaded.put(script.sha1(), cached);
-            loadedBytes += cached.bytes;
+            loadedBytes += cached.sizeBytes;
             return;
         }
         evaluated.put(script.sha1(), cached);
-        evaluatedBytes += cached.bytes;
+        evaluatedBytes += cached.sizeBytes;
         while (evaluated.size() > MAX_EVALUATED || evaluatedBytes > maxEvaluatedBytes && evaluated.size() > 1) {
             forget(evaluated.values().iterator().next());
             evicted++;
@@ -117,7 +117,7 @@ public final class ScriptCache {
         if (cached != null) {
             evaluated.remove(cached.script.sha1());
             byText.remove(cached.script.body());
-            evaluatedBytes -= cached.bytes;
+            evaluatedBytes -= cached.sizeBytes;
         }
     }
 

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class HashTable<N extends HashTable.Node<N>> {
     /** An element with a key. It can be in one table at a time. */
     public abstract static class Node<N extends Node<N>> {
-        final byte[] key;
+        /** The key. A subclass that keeps more in this array overrides {@link #key} and {@link #hasKey}. */
+        protected byte[] bytes;
+
         final int hash;
 
         @Nullable N next;
@@ -30,12 +32,18 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
         /** As {@link #Node(byte[])}, if the {@link HashTable#hash} of the key is known. */
         protected Node(byte[] key, int hash) {
-            this.key = key;
+            this.bytes = key;
             this.hash = hash;
         }
 
-        public final byte[] key() {
-            return key;
+        /** The key, which must not be changed. */
+        public byte[] key() {
+            return bytes;
+        }
+
+        /** Whether {@link #key} has these bytes. */
+        protected boolean hasKey(byte[] key) {
+            return Arrays.equals(bytes, key);
         }
 
         /** The {@link HashTable#hash} of the key. */
@@ -111,11 +119,24 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
     private @Nullable N in(@Nullable N first, byte[] key, int hash) {
         for (N node = first; node != null; node = node.next) {
-            if (node.hash == hash && Arrays.equals(node.key, key)) {
+            if (node.hash == hash && node.hasKey(key)) {
                 return node;
             }
         }
         return null;
+    }
+
+    /** Whether this very node is in the table. */
+    public boolean contains(N node) {
+        return isIn(buckets, node) || isIn(old, node);
+    }
+
+    private boolean isIn(@Nullable N[] table, N node) {
+        N present = table.length == 0 ? null : table[node.hash & table.length - 1];
+        while (present != null && present != node) {
+            present = present.next;
+        }
+        return present != null;
     }
 
     /** Adds a node. Its key must not be present. */
@@ -167,7 +188,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
         int index = hash & table.length - 1;
         N previous = null;
         for (N node = table[index]; node != null; node = node.next) {
-            if (node.hash == hash && Arrays.equals(node.key, key)) {
+            if (node.hash == hash && node.hasKey(key)) {
                 if (previous == null) {
                     table[index] = node.next;
                 } else {

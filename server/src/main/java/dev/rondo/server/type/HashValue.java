@@ -337,6 +337,11 @@ public final class HashValue extends Value {
     }
 
     @Override
+    Packing.@Nullable Elements elements() {
+        return expiries == null ? pack : null;
+    }
+
+    @Override
     public void fit(Limits limits) {
         if (pack != null && !fits(limits)) {
             toTable();

@@ -1,6 +1,7 @@
 package dev.rondo.server.type;
 
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A list: a sequence of listpacks of a few kilobytes. The encoding is "listpack" while there is one small listpack, and
@@ -31,6 +32,13 @@ public final class ListValue extends Value {
     private ListValue(ListNodes nodes, boolean quicklist) {
         this.nodes = nodes;
         this.quicklist = quicklist;
+    }
+
+    /** A list in the encoding "listpack". */
+    static ListValue of(Listpack only) {
+        ListValue list = new ListValue();
+        list.nodes.addLast(only);
+        return list;
     }
 
     /** Receives the elements of a list in order. The array holds the bytes until the list changes. */
@@ -353,6 +361,11 @@ public final class ListValue extends Value {
     /** Whether the node is a single element that is too large for a listpack in Redis. */
     public static boolean isLarge(Listpack node) {
         return node.count() == 1 && ListNodeLimit.isLarge(Limits.DEFAULT, node.length(node.first()));
+    }
+
+    @Override
+    Packing.@Nullable Elements elements() {
+        return !quicklist && nodes.count() == 1 ? nodes.last() : null;
     }
 
     @Override

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see <a href="https://github.com/antirez/listpack/blob/master/listpack.md">Listpack specification</a>
  */
-public final class Listpack {
+public final class Listpack implements Packing.Elements {
     /** No element: the position before the first or after the last. */
     public static final int NONE = -1;
 
@@ -46,6 +46,7 @@ public final class Listpack {
     private int begin; // offset of the first element, if there is one
     private int end; // offset after the last element
     private int count;
+    private boolean isBorrowed; // the array must be copied before a change
 
     public Listpack() {
         this(new byte[FIRST_BYTES], 0, 0, 0);
@@ -76,6 +77,13 @@ public final class Listpack {
         }
         int claimed = (int) littleEndian(bytes, 4, 2);
         return claimed == UNKNOWN_COUNT || claimed == pack.count ? pack : null;
+    }
+
+    /** What {@link #pack} has written to the end of an array. The listpack never changes this array. */
+    static Listpack borrowing(byte[] source, int at) {
+        Listpack pack = new Listpack(source, at + 1, source.length, source[at] & 0xff);
+        pack.isBorrowed = true;
+        return pack;
     }
 
     // ---- reading ----
@@ -208,6 +216,14 @@ public final class Listpack {
 
     // ---- changing ----
 
+    /** Makes sure that the array may be changed, and that a new one has room for {@code more} bytes. Offsets stay. */
+    private void own(int more) {
+        if (isBorrowed) {
+            bytes = Arrays.copyOf(bytes, Math.addExact(end, more));
+            isBorrowed = false;
+        }
+    }
+
     public void append(byte[] value) {
         insert(end, value);
     }
@@ -227,6 +243,7 @@ public final class Listpack {
     public void replace(int at, byte[] value) {
         int behind = behind(at);
         int length = encodedLength(value);
+        own(length);
         int room = length == behind - at ? at : shift(at, behind, length);
         write(bytes, room, value);
     }
@@ -247,6 +264,7 @@ public final class Listpack {
      * the range move. At the head, nothing moves if there is enough spare room.
      */
     private int shift(int from, int to, int length) {
+        own(length);
         if (from == begin && to >= length && !isMuchTooLarge(end - to + length)) {
             begin = to - length;
             return begin;
@@ -308,6 +326,7 @@ public final class Listpack {
         byte[] target = new byte[Math.addExact(Math.addExact(inFront, size), behind)];
         System.arraycopy(bytes, begin, target, inFront, size);
         bytes = target;
+        isBorrowed = false;
         begin = inFront;
         end = inFront + size;
     }
@@ -358,6 +377,7 @@ public final class Listpack {
         if (found.length == 0) {
             return 0;
         }
+        own(0);
         int length = behind(found[0]) - found[0];
         int target = found[0];
         for (int i = 0; i < found.length; i++) {
@@ -391,6 +411,17 @@ public final class Listpack {
 
     public Listpack copy() {
         return new Listpack(Arrays.copyOfRange(bytes, begin, end), 0, end - begin, count);
+    }
+
+    @Override
+    public int packedBytes() {
+        return 1 + end - begin;
+    }
+
+    @Override
+    public void pack(byte[] target, int at) {
+        target[at] = (byte) count;
+        System.arraycopy(bytes, begin, target, at + 1, end - begin);
     }
 
     /** The bytes in Redis's layout. */

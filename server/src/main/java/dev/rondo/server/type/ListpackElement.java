@@ -120,6 +120,16 @@ final class ListpackElement {
         return value << 64 - bits >> 64 - bits;
     }
 
+    /** As {@link #littleEndian}, for a number with a sign. */
+    static long signedLittleEndian(byte[] bytes, int at, int count) {
+        return signed(littleEndian(bytes, at, count), Byte.SIZE * count);
+    }
+
+    /** The smallest number of bytes from which {@link #signedLittleEndian} can read the value: 1 to 8. */
+    static int signedLength(long value) {
+        return (Long.SIZE - Long.numberOfLeadingZeros(value < 0 ? ~value : value)) / Byte.SIZE + 1;
+    }
+
     static long littleEndian(byte[] bytes, int at, int count) {
         long value = 0;
         for (int i = 0; i < count; i++) {

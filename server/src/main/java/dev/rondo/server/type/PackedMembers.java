@@ -6,11 +6,17 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The compact encoding of small sorted sets: one array with all members in order. Each member has its score (8 bytes),
- * its length (7 bits per byte, lowest first) and its bytes. Every operation walks the array. As in Redis's compact
- * encoding, minus zero becomes zero.
+ * The compact encoding of small sorted sets: one array with all members in order. Every operation walks the array. As
+ * in Redis's compact encoding, minus zero becomes zero. Each member has four parts:
+ *
+ * <ol>
+ *   <li>the length of its score, in one byte
+ *   <li>the score: an integer of up to 7 bytes, or a double of 8
+ *   <li>its own length, with 7 bits in each byte, lowest first
+ *   <li>its bytes
+ * </ol>
  */
-final class PackedMembers implements MemberStore {
+final class PackedMembers implements MemberStore, Packing.Elements {
     /** Maximum bytes of a compact set, regardless of the configured limits. */
     private static final int MAX_BYTES = 1 << 30;
 
@@ -21,8 +27,10 @@ final class PackedMembers implements MemberStore {
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
     private byte[] bytes;
+    private int begin; // offset of the first member
     private int end;
     private int count;
+    private boolean isBorrowed; // the array must be copied before a change
 
     PackedMembers() {
         this(new byte[FIRST_BYTES], 0, 0);
@@ -34,9 +42,17 @@ final class PackedMembers implements MemberStore {
         this.count = count;
     }
 
+    /** What {@link #pack} has written to the end of an array. The result never changes this array. */
+    static PackedMembers borrowing(byte[] source, int at) {
+        PackedMembers members = new PackedMembers(source, source.length, source[at] & 0xff);
+        members.begin = at + 1;
+        members.isBorrowed = true;
+        return members;
+    }
+
     /** Whether there is room for this member. */
     boolean hasRoomFor(byte[] member) {
-        return (long) end + member.length + Double.BYTES + MAX_LENGTH_BYTES <= MAX_BYTES;
+        return (long) end + member.length + 1 + Double.BYTES + MAX_LENGTH_BYTES <= MAX_BYTES;
     }
 
     @Override
@@ -44,14 +60,17 @@ final class PackedMembers implements MemberStore {
         return count;
     }
 
-    // ---- walking: an entry is identified by the offset of its score ----
+    // ---- walking: an entry is identified by the offset of its first byte ----
 
     private double scoreAt(int at) {
-        return (double) DOUBLES.get(bytes, at);
+        int length = bytes[at];
+        return length == Double.BYTES
+                ? (double) DOUBLES.get(bytes, at + 1)
+                : (double) ListpackElement.signedLittleEndian(bytes, at + 1, length);
     }
 
     private int memberStart(int at) {
-        int start = at + Double.BYTES;
+        int start = at + 1 + bytes[at];
         while (bytes[start] < 0) {
             start++;
         }
@@ -59,7 +78,7 @@ final class PackedMembers implements MemberStore {
     }
 
     private int memberEnd(int at) {
-        int start = at + Double.BYTES;
+        int start = at + 1 + bytes[at];
         int length = bytes[start] & 0x7f;
         for (int shift = 7; bytes[start] < 0; shift += 7) {
             length |= (bytes[++start] & 0x7f) << shift;
@@ -73,7 +92,7 @@ final class PackedMembers implements MemberStore {
 
     /** The offset of the entry at a rank. For the rank after the last, this is the end of all entries. */
     private int seek(int rank) {
-        int at = 0;
+        int at = begin;
         for (int i = 0; i < rank; i++) {
             at = memberEnd(at);
         }
@@ -81,7 +100,7 @@ final class PackedMembers implements MemberStore {
     }
 
     private int find(byte[] member) {
-        for (int at = 0; at < end; ) {
+        for (int at = begin; at < end; ) {
             int memberEnd = memberEnd(at);
             int start = memberStart(at);
             if (memberEnd - start == member.length
@@ -106,7 +125,7 @@ final class PackedMembers implements MemberStore {
             return -1;
         }
         int rank = 0;
-        for (int at = 0; at < found; at = memberEnd(at)) {
+        for (int at = begin; at < found; at = memberEnd(at)) {
             rank++;
         }
         return rank;
@@ -115,7 +134,7 @@ final class PackedMembers implements MemberStore {
     @Override
     public int countBefore(Bound bound) {
         int rank = 0;
-        for (int at = 0; at < end; rank++) {
+        for (int at = begin; at < end; rank++) {
             int memberEnd = memberEnd(at);
             if (!bound.isBefore(scoreAt(at), bytes, memberStart(at), memberEnd)) {
                 break;
@@ -140,8 +159,8 @@ final class PackedMembers implements MemberStore {
 
     private void downwards(int from, SortedSetValue.Visitor visitor) {
         int[] offsets = new int[from + 1];
-        for (int i = 1; i <= from; i++) {
-            offsets[i] = memberEnd(offsets[i - 1]);
+        for (int i = 0; i <= from; i++) {
+            offsets[i] = i == 0 ? begin : memberEnd(offsets[i - 1]);
         }
         for (int i = from; i >= 0; i--) {
             if (!visitor.visit(memberAt(offsets[i]), scoreAt(offsets[i]))) {
@@ -170,9 +189,16 @@ final class PackedMembers implements MemberStore {
 
     private void insert(int at, byte[] member, double score) {
         int lengthBytes = lengthBytes(member.length);
-        shift(at, at, Double.BYTES + lengthBytes + member.length);
-        DOUBLES.set(bytes, at, score == 0 ? 0.0 : score);
-        int start = at + Double.BYTES;
+        long integer = (long) score;
+        int scoreBytes = (double) integer == score ? ListpackElement.signedLength(integer) : Double.BYTES;
+        shift(at, at, 1 + scoreBytes + lengthBytes + member.length);
+        bytes[at] = (byte) scoreBytes;
+        if (scoreBytes == Double.BYTES) {
+            DOUBLES.set(bytes, at + 1, score);
+        } else {
+            ListpackElement.writeLittleEndian(bytes, at + 1, integer, scoreBytes);
+        }
+        int start = at + 1 + scoreBytes;
         for (int rest = member.length, i = 0; i < lengthBytes; i++, rest >>>= 7) {
             bytes[start++] = (byte) (rest & 0x7f | (i == lengthBytes - 1 ? 0 : 0x80));
         }
@@ -216,22 +242,34 @@ final class PackedMembers implements MemberStore {
     private void shift(int from, int to, int length) {
         int newEnd = end + length - (to - from);
         byte[] target = bytes;
-        if (newEnd > bytes.length || newEnd < bytes.length / 4 && bytes.length > 2 * FIRST_BYTES) {
+        if (isBorrowed || newEnd > bytes.length || newEnd < bytes.length / 4 && bytes.length > 2 * FIRST_BYTES) {
             target = new byte[newEnd + newEnd / 8 + 8 & ~7];
             System.arraycopy(bytes, 0, target, 0, from);
         }
         System.arraycopy(bytes, to, target, from + length, end - to);
         bytes = target;
+        isBorrowed = false;
         end = newEnd;
     }
 
     @Override
     public PackedMembers copy() {
-        return new PackedMembers(Arrays.copyOf(bytes, end), end, count);
+        return new PackedMembers(Arrays.copyOfRange(bytes, begin, end), end - begin, count);
+    }
+
+    @Override
+    public int packedBytes() {
+        return 1 + end - begin;
+    }
+
+    @Override
+    public void pack(byte[] target, int at) {
+        target[at] = (byte) count;
+        System.arraycopy(bytes, begin, target, at + 1, end - begin);
     }
 
     @Override
     public long footprintBytes() {
-        return ObjectSize.of(ObjectSize.REFERENCE + 8) + ObjectSize.ofArray(bytes.length);
+        return ObjectSize.of(ObjectSize.REFERENCE + 3 * 4 + 1) + ObjectSize.ofArray(bytes.length);
     }
 }

@@ -113,7 +113,7 @@ final class ScoreTree {
             return score < bound.score();
         }
         assert member != null;
-        return bound.ties().isBefore(member.key, 0, member.key.length);
+        return bound.ties().isBefore(member.key(), 0, member.key().length);
     }
 
     /** Visits members from a rank on, upwards or downwards, until the visitor returns false. */
@@ -147,7 +147,7 @@ final class ScoreTree {
 
     /** Adds a member that is not present. */
     void add(ScoredMember member) {
-        Split split = add(root, member, MemberStore.Bound.member(member.score, member.key));
+        Split split = add(root, member, MemberStore.Bound.member(member.score, member.key()));
         if (split != null) {
             Inner grown = new Inner();
             insertChild(grown, 0, root, member); // the bound of a first child is never read

@@ -291,6 +291,11 @@ public final class SetValue extends Value {
     }
 
     @Override
+    Packing.@Nullable Elements elements() {
+        return integers != null ? integers : pack;
+    }
+
+    @Override
     public void fit(Limits limits) {
         boolean tooLarge = integers != null && integers.size() > limits.intsetEntries()
                 || pack != null && (pack.count() > limits.setEntries() || longest(pack) > limits.setValueBytes());
@@ -324,7 +329,7 @@ public final class SetValue extends Value {
     @Override
     public long footprintBytes() {
         if (integers != null) {
-            return OBJECT_BYTES + ObjectSize.ofArray((long) Long.BYTES * integers.capacity());
+            return OBJECT_BYTES + ObjectSize.ofArray(integers.allocatedBytes());
         }
         if (pack != null) {
             return OBJECT_BYTES + ObjectSize.ofArray(pack.allocatedBytes());

@@ -44,7 +44,7 @@ public final class SortedSetValue extends Value {
         return small ? new SortedSetValue() : indexed();
     }
 
-    private SortedSetValue(MemberStore members) {
+    SortedSetValue(MemberStore members) {
         this.members = members;
     }
 
@@ -262,6 +262,11 @@ public final class SortedSetValue extends Value {
             at = pack.next(scoreAt);
         }
         return new SortedSetValue(packed);
+    }
+
+    @Override
+    Packing.@Nullable Elements elements() {
+        return members instanceof PackedMembers packed ? packed : null;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.rondo.server.type;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The value of a key that is not a string: a list, set, sorted set, hash or stream. (Strings need no object of their
  * own; see {@link StringValue}.) Values change in place. They are read and changed only under the lock of the key's
@@ -29,6 +31,11 @@ public abstract class Value {
      */
     public long earliestExpiryMs() {
         return Long.MAX_VALUE;
+    }
+
+    /** The elements, if they alone are enough to restore the value with its encoding; otherwise null. */
+    Packing.@Nullable Elements elements() {
+        return null;
     }
 
     /** An independent copy in the same encoding. */

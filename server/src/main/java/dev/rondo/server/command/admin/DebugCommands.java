@@ -234,7 +234,7 @@ public final class DebugCommands {
         return String.format(
                 Locale.ROOT,
                 "Value at:0x%x refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d",
-                System.identityHashCode(entry.value()),
+                System.identityHashCode(entry),
                 DataType.encoding(entry.value()),
                 form.size(),
                 entry.useMark() & LRU_MASK,

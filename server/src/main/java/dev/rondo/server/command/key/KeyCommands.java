@@ -137,7 +137,7 @@ public final class KeyCommands {
 
     private static void type(Call call) {
         Entry entry = call.readUntouched(call.argument(1));
-        call.reply().simple(entry == null ? "none" : DataType.of(entry.value()).redisName());
+        call.reply().simple(entry == null ? "none" : entry.type().redisName());
     }
 
     private static void rename(Call call, boolean onlyIfAbsent) {

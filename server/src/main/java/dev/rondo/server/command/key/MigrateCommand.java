@@ -124,7 +124,7 @@ public final class MigrateCommand {
             Entry entry = call.read(key);
             if (entry != null && seen.add(new Key(key))) {
                 byte[] payload = DumpPayload.of(entry.value());
-                Migration.Origin origin = new Migration.Origin(entry, entry.version(), entry.expireAtMs());
+                Migration.Origin origin = new Migration.Origin(key, entry, entry.version(), entry.expireAtMs());
                 items.add(new Migration.Item(origin, payload));
             }
         }

@@ -16,7 +16,6 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.Glob;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +125,7 @@ public final class ScanCommands {
     }
 
     private static boolean isOfType(Entry entry, @Nullable String type) {
-        return type == null || DataType.of(entry.value()).redisName().equalsIgnoreCase(type);
+        return type == null || entry.type().redisName().equalsIgnoreCase(type);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.rondo.server.command.key;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.HashValue;
 import dev.rondo.server.type.StringValue;
 import java.util.Arrays;
@@ -73,7 +74,7 @@ final class SortPattern {
         if (nameEnd < pattern.length) {
             return entry.value() instanceof HashValue hash ? field(call, hash) : null;
         }
-        return StringValue.isString(entry.value()) ? StringValue.bytes(entry.value()) : null;
+        return entry.type() == DataType.STRING ? StringValue.bytes(entry.value()) : null;
     }
 
     private byte[] key(byte[] of) {

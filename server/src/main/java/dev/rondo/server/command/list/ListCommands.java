@@ -265,7 +265,7 @@ public final class ListCommands {
             long kept = elements(from, fromHead(stop, size), size);
             if (kept == size) {
                 call.touched(entry);
-                call.event(EventClass.LIST, "ltrim", entry.key());
+                call.event(EventClass.LIST, "ltrim", entry);
             } else {
                 list.removeLast(kept == 0 ? size : size - from - kept, call.limits());
                 list.removeFirst(kept == 0 ? 0 : from, call.limits());

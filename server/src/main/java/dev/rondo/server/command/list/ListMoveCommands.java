@@ -107,7 +107,7 @@ public final class ListMoveCommands {
             ListCommands.remove(call, list, 1, move.fromLeft);
             ListCommands.add(call, list, element, move.toLeft);
             call.changed(source, EventClass.LIST, ListCommands.pushed(move.toLeft));
-            call.event(EventClass.LIST, ListCommands.popped(move.fromLeft), source.key());
+            call.event(EventClass.LIST, ListCommands.popped(move.fromLeft), source);
         } else {
             Entry present = target == null ? call.writeOrAdd(to, ListValue.class, ListValue::new) : target;
             ListCommands.add(call, (ListValue) present.value(), element, move.toLeft);

@@ -171,7 +171,7 @@ public final class SetCommands {
         Entry entry = call.write(call.argument(1), SetValue.class);
         List<byte[]> members = entry == null ? List.of() : ((SetValue) entry.value()).sample(count, call.random());
         if (entry != null && members.size() == ((SetValue) entry.value()).size()) {
-            call.event(EventClass.SET, "spop", entry.key());
+            call.event(EventClass.SET, "spop", entry);
             call.delete(entry.key());
             call.propagate(KeyExpiry.DEL, entry.key());
         } else if (entry != null && !members.isEmpty()) {

@@ -53,7 +53,7 @@ final class Claims {
         this.call = call;
         this.entry = entry;
         this.group = group;
-        call.slotOf(entry.key()).changing(entry);
+        call.slotOf(entry).changing(entry);
     }
 
     /**
@@ -65,7 +65,7 @@ final class Claims {
         StreamConsumer present = group.consumer(name);
         if (present == null) {
             isNewConsumer = true;
-            call.event(EventClass.STREAM, StreamGroupCommands.CONSUMER_CREATED, entry.key());
+            call.event(EventClass.STREAM, StreamGroupCommands.CONSUMER_CREATED, entry);
             return group.addConsumer(name, call.nowMs());
         }
         present.seen(call.nowMs());
@@ -141,6 +141,6 @@ final class Claims {
 
     private void propagate(byte[]... effect) {
         isChanged = true;
-        call.propagate(call.slotOf(entry.key()), effect);
+        call.propagate(call.slotOf(entry), effect);
     }
 }

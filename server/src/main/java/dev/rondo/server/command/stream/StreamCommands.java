@@ -197,7 +197,7 @@ public final class StreamCommands {
             stream.maxDeletedId(maxDeletedId);
         }
         call.changedQuietly(entry);
-        call.event(EventClass.STREAM, "xsetid", entry.key());
+        call.event(EventClass.STREAM, "xsetid", entry);
         call.reply().ok();
     }
 

@@ -147,7 +147,7 @@ public final class StreamGroupCommands {
 
     private static void changed(Call call, Entry entry, String event) {
         call.changedQuietly(entry);
-        call.event(EventClass.STREAM, event, entry.key());
+        call.event(EventClass.STREAM, event, entry);
     }
 
     private static void create(Call call) {
@@ -197,7 +197,7 @@ public final class StreamGroupCommands {
         boolean removed = StreamCommands.valueOf(entry).removeGroup(call.argument(3));
         if (removed) {
             changed(call, entry, "xgroup-destroy");
-            call.slotOf(entry.key()).touchQueue(entry.key());
+            call.slotOf(entry).touchQueue(entry.key());
         }
         call.reply().integer(removed ? 1 : 0);
     }

@@ -10,6 +10,7 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.command.string.ValueCondition.Comparison;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.StringValue;
 import java.util.List;
 
@@ -65,7 +66,7 @@ public final class ComparisonCommands {
 
     /** Redis checks the name of the condition only if the key has a string. */
     private static ValueCondition delExCondition(Call call, Entry entry) {
-        if (!StringValue.isString(entry.value())) {
+        if (entry.type() != DataType.STRING) {
             throw new CommandException("ERR Key should be of string type if conditions are specified");
         }
         Comparison comparison = Comparison.named(call.argument(2));

@@ -78,7 +78,7 @@ public final class HyperLogLogCommands {
 
     /** Stores the string in the encoding that can be changed in place. Nobody is notified. */
     private static void store(Call call, Entry entry, HyperLogLog sketch) {
-        call.slotOf(entry.key()).setValue(entry, sketch.string());
+        call.slotOf(entry).setValue(entry, sketch.string());
     }
 
     private static long maxSparseBytes(Call call) {
@@ -147,7 +147,7 @@ public final class HyperLogLogCommands {
      */
     private static long count(Call call, Entry entry) {
         HyperLogLog sketch = of(entry);
-        boolean mayWrite = call.isApplying() || call.slotOf(entry.key()).isPrimary();
+        boolean mayWrite = call.isApplying() || call.slotOf(entry).isPrimary();
         if (mayWrite) {
             store(call, entry, sketch);
         }

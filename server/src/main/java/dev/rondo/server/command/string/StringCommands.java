@@ -13,6 +13,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.StringValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +90,7 @@ public final class StringCommands {
     }
 
     private static void get(Call call) {
-        reply(call.reply(), call.readString(call.argument(1)));
+        replyWithValue(call.reply(), call.read(call.argument(1)));
     }
 
     /** SET returns the value of the key only with the option GET, and needs it also for a condition. */
@@ -122,7 +123,7 @@ public final class StringCommands {
 
     private static void expireAt(Call call, Entry entry, long atMs) {
         call.expireAt(entry, atMs);
-        call.event(EventClass.GENERIC, "expire", entry.key());
+        call.event(EventClass.GENERIC, "expire", entry);
     }
 
     private static void setWithOptions(Call call, StringOptions options) {
@@ -132,7 +133,7 @@ public final class StringCommands {
         Entry present = options.get() ? call.read(key) : call.write(key);
         boolean allowed = options.allow(present);
         if (options.get()) {
-            reply(call.reply(), present == null ? null : Call.stringOf(present));
+            replyWithValue(call.reply(), present);
         }
         if (!allowed) {
             if (!options.get()) {
@@ -180,7 +181,7 @@ public final class StringCommands {
         byte[] key = call.argument(1);
         byte[] value = call.argument(2);
         Entry present = call.read(key);
-        reply(call.reply(), present == null ? null : Call.stringOf(present));
+        replyWithValue(call.reply(), present);
         call.set(key, present, StringValue.of(value), false);
         call.event(EventClass.STRING, "set", key);
         call.propagate(SET, key, value);
@@ -221,8 +222,7 @@ public final class StringCommands {
         reply.array(call.count() - 1);
         for (int i = 1; i < call.count(); i++) {
             Entry entry = call.read(call.argument(i));
-            boolean string = entry != null && StringValue.isString(entry.value());
-            reply(reply, string ? entry.value() : null);
+            replyWithValue(reply, entry != null && entry.type() == DataType.STRING ? entry : null);
         }
     }
 
@@ -256,6 +256,15 @@ public final class StringCommands {
     private static void setPairs(Call call) {
         for (int i = 1; i < call.count(); i += 2) {
             set(call, call.argument(i), call.argument(i + 1));
+        }
+    }
+
+    /** Replies with the value of an entry, which must be a string. */
+    private static void replyWithValue(ReplyWriter reply, @Nullable Entry entry) {
+        if (entry != null && entry.isPackedString()) {
+            reply.bulk(entry.array(), entry.keyEnd(), entry.array().length - entry.keyEnd());
+        } else {
+            reply(reply, entry == null ? null : Call.stringOf(entry));
         }
     }
 

@@ -12,6 +12,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.type.CommonSubsequence;
+import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.StringValue.RawString;
 import java.util.List;
@@ -180,7 +181,7 @@ public final class StringPartCommands {
         if (entry == null) {
             return EMPTY;
         }
-        if (!StringValue.isString(entry.value())) {
+        if (entry.type() != DataType.STRING) {
             throw new CommandException("ERR The specified keys must contain string values");
         }
         return StringValue.bytes(entry.value());

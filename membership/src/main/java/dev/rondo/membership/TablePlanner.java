@@ -124,11 +124,14 @@ public final class TablePlanner {
         boolean begins = succession.isBorn(slot, primaries);
         born.set(slot, begins);
         lost.set(slot, primaries.length == 0 && !begins);
+        if (primaries.length <= 1) {
+            return primaries.length == 1 ? primaries[0] : NOBODY;
+        }
         int returned = returnedPrimary(slot, primaries);
-        if (primaries.length > 1 && returned == NOBODY) {
+        if (returned == NOBODY) {
             candidates.put(slot, primaries);
         }
-        return primaries.length == 1 ? primaries[0] : returned;
+        return returned;
     }
 
     /**

@@ -48,6 +48,7 @@ import dev.rondo.server.keyspace.Expirer;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.ListenerSettings;
+import dev.rondo.server.net.Lull;
 import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.process.DataDirectory;
 import dev.rondo.server.process.HeapMeter;
@@ -318,7 +319,8 @@ public final class RondoServer implements AutoCloseable {
             of.replication().publish(ClusterMessages.library(news));
             logLibrary(news, news.version());
         });
-        of.replication().limitCopies(new SpareTimeRate(() -> config.get(Config.COPY_RATE), of::urgentForNs));
+        Lull lull = new Lull(node.get().network().reads::sum, System::nanoTime);
+        of.replication().limitCopies(new SpareTimeRate(() -> config.get(Config.COPY_RATE), of::urgentForNs, lull));
         new ClusterInfo(
                         of,
                         node.get().databases().get(0),

@@ -130,7 +130,11 @@ final class Copies {
     }
 
     private void count() {
-        size = byPeer.values().stream().mapToInt(CopyQueue::size).sum();
+        int sum = 0;
+        for (CopyQueue queue : byPeer.values()) {
+            sum += queue.size();
+        }
+        size = sum;
     }
 
     /** The number of copies that are queued or under way. */
@@ -163,8 +167,7 @@ final class Copies {
 
     /** Sends the next part of the first copy that waits neither for the slot table nor for the end of a script. */
     private boolean step(CopyQueue queue) {
-        long nowNs = settings.nanoTime().getAsLong();
-        Copy copy = queue.first(each -> each.isDue(nowNs));
+        Copy copy = queue.firstDue(settings.nanoTime().getAsLong());
         if (copy == null) {
             return false;
         }

@@ -3,7 +3,6 @@ package dev.rondo.server.replication;
 import dev.rondo.server.keyspace.Slot;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +10,19 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class CopyQueue {
+    /** A queue of up to this length is searched at every call. */
+    private static final int SHORT = 256;
+    /** The pause after a longer queue was searched in vain, for each of its copies: 20 times as long as the search. */
+    private static final long PAUSE_PER_COPY_NS = 2_000;
+
     private final Map<Slot, Copy> awaited = new LinkedHashMap<>();
     private final Map<Slot, Copy> others = new LinkedHashMap<>();
+    private boolean isPaused;
+    private long pausedUntilNs;
 
     /** Adds a copy behind the awaited ones, or behind the others. */
     void put(Copy copy, boolean isAwaited) {
+        isPaused = false;
         (isAwaited ? awaited : others).put(copy.slot, copy);
     }
 
@@ -28,17 +35,26 @@ final class CopyQueue {
         return awaited.size() + others.size();
     }
 
-    /** The first copy that is due; null if there is none. */
-    @Nullable Copy first(Predicate<Copy> isDue) {
-        Copy copy = first(awaited, isDue);
-        return copy == null ? first(others, isDue) : copy;
+    /**
+     * The first copy that {@linkplain Copy#isDue is due}; null if there is none. Thousands of requests can wait for a
+     * slot table. So after a long search in vain, the result is null for some milliseconds, or until a copy is added.
+     */
+    @Nullable Copy firstDue(long nowNs) {
+        if (isPaused && nowNs - pausedUntilNs < 0) {
+            return null;
+        }
+        Copy copy = firstDue(awaited, nowNs);
+        copy = copy == null ? firstDue(others, nowNs) : copy;
+        isPaused = copy == null && size() > SHORT;
+        pausedUntilNs = nowNs + size() * PAUSE_PER_COPY_NS;
+        return copy;
     }
 
     /** Moves those that are not due to the end. Otherwise each call would pass over all of them again. */
-    private static @Nullable Copy first(Map<Slot, Copy> copies, Predicate<Copy> isDue) {
+    private static @Nullable Copy firstDue(Map<Slot, Copy> copies, long nowNs) {
         for (int left = copies.size(); left > 0; left--) {
             Copy copy = copies.values().iterator().next();
-            if (isDue.test(copy)) {
+            if (copy.isDue(nowNs)) {
                 return copy;
             }
             copies.remove(copy.slot);

@@ -1,5 +1,6 @@
 package dev.rondo.server.replication;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -9,6 +10,9 @@ import java.util.function.LongSupplier;
  * including the event loops. While it is late, the rate falls by a fixed factor. Otherwise it grows by a fixed factor.
  * The purpose of the copies decides how late the thread may be, and how low the rate may fall. Confined to the sync
  * thread.
+ *
+ * <p>While the node has no clients to serve, there is no limit. The thread is late then too, but only because of the
+ * copies themselves.
  */
 public final class SpareTimeRate implements CopyRate {
     /** The purpose of the copies. It sets how late the thread may wake up, and the minimum rate. */
@@ -41,6 +45,7 @@ public final class SpareTimeRate implements CopyRate {
 
     private final LongSupplier configured;
     private final LongSupplier urgentForNs;
+    private final BooleanSupplier hasNoClients;
     private double bytesPerSecond = FIRST;
     private double meanLateNs;
     private long sleptNs;
@@ -50,8 +55,10 @@ public final class SpareTimeRate implements CopyRate {
      *
      * @param configured the operator's fixed rate in bytes per second; 0 if the node decides
      * @param urgentForNs how long the copies have been urgent; negative if they are not
+     * @param hasNoClients whether clients leave the node alone at present
      */
-    public SpareTimeRate(LongSupplier configured, LongSupplier urgentForNs) {
+    public SpareTimeRate(LongSupplier configured, LongSupplier urgentForNs, BooleanSupplier hasNoClients) {
+        this.hasNoClients = hasNoClients;
         this.configured = configured;
         this.urgentForNs = urgentForNs;
     }
@@ -59,7 +66,7 @@ public final class SpareTimeRate implements CopyRate {
     @Override
     public long getAsLong() {
         long wanted = configured.getAsLong();
-        return wanted > 0 ? wanted : (long) bytesPerSecond;
+        return wanted > 0 || hasNoClients.getAsBoolean() ? wanted : (long) bytesPerSecond;
     }
 
     @Override

@@ -11,7 +11,8 @@ final class SpareTimeRateTest {
 
     private final AtomicLong configured = new AtomicLong();
     private long urgentForNs = -1;
-    private final SpareTimeRate rate = new SpareTimeRate(configured::get, () -> urgentForNs);
+    private boolean hasNoClients;
+    private final SpareTimeRate rate = new SpareTimeRate(configured::get, () -> urgentForNs, () -> hasNoClients);
 
     private void sleep(int times, long lateNs) {
         for (int i = 0; i < times; i++) {
@@ -24,6 +25,17 @@ final class SpareTimeRateTest {
         configured.set(12_345);
         sleep(1000, 20 * MS);
         assertEquals(12_345, rate.getAsLong());
+        hasNoClients = true;
+        assertEquals(12_345, rate.getAsLong());
+    }
+
+    @Test
+    void withoutClientsThereIsNoLimit() {
+        sleep(1000, 20 * MS);
+        hasNoClients = true;
+        assertEquals(0, rate.getAsLong());
+        hasNoClients = false;
+        assertEquals((long) SpareTimeRate.Purpose.BALANCE.minBytesPerSecond, rate.getAsLong());
     }
 
     @Test

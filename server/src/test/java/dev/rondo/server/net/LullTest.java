@@ -1,0 +1,33 @@
+package dev.rondo.server.net;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+final class LullTest {
+    private long reads;
+    private long nowNs;
+    private final Lull lull = new Lull(() -> reads, () -> nowNs);
+
+    private boolean after(long ns, long moreReads) {
+        nowNs += ns;
+        reads += moreReads;
+        return lull.getAsBoolean();
+    }
+
+    @Test
+    void itBeginsAfterACalmPeriod() {
+        assertFalse(after(Lull.PERIOD_NS, 1000));
+        assertFalse(after(Lull.PERIOD_NS / 2, 0));
+        assertTrue(after(Lull.PERIOD_NS / 2, Lull.MAX_READS_PER_PERIOD));
+    }
+
+    @Test
+    void itEndsAsSoonAsClientsAreBack() {
+        assertTrue(after(Lull.PERIOD_NS, 0));
+        assertFalse(after(1, Lull.MAX_READS_PER_PERIOD + 1));
+        assertFalse(after(Lull.PERIOD_NS, 0));
+        assertTrue(after(Lull.PERIOD_NS, 0));
+    }
+}

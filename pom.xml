@@ -55,7 +55,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.74.0</palantir.version>
     <!-- How many classes of unit tests run side by side. Some of them mostly wait. -->
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
     <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</test.jvm>
   </properties>

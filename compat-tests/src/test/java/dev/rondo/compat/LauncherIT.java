@@ -86,7 +86,7 @@ class LauncherIT {
     @Test
     void chaosRunsInANetworkOfItsOwn() throws Exception {
         Result result = rondo(
-                Map.of(),
+                Map.of("RONDO_JAVA_OPTS", "-XX:TieredStopAtLevel=1"), // the run is too short for more compiling
                 "chaos",
                 "--minutes",
                 "0.1",

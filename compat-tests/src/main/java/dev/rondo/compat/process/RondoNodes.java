@@ -17,6 +17,7 @@ public final class RondoNodes {
     private static final List<String> JVM_FLAGS = List.of(
             "-Xmx384m",
             "-XX:+UseSerialGC",
+            "-XX:TLABSize=128k", // as the launcher does
             "-XX:TieredStopAtLevel=1",
             "-ea:dev.rondo...",
             "-XX:+PrintConcurrentLocks", // in thread dumps

@@ -13,11 +13,14 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that hear others but are not heard, and nodes that are heard but hear nobody. */
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT) // each test waits for timeouts, for about 20 s
 class OneWayLinksTest {
     private final LocalCluster cluster = new LocalCluster();
 

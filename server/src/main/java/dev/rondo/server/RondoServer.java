@@ -319,7 +319,8 @@ public final class RondoServer implements AutoCloseable {
             of.replication().publish(ClusterMessages.library(news));
             logLibrary(news, news.version());
         });
-        Lull lull = new Lull(node.get().network().reads::sum, System::nanoTime);
+        Lull lull = new Lull(
+                () -> node.get().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
         of.replication().limitCopies(new SpareTimeRate(() -> config.get(Config.COPY_RATE), of::urgentForNs, lull));
         new ClusterInfo(
                         of,

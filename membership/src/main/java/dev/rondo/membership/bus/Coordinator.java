@@ -40,7 +40,7 @@ final class Coordinator {
      * Minimum time between two plans while slots move, for each member. Reports then contain little but progress, and
      * the work for a table grows with the number of members.
      */
-    private static final long PROGRESS_PER_MEMBER_NS = 50_000_000;
+    private static final long PROGRESS_PER_MEMBER_NS = 100_000_000;
 
     private static final long MAX_PROGRESS_NS = 500_000_000;
     /** How long the view must be unchanged before a new cluster assigns its slots without one of its seeds. */

@@ -284,10 +284,10 @@ class CoordinatorTest {
         Coordinator coordinator = coordinatorOfMoves();
         List<Integer> moving = moving(coordinator.newest());
         handedOver(coordinator, moving.subList(0, 1), 1 * MS);
-        Coordinator.Step patient = coordinator.step(100 * MS);
+        Coordinator.Step patient = coordinator.step(250 * MS);
         assertNull(patient.publish());
         assertTrue(patient.waitNs() <= 50 * MS, "it looks again in time: " + patient.waitNs());
-        SlotTable next = published(coordinator.step(150 * MS));
+        SlotTable next = published(coordinator.step(300 * MS));
         assertEquals(c, next.primary(moving.get(0)));
         assertEquals(2, moving(next).size(), "another slot takes the place of the one that has moved");
     }

@@ -13,6 +13,7 @@ import dev.rondo.server.pubsub.KeyspaceEvents;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.type.DataType;
+import dev.rondo.server.type.HashTable;
 import dev.rondo.server.type.Limits;
 import dev.rondo.server.type.Value;
 import java.util.Objects;
@@ -53,6 +54,8 @@ public final class Call extends Invocation {
 
     private @Nullable Slot slot;
     private @Nullable Slot effectSlot;
+    private byte @Nullable [] hashedKey;
+    private int hash; // of hashedKey
     private boolean dirty;
     private boolean explicitEffects;
     private @Nullable Slot versionSlot;
@@ -97,6 +100,7 @@ public final class Call extends Invocation {
             @Nullable Client newClient, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
         askedBy(newClient, newKeyspace, newReply, newNowMs, isReplay);
         slot = null;
+        hashedKey = null;
         effectSlot = null;
         versionSlot = null;
         changes.clear();
@@ -128,6 +132,16 @@ public final class Call extends Invocation {
         dirty = false;
         explicitEffects = false;
         late = null;
+    }
+
+    /** Tells the {@link HashTable#hash} of a key that the next command will use. */
+    public void hashed(byte[] key, int itsHash) {
+        hashedKey = key;
+        hash = itsHash;
+    }
+
+    private int hashOf(byte[] key) {
+        return key == hashedKey ? hash : HashTable.hash(key);
     }
 
     /**
@@ -359,7 +373,7 @@ public final class Call extends Invocation {
 
     /** Like {@link #peek(byte[])}, but in the given slot, which must be locked. It can belong to any database. */
     public @Nullable Entry peek(Slot home, byte[] key) {
-        Entry entry = home.find(key);
+        Entry entry = home.find(key, hashOf(key));
         if (entry == null || isApplying()) {
             return entry;
         }
@@ -462,7 +476,7 @@ public final class Call extends Invocation {
     }
 
     private Entry add(Slot home, byte[] key, Object value) {
-        Entry entry = home.add(key, value);
+        Entry entry = home.add(key, hashOf(key), value);
         databases().memory().isNew(entry, nowMs());
         event(EventClass.NEW, "new", home, key);
         return entry;

@@ -18,6 +18,7 @@ import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.disk.Storage;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
@@ -26,6 +27,7 @@ import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
+import dev.rondo.server.type.HashTable;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
@@ -394,7 +396,11 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     }
 
     private void runInSlot(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        Slot slot = call.keyspace().slotOf(arguments[1]);
+        byte[] key = arguments[1];
+        int place = prefetcher.placeOf(key);
+        boolean isKnown = place != Prefetcher.NOWHERE;
+        Slot slot = call.keyspace().slot(isKnown ? prefetcher.slotAt(place) : KeySlot.of(key));
+        call.hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
         slot.lock();
         try {
             if (admission.admit(client, spec, slot, arguments, reply) == Verdict.RUNS) {

@@ -144,18 +144,28 @@ public final class Entry extends HashTable.Node<Entry> {
         }
     }
 
-    /** Reads each cache line of the key, and of the first {@code most} bytes of a string. Requires no lock. */
-    int load(int most) {
-        return load(bytes, most) + (value instanceof byte[] string ? load(string, most) : 0);
+    /** Reads the first and the last field of this object, for {@link Prefetcher}. Requires no lock. */
+    int load() {
+        return hash() + useMark;
     }
 
-    private static int load(byte[] array, int most) {
-        int end = Math.min(array.length, most);
-        int sum = end == 0 ? 0 : array[end - 1];
-        for (int at = 0; at < end; at += CACHE_LINE_BYTES) {
-            sum += array[at];
+    /** The same for the key and the start of the value. */
+    int loadParts() {
+        return load(bytes) + (value instanceof byte[] string ? load(string) : 0);
+    }
+
+    /**
+     * Reads four cache lines, without a branch that depends on their bytes. The processor detects a longer read itself.
+     */
+    private static int load(byte @Nullable [] array) {
+        if (array == null || array.length == 0) { // without the lock, a new entry can look unfinished
+            return 0;
         }
-        return sum;
+        int last = array.length - 1;
+        return array[Math.min(last, CACHE_LINE_BYTES)]
+                + array[Math.min(last, 2 * CACHE_LINE_BYTES)]
+                + array[Math.min(last, 3 * CACHE_LINE_BYTES)]
+                + array[0];
     }
 
     // ---- the rest ----

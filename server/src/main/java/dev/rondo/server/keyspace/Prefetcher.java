@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.HashTable;
 import org.jspecify.annotations.Nullable;
 
@@ -8,48 +9,159 @@ import org.jspecify.annotations.Nullable;
  * for memory. If many keys are followed side by side, these waits overlap, and the commands find their data in the
  * cache (group prefetching: Chen et al., "Improving Hash Join Performance through Prefetching", ICDE 2004).
  *
+ * <p>Each loop does one step for all keys. Loading and comparing are separate loops. Otherwise the processor would
+ * often guess a branch wrong, and then wait for one key after the other.
+ *
  * <p>It reads without any lock, so what it reads may be outdated. No decision depends on it. Confined to one thread.
  */
 public final class Prefetcher {
     /** Minimum number of keys. With fewer, the waits overlap too little to pay for the walk. */
     public static final int MIN_KEYS = 4;
-
-    /** Maximum number of bytes to load from a value. After these, the processor itself detects the sequential read. */
-    private static final int MAX_VALUE_BYTES = 256;
+    /** What {@link #placeOf} returns for a key that was not fetched. */
+    public static final int NOWHERE = -1;
 
     /** Maximum number of keys at a time. A core can't wait for more memory accesses at once. */
-    private static final int MAX_KEYS = 32;
+    public static final int MAX_KEYS = 32;
+    /** A longer argument is probably not a key. */
+    public static final int MAX_KEY_BYTES = 256;
+    /** The index of the first key in a request that runs a script. */
+    private static final int KEYS_OF_SCRIPT = 3;
+    /** Maximum number of entries to load from one chain of a table. */
+    private static final int MAX_CHAIN = 4;
 
-    private final Slot[] slots = new Slot[MAX_KEYS];
+    private final byte[] @Nullable [] keys = new byte[MAX_KEYS][];
+    private final int[] slots = new int[MAX_KEYS];
     private final int[] hashes = new int[MAX_KEYS];
     private final @Nullable Entry[] entries = new Entry[MAX_KEYS];
+    private final int[] searching = new int[MAX_KEYS]; // the places of the keys whose entries are not found yet
+    private int size;
+    private int next; // the place of the key that is probably used next
     private int seen; // keeps the compiler from removing the reads as useless
 
-    /**
-     * Loads the data of the first arguments of {@code count} requests. In most commands these are keys. Each loop does
-     * one step for all keys, because the processor overlaps only the waits of few instructions.
-     */
+    /** Loads the data of one argument of each of {@code count} requests, which is the first key in most commands. */
     public void fetch(Keyspace keyspace, byte[][] @Nullable [] requests, int count) {
-        int keys = 0;
-        for (int i = 0; i < count && keys < MAX_KEYS; i++) {
+        clear();
+        for (int i = 0; i < count; i++) {
             byte[][] request = requests[i];
-            if (request.length > 1) {
-                slots[keys] = keyspace.slotOf(request[1]);
-                hashes[keys++] = HashTable.hash(request[1]);
+            int first = request.length > KEYS_OF_SCRIPT && runsScript(request[0]) ? KEYS_OF_SCRIPT : 1;
+            if (request.length > first && request[first].length <= MAX_KEY_BYTES) {
+                add(request[first], KeySlot.of(request[first]));
             }
         }
-        for (int i = 0; i < keys; i++) {
-            entries[i] = slots[i].glance(hashes[i]);
+        fetch(keyspace);
+    }
+
+    /** Whether the name begins like EVAL or FCALL. No other command does. */
+    private static boolean runsScript(byte[] name) {
+        return name.length > 1
+                && (Ascii.lower(name[0]) == 'e' && Ascii.lower(name[1]) == 'v'
+                        || Ascii.lower(name[0]) == 'f' && Ascii.lower(name[1]) == 'c');
+    }
+
+    /** Forgets all keys. */
+    public void clear() {
+        size = 0;
+        next = 0;
+    }
+
+    /** Adds a key for {@link #fetch(Keyspace)}, unless there are {@link #MAX_KEYS} already. */
+    public void add(byte[] key, int slot) {
+        if (size < MAX_KEYS) {
+            keys[size] = key;
+            slots[size] = slot;
+            hashes[size++] = HashTable.hash(key);
         }
+    }
+
+    /** Loads the data of the keys that were added. */
+    public void fetch(Keyspace keyspace) {
+        loadSlots(keyspace);
+        findEntries(keyspace);
+        loadValues();
+    }
+
+    private void loadSlots(Keyspace keyspace) {
         int sum = 0;
-        for (int i = 0; i < keys; i++) {
+        for (int i = 0; i < size; i++) {
+            sum += keyspace.slot(slots[i]).load();
+        }
+        for (int i = 0; i < size; i++) {
+            sum += keyspace.slot(slots[i]).loadParts();
+        }
+        for (int i = 0; i < size; i++) {
+            sum += keyspace.slot(slots[i]).loadBucket(hashes[i]);
+        }
+        seen += sum;
+    }
+
+    private void findEntries(Keyspace keyspace) {
+        for (int i = 0; i < size; i++) {
+            entries[i] = keyspace.slot(slots[i]).glance(hashes[i]);
+            searching[i] = i;
+        }
+        int left = size;
+        for (int step = 0; step < MAX_CHAIN && left > 0; step++) {
+            int sum = 0;
+            for (int i = 0; i < left; i++) {
+                Entry entry = entries[searching[i]];
+                sum += entry == null ? 0 : entry.load();
+            }
+            seen += sum;
+            left = followChains(left);
+        }
+    }
+
+    /** Moves on from the loaded entries that have other keys. Returns the number of keys for which it did. */
+    private int followChains(int count) {
+        int left = 0;
+        for (int i = 0; i < count; i++) {
+            int place = searching[i];
+            Entry entry = entries[place];
+            if (entry != null && entry.hash() != hashes[place]) {
+                entries[place] = HashTable.glanceAfter(entry);
+                searching[left++] = place;
+            }
+        }
+        return left;
+    }
+
+    private void loadValues() {
+        int sum = 0;
+        for (int i = 0; i < size; i++) {
             Entry entry = entries[i];
             if (entry != null) {
-                sum += entry.load(MAX_VALUE_BYTES);
+                sum += entry.loadParts();
                 entries[i] = null;
             }
         }
         seen += sum;
+    }
+
+    /**
+     * Finds this very array among the keys of the last {@link #fetch}, so that its slot and hash need not be computed
+     * again. Keys must be asked for in the order of their requests.
+     *
+     * @return the argument for {@link #slotAt} and {@link #hashAt}, or {@link #NOWHERE}
+     */
+    public int placeOf(byte[] key) {
+        for (int place = next; place < size; place++) {
+            if (keys[place] == key) {
+                next = place + 1;
+                return place;
+            }
+        }
+        size = 0; // this batch is over, or has other requests than expected
+        return NOWHERE;
+    }
+
+    /** {@link KeySlot#of} the key. */
+    public int slotAt(int place) {
+        return slots[place];
+    }
+
+    /** The {@link HashTable#hash} of the key. */
+    public int hashAt(int place) {
+        return hashes[place];
     }
 
     /** A value without a meaning that depends on everything that was read. */

@@ -375,24 +375,49 @@ public final class Slot {
         return entries.size() == 0 ? null : entries.find(key, HashTable.hash(key));
     }
 
-    /**
-     * The entry that {@link #find} probably reads first; null if another node serves the slot. Reads without the lock,
-     * so nothing may depend on the result.
-     */
-    @Nullable Entry glance(int hash) {
-        return role != Role.PRIMARY || lock.isLocked() ? null : entries.glance(hash);
+    /** As {@link #find(byte[])}, if the {@link HashTable#hash} of the key is known. */
+    public @Nullable Entry find(byte[] key, int hash) {
+        return entries.find(key, hash);
+    }
+
+    /** Reads the first, a middle and the last field of this object, for {@link Prefetcher}. Requires no lock. */
+    int load() {
+        return (int) sequence + (role == null ? 1 : 0) + (notes == null ? 1 : 0);
+    }
+
+    /** The same for the lock and the table. */
+    int loadParts() {
+        return (lock.isLocked() ? 1 : 0) + entries.size();
+    }
+
+    /** The same for the bucket of a key. */
+    int loadBucket(int hash) {
+        return entries.loadBucket(hash);
     }
 
     /**
-     * Adds an entry for a key that is not present. Takes ownership of the array and of the value. A collection may be
+     * The entry that {@link #find} probably reads first; null if another thread uses the slot. Reads without the lock,
+     * so nothing may depend on the result.
+     */
+    @Nullable Entry glance(int hash) {
+        return lock.isLocked() ? null : entries.glance(hash);
+    }
+
+    /**
+     * Adds an entry for a key that is not present. Takes ownership of the value. A collection may be
      * changed in place until the slot is unlocked.
      */
     public Entry add(byte[] key, Object value) {
+        return add(key, HashTable.hash(key), value);
+    }
+
+    /** As {@link #add(byte[], Object)}, if the {@link HashTable#hash} of the key is known. */
+    public Entry add(byte[] key, int hash, Object value) {
         assert isLockedByMe();
         for (Image image : images) {
             image.adding(key);
         }
-        Entry entry = new Entry(key, HashTable.hash(key), value);
+        Entry entry = new Entry(key, hash, value);
         entries.add(entry);
         contents.keys.add(index);
         noteValue(entry, 0);
@@ -462,7 +487,11 @@ public final class Slot {
             Entry entry = changed.get(i);
             if (entries.contains(entry)) {
                 long before = Footprint.accounted(entry);
-                entry.pack();
+                try {
+                    entry.pack();
+                } catch (OutOfMemoryError e) { // the change is committed, and the entry is valid as it is
+                    return;
+                }
                 resized(Footprint.accounted(entry) - before);
             }
         }

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connection of one client. It decodes requests, passes them to the {@link RequestHandler} one after the other and
- * sends the replies in order, with one flush per read. It stops reading while a request is suspended, and while the
- * client does not take its replies. So memory stays bounded on both sides.
+ * sends the replies in order, when {@link Flushes} decides. It stops reading while a request is
+ * suspended, and while the client does not take its replies. So memory stays bounded on both sides.
  *
  * <p>Confined to its event loop, apart from {@link #resume}, {@link #push}, {@link #close} and the getters, which any
  * thread may call.
@@ -45,6 +45,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private static final byte[] NOTHING = {};
     /** Size at which the replies of a batch are handed to the socket, even if the batch goes on. */
     private static final int SPILL_BYTES = 64 * 1024;
+    /**
+     * Maximum size of replies that go to the socket in one piece. The last reply usually goes beyond {@link
+     * #SPILL_BYTES}.
+     */
+    private static final int MAX_DIRECT_BYTES = 2 * SPILL_BYTES;
     /** Maximum number of chunks of held output in a row. Then it is the turn of other clients. */
     private static final int CHUNKS_AT_ONCE = 4;
 
@@ -206,8 +211,23 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        flush();
-        updateReading();
+        if (usesTls) { // Netty closes a TLS channel right after this call if the client has closed its side
+            finishRead();
+        } else {
+            worker.flushes.add(this);
+        }
+    }
+
+    /** Sends the replies to what was read, and reads on if the client takes them. */
+    void finishRead() {
+        try {
+            if (isOpen()) {
+                flush();
+                updateReading();
+            }
+        } catch (RuntimeException | Error e) { // the caller goes on with other connections
+            exceptionCaught(context, e);
+        }
     }
 
     private void process(byte[] input, int limit) {
@@ -224,6 +244,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             boolean resumeRun = !closing;
             while (resumeRun && batch.fill(decoder, input, limit)) {
                 worker.handler.upcoming(this, batch.requests(), batch.size());
+                worker.flushes.willAnswer(batch.size());
                 resumeRun = answer(batch, reply);
             }
         } catch (ProtocolException e) {
@@ -281,7 +302,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             releaseHeld();
         } else if (reply.size() == 0) {
             return;
-        } else if (reply.size() <= SPILL_BYTES && !reply.hasReferences() && held.isEmpty() && isKeepingUp()) {
+        } else if (reply.size() <= MAX_DIRECT_BYTES && !reply.hasReferences() && held.isEmpty() && isKeepingUp()) {
             write(reply.array(), reply.size());
         } else {
             reply.pieces().forEach(held::add);

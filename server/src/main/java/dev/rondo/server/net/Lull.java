@@ -9,31 +9,31 @@ import java.util.function.LongSupplier;
  */
 public final class Lull implements BooleanSupplier {
     static final long PERIOD_NS = 100_000_000;
-    static final long MAX_READS_PER_PERIOD = 20;
+    static final long MAX_WORK_PER_PERIOD = 20;
 
-    private final LongSupplier reads;
+    private final LongSupplier work;
     private final LongSupplier nanoTime;
     private long periodBeginNs;
-    private long readsBefore;
+    private long workBefore;
     private boolean wasCalm; // in the last period
 
-    /** @param reads returns how often the node has read from clients so far */
-    public Lull(LongSupplier reads, LongSupplier nanoTime) {
-        this.reads = reads;
+    /** @param work returns the number of reads from clients so far, plus that of their commands */
+    public Lull(LongSupplier work, LongSupplier nanoTime) {
+        this.work = work;
         this.nanoTime = nanoTime;
         this.periodBeginNs = nanoTime.getAsLong();
     }
 
-    /** Becomes true after a calm period, and false as soon as the present period has too many reads. */
+    /** Becomes true after a calm period, and false as soon as the present period has too much work. */
     @Override
     public boolean getAsBoolean() {
         long nowNs = nanoTime.getAsLong();
-        long readsNow = reads.getAsLong();
-        boolean isCalm = readsNow - readsBefore <= MAX_READS_PER_PERIOD;
+        long workNow = work.getAsLong();
+        boolean isCalm = workNow - workBefore <= MAX_WORK_PER_PERIOD;
         if (nowNs - periodBeginNs >= PERIOD_NS) {
             wasCalm = isCalm;
             periodBeginNs = nowNs;
-            readsBefore = readsNow;
+            workBefore = workNow;
         }
         return wasCalm && isCalm;
     }

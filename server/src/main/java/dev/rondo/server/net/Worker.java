@@ -7,6 +7,7 @@ final class Worker {
     final RequestHandler handler;
     final ReplyWriter reply = ReplyWriter.referring(64 * 1024);
     final RequestBatch batch = new RequestBatch();
+    final Flushes flushes = new Flushes();
     private byte[] input = new byte[64 * 1024];
 
     Worker(RequestHandler handler) {

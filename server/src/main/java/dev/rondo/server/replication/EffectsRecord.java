@@ -1,13 +1,19 @@
 package dev.rondo.server.replication;
 
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
+import java.util.List;
 
 /** The form of {@link RecordKind#EFFECTS} records. Stateless. */
 final class EffectsRecord {
+    /** After the slot: its sequence number, its version, the time, the number of commands, and the first one's age. */
+    private static final int NUMBERS_BEFORE_COMMAND = 5;
+
     private EffectsRecord() {}
 
     /** Starts a record with the present position of the (locked) slot. */
@@ -35,5 +41,40 @@ final class EffectsRecord {
             command[i] = record.bytes();
         }
         return command;
+    }
+
+    /**
+     * Loads the first key of each record of effects into the processor's caches. Consumes the readers, and
+     * ignores records of other kinds.
+     */
+    static void prefetch(List<RecordReader> records, Prefetcher prefetcher, Keyspace keyspace) {
+        if (records.size() < Prefetcher.MIN_KEYS) {
+            return;
+        }
+        prefetcher.clear();
+        try {
+            for (RecordReader record : records) {
+                if (record.kind() == RecordKind.EFFECTS) {
+                    addFirstKey(record, prefetcher);
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            return; // the damaged record is reported when its turn has come
+        }
+        prefetcher.fetch(keyspace);
+    }
+
+    private static void addFirstKey(RecordReader record, Prefetcher prefetcher) {
+        int slot = record.slot();
+        for (int i = 0; i < NUMBERS_BEFORE_COMMAND; i++) {
+            record.number();
+        }
+        if (record.number() > 1) {
+            record.bytesUpTo(0); // the name of the command
+            byte[] key = record.bytesUpTo(Prefetcher.MAX_KEY_BYTES);
+            if (key != null) {
+                prefetcher.add(key, slot);
+            }
+        }
     }
 }

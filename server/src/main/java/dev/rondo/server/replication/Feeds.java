@@ -9,8 +9,10 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +61,13 @@ final class Feeds {
         }
     }
 
-    static final Feed[] NONE = {};
+    private static final Feed[] NONE = {};
 
     private final SlotStates states;
+    /** Every write reads this. Unlike the states of all slots, it fits into the processor's cache. */
+    private final AtomicReferenceArray<Feed[]> bySlot =
+            new AtomicReferenceArray<>(Collections.nCopies(KeySlot.SLOTS, NONE).toArray(Feed[][]::new));
+
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
     private final Runnable completed;
@@ -117,7 +123,7 @@ final class Feeds {
 
     /** The slot's feeds. Any thread. Callers must not change the array. */
     Feed[] of(int slot) {
-        return states.of(slot).feeds;
+        return bySlot.get(slot);
     }
 
     @Nullable Feed find(int slot, PeerStream stream) {
@@ -140,7 +146,7 @@ final class Feeds {
         Feed[] grown = Arrays.copyOf(old, old.length + 1);
         Feed feed = new Feed(stream, copying, startedAt);
         grown[old.length] = feed;
-        states.of(slot).feeds = grown;
+        bySlot.set(slot, grown);
         if (!copying) {
             stream.await(feed.startedAt);
             if (feed.isComplete()) {
@@ -162,8 +168,9 @@ final class Feeds {
                     feed.ended = true;
                 }
             }
-            states.of(slot).feeds =
+            Feed[] rest =
                     Arrays.stream(feeds).filter(feed -> feed.stream != stream).toArray(Feed[]::new);
+            bySlot.set(slot, rest.length == 0 ? NONE : rest);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.replication;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.replication.stream.Messages;
@@ -70,7 +71,7 @@ final class Inbound {
     /** Handles a STREAM message. */
     void received(NodeId from, byte[] message, int offset, int length) {
         long streamId = Messages.streamId(message, offset);
-        StreamReader reader = readers.computeIfAbsent(from, id -> new StreamReader());
+        StreamReader reader = readers.computeIfAbsent(from, id -> newReader());
         if (reader.isRefused(streamId)) {
             send(from, Messages.streamRefused(streamId)); // the first refusal may be lost
             return;
@@ -101,6 +102,11 @@ final class Inbound {
             return;
         }
         send(from, reader.acknowledgement());
+    }
+
+    private StreamReader newReader() {
+        Prefetcher prefetcher = new Prefetcher();
+        return new StreamReader(records -> EffectsRecord.prefetch(records, prefetcher, states.keyspace()));
     }
 
     /** Notes that a part of a copy is arriving, if that is the kind of the incomplete record. */

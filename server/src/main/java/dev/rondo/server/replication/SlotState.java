@@ -112,7 +112,6 @@ public final class SlotState {
     private volatile long servedSinceNs;
 
     // The nodes that copy from this node.
-    volatile Feeds.Feed[] feeds = Feeds.NONE;
     int writeGeneration; // grows whenever this node's writes as the primary may be lost
 
     // Handovers.

@@ -22,6 +22,10 @@ public final class SlotStates {
         all.forEach(state -> states[state.slot().index()] = state);
     }
 
+    Keyspace keyspace() {
+        return keyspace;
+    }
+
     /** The states of all slots, in ascending order. */
     public List<SlotState> all() {
         return all;

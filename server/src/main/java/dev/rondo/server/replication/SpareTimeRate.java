@@ -71,8 +71,8 @@ public final class SpareTimeRate implements CopyRate {
 
     @Override
     public void slept(long wantedNs, long tookNs) {
-        if (tookNs < wantedNs) {
-            return; // it was woken early
+        if (tookNs < wantedNs || hasNoClients.getAsBoolean()) {
+            return; // it was woken early, or delayed by the copies alone
         }
         meanLateNs += (tookNs - wantedNs - meanLateNs) * WEIGHT;
         sleptNs += tookNs;

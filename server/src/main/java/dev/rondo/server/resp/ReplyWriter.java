@@ -396,6 +396,13 @@ public final class ReplyWriter {
         buffer[size++] = (byte) type;
         if (value >= 0 && value < 10) {
             buffer[size++] = (byte) ('0' + value);
+        } else if (value >= 10 && value < 1000) { // most lengths
+            int number = (int) value;
+            if (number >= 100) {
+                buffer[size++] = (byte) ('0' + number / 100);
+            }
+            buffer[size++] = (byte) ('0' + number / 10 % 10);
+            buffer[size++] = (byte) ('0' + number % 10);
         } else {
             size = Ascii.write(value, buffer, size);
         }

@@ -22,6 +22,9 @@ public final class RequestDecoder {
     private static final int FIRST_ARRAY_ARGUMENTS = 1024;
     private static final int FIRST_BULK_BYTES = 32 * 1024;
     private static final int ARRAY_OVERHEAD_BYTES = 24;
+    private static final int MAX_USUAL_ARGUMENTS = 64;
+    private static final int MAX_USUAL_DIGITS = 5;
+    private static final int MAX_NAME_BYTES = 32;
     private static final int NONE = -1;
     private static final byte[] EMPTY = {};
 
@@ -30,6 +33,8 @@ public final class RequestDecoder {
     private boolean authenticated = true;
 
     private int position;
+    private int scanned; // how far usualRequest has come
+    private byte[] lastName = EMPTY;
     private byte[] @Nullable [] arguments;
     private int expectedArguments;
     private int argumentCount;
@@ -99,7 +104,7 @@ public final class RequestDecoder {
 
     /**
      * Returns the next complete request in {@code input[position..limit)}, or null if more bytes are needed. The array
-     * has exactly as many elements as the request has arguments.
+     * has exactly as many elements as the request has arguments. These must not be changed: requests may share them.
      *
      * @throws ProtocolException if the bytes can't be a request; the connection must be closed
      */
@@ -113,6 +118,10 @@ public final class RequestDecoder {
                     }
                     continue;
                 }
+                byte[][] whole = authenticated ? usualRequest(input, limit) : null;
+                if (whole != null) {
+                    return whole;
+                }
                 if (!arrayHeader(input, limit)) {
                     return null;
                 }
@@ -123,6 +132,69 @@ public final class RequestDecoder {
             }
         }
         return null;
+    }
+
+    /**
+     * Decodes a small, complete and well-formed request in one pass. Most requests are like this. For any other one, it
+     * consumes nothing and returns null.
+     */
+    private byte @Nullable [][] usualRequest(byte[] input, int limit) {
+        int count = usualNumber(input, position + 1, limit);
+        if (count <= 0 || count > MAX_USUAL_ARGUMENTS) {
+            return null;
+        }
+        byte[][] request = new byte[count][];
+        long bytes = 0;
+        for (int i = 0; i < count; i++) {
+            int at = scanned;
+            int length = at < limit && input[at] == '$' ? usualNumber(input, at + 1, limit) : NONE;
+            bytes += length + ARRAY_OVERHEAD_BYTES;
+            if (length == NONE || length > limit - scanned - 2 || length > maxBulkBytes || bytes > maxRequestBytes) {
+                return null;
+            }
+            request[i] = i == 0 ? name(input, scanned, length) : copy(input, scanned, length);
+            scanned += length + 2;
+        }
+        position = scanned;
+        return request;
+    }
+
+    /**
+     * Reads a line with a canonical number of few digits, and sets {@link #scanned} to the end of the line. Returns
+     * {@link #NONE} for anything else.
+     */
+    private int usualNumber(byte[] input, int from, int limit) {
+        int number = 0;
+        int at = from;
+        for (int end = Math.min(limit - 2, from + MAX_USUAL_DIGITS); at < end; ) {
+            int digit = input[at++] - '0';
+            if (digit < 0 || digit > 9) {
+                break;
+            }
+            number = 10 * number + digit;
+            if (input[at] == '\r') {
+                scanned = at + 2;
+                return number;
+            } else if (number == 0) { // a leading zero
+                break;
+            }
+        }
+        return NONE;
+    }
+
+    private static byte[] copy(byte[] input, int from, int length) {
+        return length == 0 ? EMPTY : Arrays.copyOfRange(input, from, from + length);
+    }
+
+    /** Returns the same array as for the last request, if the command has the same name. */
+    private byte[] name(byte[] input, int from, int length) {
+        byte[] last = lastName;
+        if (Arrays.equals(last, 0, last.length, input, from, from + length)) {
+            return last;
+        }
+        byte[] name = copy(input, from, length);
+        lastName = length <= MAX_NAME_BYTES ? name : EMPTY;
+        return name;
     }
 
     private byte[][] take() {
@@ -165,9 +237,9 @@ public final class RequestDecoder {
         int available = limit - position;
         if (bulk == null) {
             if (available >= bulkLength + 2) {
-                int end = position + bulkLength;
-                add(bulkLength == 0 ? EMPTY : Arrays.copyOfRange(input, position, end));
-                position = end + 2;
+                int from = position;
+                position += bulkLength + 2;
+                add(copy(input, from, bulkLength));
                 return true;
             }
             bulk = new byte[Math.min(bulkLength, Math.max(FIRST_BULK_BYTES, available))];

@@ -54,8 +54,11 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
     private static final int FIRST_BUCKETS = 4;
     private static final int BUCKETS_MOVED_PER_STEP = 4;
-    /** Maximum number of steps that {@link #glance} takes along a chain. */
-    private static final int GLANCED = 6;
+    /**
+     * A table of up to this many buckets is resized at once. Otherwise it could keep two arrays for ever, and search
+     * both.
+     */
+    private static final int BUCKETS_MOVED_AT_ONCE = 64;
     /**
      * Number of places in a chain from which {@link #random} draws. A sparse table, with at least {@link #SPARSE}
      * buckets per node, uses {@link #SPARSE_PLACES} instead. Both numbers are powers of two.
@@ -105,16 +108,22 @@ public final class HashTable<N extends HashTable.Node<N>> {
     }
 
     /**
-     * The node that {@link #find} probably returns. Reads without any lock, so it may miss the node or return another
-     * one.
+     * The node that {@link #find} probably compares first. Reads without any lock, so it may return another one or
+     * none.
      */
     public @Nullable N glance(int hash) {
         @Nullable N[] present = buckets;
-        N node = present.length == 0 ? null : present[hash & present.length - 1];
-        for (int steps = 0; node != null && node.hash != hash && steps < GLANCED; steps++) {
-            node = node.next;
-        }
-        return node;
+        return present == null || present.length == 0 ? null : present[hash & present.length - 1];
+    }
+
+    /** Reads the bucket of a key, but not its first node. The result has no meaning. Requires no lock. */
+    public int loadBucket(int hash) {
+        return glance(hash) == null ? 0 : 1;
+    }
+
+    /** The node that {@link #find} probably compares after this one. Reads without any lock, like {@link #glance}. */
+    public static <N extends Node<N>> @Nullable N glanceAfter(N node) {
+        return node.next;
     }
 
     private @Nullable N in(@Nullable N first, byte[] key, int hash) {
@@ -213,7 +222,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
         old = buckets;
         oldNext = 0;
         buckets = newBuckets(newLength);
-        if (old.length <= BUCKETS_MOVED_PER_STEP) {
+        while (old.length != 0 && old.length <= BUCKETS_MOVED_AT_ONCE) {
             moveSome();
         }
     }

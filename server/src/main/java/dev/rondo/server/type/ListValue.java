@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Indices count elements from the head, starting with 0. No method checks them.
  */
 public final class ListValue extends Value {
-    private static final int OBJECT_BYTES = 32;
+    private static final int OBJECT_BYTES = 40;
     private static final int LISTPACK_BYTES = 32 + 16;
     /** The number of nodes that are measured to estimate the memory of a long list. */
     private static final int SAMPLED_NODES = 16;
 
     private final ListNodes nodes;
     private boolean quicklist;
+    private long estimatedNodeBytes; // of all nodes
+    private int nodeCountAtEstimate; // 0 if the estimate is outdated
 
     public ListValue() {
         this(new ListNodes(), false);
@@ -220,6 +222,7 @@ public final class ListValue extends Value {
 
     /** Replaces the element at {@code index}. */
     public void set(long index, byte[] element, Limits limits) {
+        nodeCountAtEstimate = 0;
         prepareFor(element.length, 1, limits);
         int place = nodes.find(index);
         Listpack node = nodes.get(place);
@@ -295,6 +298,7 @@ public final class ListValue extends Value {
             removed += node.removeAll(element, most - removed, count < 0);
         }
         if (removed > 0) {
+            nodeCountAtEstimate = 0;
             nodes.compact((left, right) -> mayJoin(left, right, limits));
             shrank(limits);
         }
@@ -384,12 +388,30 @@ public final class ListValue extends Value {
 
     @Override
     public long footprintBytes() {
+        return footprintBytes(sampledNodeBytes());
+    }
+
+    /** Samples a long list only if nodes were added, removed or rewritten. Other changes are smaller than a node. */
+    @Override
+    protected long quickFootprintBytes() {
+        if (nodes.count() <= SAMPLED_NODES || nodes.count() != nodeCountAtEstimate) {
+            estimatedNodeBytes = sampledNodeBytes();
+            nodeCountAtEstimate = nodes.count();
+        }
+        return footprintBytes(estimatedNodeBytes);
+    }
+
+    private long footprintBytes(long ofNodes) {
+        return OBJECT_BYTES + nodes.footprintBytes() + ofNodes;
+    }
+
+    private long sampledNodeBytes() {
         int sampled = Math.min(SAMPLED_NODES, nodes.count());
         long bytes = 0;
         for (int i = 0; i < sampled; i++) {
             int place = (int) ((long) i * nodes.count() / sampled);
             bytes += LISTPACK_BYTES + nodes.get(place).allocatedBytes();
         }
-        return OBJECT_BYTES + nodes.footprintBytes() + (sampled == 0 ? 0 : bytes * nodes.count() / sampled);
+        return sampled == 0 ? 0 : bytes * nodes.count() / sampled;
     }
 }

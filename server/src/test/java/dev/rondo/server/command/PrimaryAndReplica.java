@@ -18,6 +18,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.type.HashValue;
+import dev.rondo.server.type.ListValue;
 import dev.rondo.server.type.SetValue;
 import dev.rondo.server.type.SortedSetValue;
 import dev.rondo.server.type.StringValue;
@@ -130,8 +131,10 @@ public final class PrimaryAndReplica {
         long[] sum = {0};
         slot.forEach(entry -> {
             sum[0] += Footprint.of(entry);
-            if (entry.value() instanceof StreamValue stream) { // whose groups are not looked at after every change
-                sum[0] += stream.accountedBytes() - stream.footprintBytes();
+            // Groups of streams and nodes of long lists are not looked at after every change.
+            if (entry.value() instanceof Value value
+                    && (value instanceof StreamValue || value instanceof ListValue list && list.nodes() > 16)) {
+                sum[0] += value.accountedBytes() - value.footprintBytes();
             }
         });
         assertEquals(sum[0], slot.bytes());

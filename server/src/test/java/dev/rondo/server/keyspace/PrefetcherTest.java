@@ -1,9 +1,14 @@
 package dev.rondo.server.keyspace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.type.HashTable;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PrefetcherTest {
@@ -26,12 +31,27 @@ class PrefetcherTest {
         slot.unlock();
     }
 
+    /** Whether what the prefetcher sees depends on the value of the key. */
+    private boolean readsValueOf(String key) {
+        Slot slot = keyspace.slotOf(Ascii.bytes(key));
+        Entry entry = slot.find(Ascii.bytes(key));
+        Set<Integer> seen = new HashSet<>();
+        for (String value : List.of("aaaaa", "bbbbb")) {
+            slot.lock();
+            slot.setValue(entry, Ascii.bytes(value));
+            slot.unlock();
+            Prefetcher fresh = new Prefetcher();
+            fresh.fetch(keyspace, new byte[][][] {request("GET", key)}, 1);
+            seen.add(fresh.seen());
+        }
+        return seen.size() > 1;
+    }
+
     @Test
     void itReadsTheValuesOfKeysThatAreThere() {
-        byte[] key = Ascii.bytes("key");
-        add(key, Ascii.bytes("value"));
-        prefetcher.fetch(keyspace, new byte[][][] {request("GET", "key")}, 1);
-        assertNotEquals(0, prefetcher.seen());
+        List<String> keys = List.of("{k}1", "{k}2", "{k}3", "{k}4"); // in four buckets, so chains are likely
+        keys.forEach(key -> add(Ascii.bytes(key), 1L));
+        keys.forEach(key -> assertTrue(readsValueOf(key), key));
     }
 
     @Test
@@ -53,8 +73,19 @@ class PrefetcherTest {
         Slot slot = keyspace.slotOf(key);
         add(key, Ascii.bytes("value"));
         slot.lock();
-        prefetcher.fetch(keyspace, new byte[][][] {request("GET", "key")}, 1);
+        assertFalse(readsValueOf("key"));
         slot.unlock();
-        assertEquals(0, prefetcher.seen());
+    }
+
+    @Test
+    void itKnowsTheSlotsAndHashesOfTheKeysInTheOrderOfTheirRequests() {
+        byte[][][] requests = {request("GET", "a"), request("PING"), request("MGET", "b", "c"), request("GET", "d")};
+        prefetcher.fetch(keyspace, requests, requests.length);
+        for (byte[] key : new byte[][] {requests[0][1], requests[3][1]}) {
+            int place = prefetcher.placeOf(key);
+            assertEquals(KeySlot.of(key), prefetcher.slotAt(place));
+            assertEquals(HashTable.hash(key), prefetcher.hashAt(place));
+        }
+        assertEquals(Prefetcher.NOWHERE, prefetcher.placeOf(Ascii.bytes("e")));
     }
 }

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 final class LullTest {
-    private long reads;
+    private long work;
     private long nowNs;
-    private final Lull lull = new Lull(() -> reads, () -> nowNs);
+    private final Lull lull = new Lull(() -> work, () -> nowNs);
 
-    private boolean after(long ns, long moreReads) {
+    private boolean after(long ns, long moreWork) {
         nowNs += ns;
-        reads += moreReads;
+        work += moreWork;
         return lull.getAsBoolean();
     }
 
@@ -20,13 +20,13 @@ final class LullTest {
     void itBeginsAfterACalmPeriod() {
         assertFalse(after(Lull.PERIOD_NS, 1000));
         assertFalse(after(Lull.PERIOD_NS / 2, 0));
-        assertTrue(after(Lull.PERIOD_NS / 2, Lull.MAX_READS_PER_PERIOD));
+        assertTrue(after(Lull.PERIOD_NS / 2, Lull.MAX_WORK_PER_PERIOD));
     }
 
     @Test
     void itEndsAsSoonAsClientsAreBack() {
         assertTrue(after(Lull.PERIOD_NS, 0));
-        assertFalse(after(1, Lull.MAX_READS_PER_PERIOD + 1));
+        assertFalse(after(1, Lull.MAX_WORK_PER_PERIOD + 1));
         assertFalse(after(Lull.PERIOD_NS, 0));
         assertTrue(after(Lull.PERIOD_NS, 0));
     }

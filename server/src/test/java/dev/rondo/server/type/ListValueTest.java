@@ -344,4 +344,23 @@ class ListValueTest {
         double perElement = (double) (list.footprintBytes() - own) / MANY;
         assertTrue(perElement < 4, perElement + " bytes");
     }
+
+    @Example
+    void theAccountOfALongListFollowsItsSize() {
+        ListValue list = new ListValue();
+        for (int i = 0; i < 20_000; i++) {
+            list.addLast(new byte[100], Limits.DEFAULT);
+            assertEquals(1, (double) list.account() / (double) list.footprintBytes(), 0.2);
+        }
+        list.removeFirst(15_000, Limits.DEFAULT);
+        assertEquals(list.footprintBytes(), list.account());
+
+        ListValue ofLargeElements = new ListValue();
+        for (int i = 0; i < 20; i++) {
+            ofLargeElements.addLast(new byte[10_000], Limits.DEFAULT);
+        }
+        ofLargeElements.account();
+        ofLargeElements.set(0, new byte[1_000_000], Limits.DEFAULT);
+        assertEquals(ofLargeElements.footprintBytes(), ofLargeElements.account());
+    }
 }

@@ -8,10 +8,12 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.type.SetAlgebra;
 import dev.rondo.server.type.SetValue;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,11 +64,13 @@ public final class SetAlgebraCommands {
                 .keys(2, -1, 1, "RO", "access");
     }
 
-    /** The sets of the keys {@code arguments[from..to)}, with null for a missing key. */
+    /** The sets of the keys {@code arguments[from..to)}, with null for a missing key. Equal keys get one object. */
     private static List<@Nullable SetValue> sets(Call call, int from, int to) {
         List<@Nullable SetValue> sets = new ArrayList<>();
+        IdentityHashMap<Entry, SetValue> known = new IdentityHashMap<>(2);
         for (int i = from; i < to; i++) {
-            sets.add(call.read(call.argument(i), SetValue.class));
+            Entry entry = call.read(call.argument(i));
+            sets.add(entry == null ? null : known.computeIfAbsent(entry, its -> Call.valueOf(its, SetValue.class)));
         }
         return sets;
     }

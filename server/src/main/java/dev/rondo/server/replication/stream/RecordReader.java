@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of one record that {@link RecordWriter} wrote. Confined to one thread. */
 public final class RecordReader {
@@ -81,6 +82,13 @@ public final class RecordReader {
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
         position += length;
         return value;
+    }
+
+    /** As {@link #bytes}, but skips a field of more than {@code maxLength} bytes and returns null. */
+    public byte @Nullable [] bytesUpTo(int maxLength) {
+        int length = length();
+        position += length;
+        return length > maxLength ? null : Arrays.copyOfRange(bytes, position - length, position);
     }
 
     private int length() {

@@ -1,7 +1,10 @@
 package dev.rondo.server.replication.stream;
 
+import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -15,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class StreamReader {
     private static final int LENGTH_BYTES = 4;
     private static final byte[] NOTHING = {};
+    /** An array of up to this size is used again for the next incomplete record. It has room for a chunk of a copy. */
+    private static final int MAX_KEPT_BYTES = 256 * 1024;
 
     private long streamId = -1;
     private long refusedId = -1;
@@ -36,6 +41,19 @@ public final class StreamReader {
     private final NavigableMap<Long, Waiting> waiting = new TreeMap<>(); // guarded by this
 
     private long recordEnd; // the stream's offset after the current record
+
+    private final Consumer<List<RecordReader>> preview;
+    private final List<RecordReader> upcoming = new ArrayList<>();
+
+    /** A reader without a preview. */
+    public StreamReader() {
+        this(records -> {});
+    }
+
+    /** @param preview sees groups of records shortly before they are passed on; it must not keep them */
+    public StreamReader(Consumer<List<RecordReader>> preview) {
+        this.preview = preview;
+    }
 
     /** Whether a message belongs to the stream that is being read. */
     public boolean isCurrent(long id) {
@@ -123,7 +141,8 @@ public final class StreamReader {
     }
 
     /**
-     * Reads a message, and passes on each record that is complete. Skips bytes that were read before.
+     * Reads a message, and passes on each record that is complete. A record is valid only during that call. Skips bytes
+     * that were read before.
      *
      * @throws IllegalArgumentException if the bytes are not valid
      */
@@ -160,7 +179,7 @@ public final class StreamReader {
             if (pendingSize == wanted()) {
                 byte[] record = pending;
                 int size = pendingSize;
-                pending = NOTHING;
+                pending = record.length <= MAX_KEPT_BYTES ? record : NOTHING;
                 pendingSize = 0;
                 records(record, 0, size, offset + at - from - size, records);
             }
@@ -180,7 +199,11 @@ public final class StreamReader {
 
     private int records(byte[] bytes, int from, int to, long begin, Consumer<RecordReader> records) {
         int at = from;
+        int previewed = from;
         while (to - at >= LENGTH_BYTES) {
+            if (at >= previewed) {
+                previewed = previewFrom(bytes, at, to);
+            }
             int length = length(bytes, at);
             if (length < 1) {
                 throw new IllegalArgumentException("record of " + length + " bytes");
@@ -192,6 +215,25 @@ public final class StreamReader {
             recordEnd = begin + at + length - from;
             records.accept(new RecordReader(bytes, at, at + length));
             at += length;
+        }
+        return at;
+    }
+
+    /** Shows the next complete records to {@link #preview}, and returns the position after them. */
+    private int previewFrom(byte[] bytes, int from, int to) {
+        int at = from;
+        while (to - at >= LENGTH_BYTES && upcoming.size() < Prefetcher.MAX_KEYS) {
+            int length = length(bytes, at);
+            if (length < 1 || to - at - LENGTH_BYTES < length) {
+                break;
+            }
+            at += LENGTH_BYTES + length;
+            upcoming.add(new RecordReader(bytes, at - length, at));
+        }
+        try {
+            preview.accept(upcoming);
+        } finally {
+            upcoming.clear();
         }
         return at;
     }

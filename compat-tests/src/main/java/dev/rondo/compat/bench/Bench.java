@@ -30,7 +30,15 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
-        subcommands = {TypesBench.class, DiskBench.class, RaftBench.class, GatewayBench.class, MemoryBench.class},
+        subcommands = {
+            TypesBench.class,
+            DiskBench.class,
+            RaftBench.class,
+            GatewayBench.class,
+            MemoryBench.class,
+            FillBench.class,
+            TailBench.class
+        },
         description = "Runs redis-benchmark against Redis and Rondo side by side.")
 public final class Bench implements Callable<Integer> {
     /** The servers to compare. */

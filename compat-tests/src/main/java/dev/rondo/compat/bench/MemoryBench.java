@@ -3,7 +3,6 @@ package dev.rondo.compat.bench;
 import dev.rondo.compat.process.RedisServers;
 import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.ServerProcess;
-import dev.rondo.compat.wire.RespConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,10 +37,10 @@ final class MemoryBench implements Callable<Integer> {
         LIST;
 
         List<String> command(int number) {
-            String key = padded("key:", number, 16);
+            String key = Pipelines.padded("key:", number, 16);
             return switch (this) {
-                case STRING -> List.of("SET", key, padded("value:", number, 100));
-                case EXPIRING -> List.of("SET", key, padded("value:", number, 100), "EX", "86400");
+                case STRING -> List.of("SET", key, Pipelines.padded("value:", number, 100));
+                case EXPIRING -> List.of("SET", key, Pipelines.padded("value:", number, 100), "EX", "86400");
                 case HASH -> collection("HSET", key, "field:");
                 case SET -> collection("SADD", key, "");
                 case ZSET -> collection("ZADD", key, "1");
@@ -56,14 +55,9 @@ final class MemoryBench implements Callable<Integer> {
                 if (!before.isEmpty()) {
                     words.add(before + i);
                 }
-                words.add(padded("member:", i, 10));
+                words.add(Pipelines.padded("member:", i, 10));
             }
             return words;
-        }
-
-        private static String padded(String start, int number, int length) {
-            String digits = Integer.toString(number);
-            return start + "0".repeat(length - start.length() - digits.length()) + digits;
         }
     }
 
@@ -115,22 +109,7 @@ final class MemoryBench implements Callable<Integer> {
     private Growth fill(ServerProcess server, Shape shape, ToLongFunction<ServerProcess> allocated) {
         long allocatedBefore = allocated.applyAsLong(server);
         long residentBefore = server.residentBytes();
-        try (RespConnection connection = server.connect()) {
-            for (int first = 0; first < keys; first += PIPELINE) {
-                int end = Math.min(keys, first + PIPELINE);
-                for (int number = first; number < end; number++) {
-                    connection.queue(shape.command(number));
-                }
-                connection.flush();
-                for (int number = first; number < end; number++) {
-                    connection.read();
-                }
-            }
-        }
-        long stored = server.ask("DBSIZE").asLong();
-        if (stored != keys) {
-            throw new IllegalStateException(server + " has stored only " + stored + " of " + keys + " keys");
-        }
+        Pipelines.fill(server, keys, PIPELINE, shape::command);
         long resident = server.residentBytes() - residentBefore; // first, because the other count collects garbage
         return new Growth((double) (allocated.applyAsLong(server) - allocatedBefore) / keys, (double) resident / keys);
     }

@@ -1,0 +1,124 @@
+package dev.rondo.compat.bench;
+
+import dev.rondo.compat.process.RedisServers;
+import dev.rondo.compat.process.RondoCluster;
+import dev.rondo.compat.process.ServerProcess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code rondo bench fill}: how long an idle server takes to fill a new one. A redis-server gets a replica, and a Rondo
+ * cluster of one node gets a second node. Either way, the new process receives all keys. Its start does not count.
+ *
+ * <p>Rondo's time begins with the first PONG, a few tenths of a second after the node has joined. It includes the
+ * handover of half of the slots.
+ */
+@Command(
+        name = "fill",
+        mixinStandardHelpOptions = true,
+        description = "Measures how long redis-server takes to fill a new replica, and Rondo to fill a new node.")
+final class FillBench implements Callable<Integer> {
+    private static final int SLOTS = 16384;
+    private static final int PIPELINE_BYTES = 100_000;
+    private static final int FIRST_CHARACTER = '!';
+    private static final int CHARACTERS = 94;
+
+    /** @param serverSeconds processor time of both servers */
+    private record Result(double seconds, double serverSeconds) {}
+
+    @Option(names = "--rounds", description = "how often each measurement is repeated (default: ${DEFAULT-VALUE})")
+    private int rounds = 3;
+
+    @Option(names = "--data", split = ",", description = "bytes of a value (default: ${DEFAULT-VALUE})")
+    private List<Integer> dataBytes = List.of(100, 10_000);
+
+    @Option(names = "--megabytes", description = "of all values together (default: ${DEFAULT-VALUE})")
+    private int megabytes = 1000;
+
+    @Override
+    public Integer call() {
+        System.out.printf(
+                "%d cores, Java %s; %d MB of random text, %d rounds in turns, medians%n%n",
+                Runtime.getRuntime().availableProcessors(), System.getProperty("java.version"), megabytes, rounds);
+        System.out.println("| Bytes of a value | redis-server, s | Rondo, s | ratio | Rondo's processor time, s |");
+        System.out.println("|---|---|---|---|---|");
+        for (int bytes : dataBytes) {
+            List<Result> redis = new ArrayList<>();
+            List<Result> rondo = new ArrayList<>();
+            for (int round = 0; round < rounds; round++) {
+                redis.add(fillRedis(bytes));
+                rondo.add(fillRondo(bytes));
+            }
+            System.out.printf(
+                    Locale.ROOT,
+                    "| %,d | %.1f | %.1f | **%.2f** | %.1f |%n",
+                    bytes,
+                    Measurement.median(redis, Result::seconds),
+                    Measurement.median(rondo, Result::seconds),
+                    Measurement.medianRatio(rondo, redis, Result::seconds),
+                    Measurement.median(rondo, Result::serverSeconds));
+        }
+        return 0;
+    }
+
+    /** Redis gets its fastest settings: no file on either side, no delay, and no compression. */
+    private Result fillRedis(int bytes) {
+        try (ServerProcess primary = RedisServers.plain("--repl-diskless-sync-delay", "0", "--rdbcompression", "no");
+                ServerProcess replica = RedisServers.plain("--repl-diskless-load", "swapdb")) {
+            int keys = write(primary, bytes);
+            replica.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
+            Result result = measure(List.of(primary, replica), () -> info(replica, "replication")
+                    .contains("master_link_status:up"));
+            Pipelines.requireKeys(keys, List.of(replica));
+            return result;
+        }
+    }
+
+    private Result fillRondo(int bytes) {
+        try (RondoCluster cluster = RondoCluster.startAsUsersDo(1, "--save", "")) {
+            int keys = write(cluster.node(0), bytes);
+            ServerProcess joining = cluster.addNode().awaitPong();
+            String share = "cluster_slots_primary:" + SLOTS / 2 + "\r\ncluster_slots_replica:" + SLOTS / 2 + "\r\n";
+            Result result =
+                    measure(cluster.nodes(), () -> info(joining, "cluster").contains(share));
+            Pipelines.requireKeys(keys, cluster.awaitOk().nodes());
+            return result;
+        }
+    }
+
+    private static String info(ServerProcess server, String section) {
+        return server.ask("INFO", section).asText();
+    }
+
+    private static Result measure(List<ServerProcess> servers, Callable<Boolean> isFilled) {
+        double secondsBefore = ProcessorTime.secondsOf(servers);
+        long beginNs = System.nanoTime();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(10))
+                .pollInterval(Duration.ofMillis(100))
+                .until(isFilled);
+        return new Result((System.nanoTime() - beginNs) / 1e9, ProcessorTime.secondsOf(servers) - secondsBefore);
+    }
+
+    /** Returns the number of keys. */
+    private int write(ServerProcess server, int bytes) {
+        int keys = Math.toIntExact(megabytes * 1_000_000L / bytes);
+        int depth = Math.max(1, PIPELINE_BYTES / bytes);
+        String text = new Random(1)
+                .ints(depth + bytes, FIRST_CHARACTER, FIRST_CHARACTER + CHARACTERS)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+        Pipelines.fill(server, keys, depth, number -> {
+            int from = number % depth;
+            return List.of("SET", "key:" + number, text.substring(from, from + bytes));
+        });
+        return keys;
+    }
+}

@@ -1,0 +1,102 @@
+package dev.rondo.compat.bench;
+
+import dev.rondo.compat.process.RedisServers;
+import dev.rondo.compat.process.RondoCluster;
+import dev.rondo.compat.process.ServerProcess;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.LongStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code rondo bench tail}: the latencies of redis-server and of one Rondo node under the same {@link PacedLoad}. The
+ * requests of all rounds count together, because a median of rounds would hide rare pauses. A short run may see no
+ * garbage collection at all.
+ */
+@Command(
+        name = "tail",
+        mixinStandardHelpOptions = true,
+        description = "Measures the latencies of redis-server and Rondo at half of the peak of redis-server.")
+final class TailBench implements Callable<Integer> {
+    private static final int DATA_BYTES = 100;
+    private static final int CLIENTS = 50;
+    private static final int PIPELINE = 1000;
+    private static final int WARM_UP_S = 20;
+    private static final List<Double> PERCENTILES = List.of(50.0, 99.0, 99.9, 100.0);
+
+    @Option(names = "--rounds", description = "how often each measurement is repeated (default: ${DEFAULT-VALUE})")
+    private int rounds = 5;
+
+    @Option(names = "--seconds", description = "of each measurement (default: ${DEFAULT-VALUE})")
+    private int seconds = 6;
+
+    @Option(names = "--keys", description = "stored keys, each with 100 bytes (default: ${DEFAULT-VALUE})")
+    private int keys = 100_000;
+
+    @Option(names = "--rate", description = "requests per second (default: half of what redis-benchmark reaches)")
+    private int rate;
+
+    @Override
+    public Integer call() throws IOException {
+        try (ServerProcess redis = RedisServers.plain();
+                RondoCluster rondo = RondoCluster.startAsUsersDo(1, "--save", "")) {
+            fill(redis);
+            fill(rondo.node(0));
+            compare(redis, rondo.node(0), rate > 0 ? rate : peakOf(redis) / 2);
+        }
+        return 0;
+    }
+
+    private int peakOf(ServerProcess redis) {
+        Workload load = Workload.ofSeconds("GET", 1, CLIENTS, DATA_BYTES, keys);
+        return (int)
+                new Contender("redis-server", redis).run(load).measurement().requestsPerSecond();
+    }
+
+    private void fill(ServerProcess server) {
+        String value = "x".repeat(DATA_BYTES);
+        Pipelines.fill(server, keys, PIPELINE, number -> List.of("SET", Pipelines.padded("key:", number, 16), value));
+    }
+
+    private void compare(ServerProcess redis, ServerProcess rondo, int perSecond) throws IOException {
+        List<long[]> ofRedis = new ArrayList<>();
+        List<long[]> ofRondo = new ArrayList<>();
+        try (PacedLoad toRedis = new PacedLoad(redis.port(), keys, DATA_BYTES);
+                PacedLoad toRondo = new PacedLoad(rondo.port(), keys, DATA_BYTES)) {
+            toRondo.run(perSecond, WARM_UP_S); // both JVMs compile
+            for (int round = 0; round < rounds; round++) {
+                ofRedis.add(toRedis.run(perSecond, seconds));
+                ofRondo.add(toRondo.run(perSecond, seconds));
+            }
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "%,d keys; SET and GET in turns, %,d requests per second; %d rounds of %d s in turns%n%n",
+                keys,
+                perSecond,
+                rounds,
+                seconds);
+        System.out.println("| Percentile | redis-server, ms | Rondo, ms | ratio |");
+        System.out.println("|---|---|---|---|");
+        long[] redisNs = together(ofRedis);
+        long[] rondoNs = together(ofRondo);
+        for (double percent : PERCENTILES) {
+            int rank = (int) ((redisNs.length - 1) * percent / 100);
+            System.out.printf(
+                    Locale.ROOT,
+                    "| %.1f | %.3f | %.3f | **%.2f** |%n",
+                    percent,
+                    redisNs[rank] / 1e6,
+                    rondoNs[rank] / 1e6,
+                    (double) rondoNs[rank] / redisNs[rank]);
+        }
+    }
+
+    private static long[] together(List<long[]> rounds) {
+        return rounds.stream().flatMapToLong(LongStream::of).sorted().toArray();
+    }
+}

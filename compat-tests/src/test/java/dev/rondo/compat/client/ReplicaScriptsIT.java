@@ -18,9 +18,9 @@ class ReplicaScriptsIT {
     private static final String READS_TWICE = "local first = redis.call('GET', KEYS[1]);"
             + " for i = 1, 200000 do local x = i * i end; return {first, redis.call('GET', KEYS[1])}";
 
-    /** Reads a key until it changes. */
+    /** Reads a key until it changes, or only once if there is an argument. */
     private static final String AWAITS_CHANGE = "local first = redis.call('GET', KEYS[1]);"
-            + " while redis.call('GET', KEYS[1]) == first do end; return 'changed'";
+            + " while #ARGV == 0 and redis.call('GET', KEYS[1]) == first do end; return 'changed'";
 
     private static final String TRY_AGAIN = "TRYAGAIN the primary has changed";
 
@@ -65,6 +65,8 @@ class ReplicaScriptsIT {
                 RespConnection other = cluster.replicaOf("n").connect()) {
             replica.command("READONLY");
             other.command("READONLY");
+            // A new script frees its slot once before it begins, to go to another lane. The write must not come then.
+            assertEquals(Reply.bulk("changed"), replica.command("EVAL_RO", AWAITS_CHANGE, "1", "n", "once"));
             send(replica, "EVAL_RO", AWAITS_CHANGE, "1", "n");
             Awaitility.await().until(() -> other.command("GET", "n").isError()); // BUSY
             primary.command("SET", "n", "1");

@@ -33,7 +33,7 @@ public final class Prefetcher {
     private final int[] slots = new int[MAX_KEYS];
     private final int[] hashes = new int[MAX_KEYS];
     private final @Nullable Entry[] entries = new Entry[MAX_KEYS];
-    private final int[] searching = new int[MAX_KEYS]; // the places of the keys whose entries are not found yet
+    private final int[] searching = new int[MAX_KEYS]; // places of keys that still need their entries
     private int size;
     private int next; // the place of the key that is probably used next
     private int seen; // keeps the compiler from removing the reads as useless

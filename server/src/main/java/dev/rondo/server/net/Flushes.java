@@ -3,7 +3,7 @@ package dev.rondo.server.net;
 import java.util.ArrayDeque;
 
 /**
- * The connections of an event loop whose replies are not sent yet. The loop first answers all clients that have sent
+ * Decides when an event loop writes replies to its sockets. The loop first answers all clients that have sent
  * something, and then writes to their sockets, as Redis does. Waking a client up costs more than a short request. A
  * client that gets the replies of many connections together wakes up only once.
  *

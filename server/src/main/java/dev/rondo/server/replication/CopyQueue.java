@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyQueue {
     /** A queue of up to this length is searched at every call. */
     private static final int SHORT = 256;
-    /** The pause after a longer queue was searched in vain, for each of its copies: 20 times as long as the search. */
+    /** A search that finds nothing in a longer queue causes a pause of this time for each queued copy. */
     private static final long PAUSE_PER_COPY_NS = 2_000;
 
     private final Map<Slot, Copy> awaited = new LinkedHashMap<>();
@@ -37,7 +37,8 @@ final class CopyQueue {
 
     /**
      * The first copy that {@linkplain Copy#isDue is due}; null if there is none. Thousands of requests can wait for a
-     * slot table. So after a long search in vain, the result is null for some milliseconds, or until a copy is added.
+     * slot table. So a long search that finds nothing starts a pause of some milliseconds. The result is null until the
+     * pause ends or a copy is added.
      */
     @Nullable Copy firstDue(long nowNs) {
         if (isPaused && nowNs - pausedUntilNs < 0) {

@@ -12,8 +12,10 @@ import dev.rondo.server.net.Connection;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.management.JMException;
@@ -96,9 +98,31 @@ class LeftoversTest {
         await().until(() -> before.containsAll(threads()));
     }
 
+    @Test
+    void nodesThatAreKilledTogetherLeaveNoThread() throws StartException {
+        Set<Thread> before = threads();
+        for (int round = 0; round < 3; round++) {
+            try (LocalCluster cluster = LocalCluster.start(3)) {
+                cluster.nodes().stream()
+                        .map(node -> CompletableFuture.runAsync(() -> node.crash(0), task -> new Thread(task).start()))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+        }
+        await().untilAsserted(() -> assertEquals(List.of(), stacksOfThreadsBesides(before)));
+    }
+
+    private static List<String> stacksOfThreadsBesides(Set<Thread> known) {
+        return threads().stream()
+                .filter(thread -> !known.contains(thread))
+                .map(thread -> thread.getName() + " " + Arrays.toString(thread.getStackTrace()))
+                .toList();
+    }
+
     private static Set<Thread> threads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().matches("slot-sync|cluster-retry|stream-to.*|pulse|housekeeping"))
+                .filter(thread ->
+                        thread.getName().matches("slot-sync|cluster-retry|stream-to.*|pulse|housekeeping|.*,rondo,.*"))
                 .collect(Collectors.toSet());
     }
 }

@@ -34,6 +34,7 @@ public final class MemberBundler extends PerDestinationBundler {
 
     private Set<Address> strangers = Set.of(); // used only by the timer task
     private @Nullable Future<?> timer;
+    private volatile boolean isStopped;
 
     /** Called by JGroups. */
     public MemberBundler() {
@@ -42,19 +43,27 @@ public final class MemberBundler extends PerDestinationBundler {
 
     @Override
     public void start() {
+        isStopped = false;
         super.start();
         TimeScheduler scheduler = transport.getTimer();
         timer = scheduler.scheduleWithFixedDelay(
                 this::forgetStrangers, remove_delay, remove_delay, TimeUnit.MILLISECONDS);
     }
 
+    /** JGroups goes on taking messages after this. These would start new threads that never end. */
     @Override
     public void stop() {
         Future<?> task = timer;
         if (task != null) {
             task.cancel(false);
         }
+        isStopped = true;
+        forgetAll();
         super.stop();
+    }
+
+    private void forgetAll() {
+        removeLeftMembers(List.copyOf(dests.keySet()));
     }
 
     /** An express message skips the queue if there is a connection. Sockets never block. */
@@ -64,8 +73,11 @@ public final class MemberBundler extends PerDestinationBundler {
             ByteArrayDataOutputStream buffer = EXPRESS_BUFFER.get();
             buffer.position(0);
             sendSingleMessage(message.getDest(), message, buffer);
-        } else {
+        } else if (!isStopped) {
             super.send(message);
+            if (isStopped) { // since the check above
+                forgetAll();
+            }
         }
     }
 

@@ -18,7 +18,8 @@ final class Lzf {
     private static final int MIN_TABLE_BITS = 8;
     private static final int MAX_TABLE_BITS = 14;
 
-    private final int[] lastSeen = new int[1 << MAX_TABLE_BITS]; // position + 1, by the hash of three bytes
+    /** Position + 1, by the hash of three bytes. It grows as needed, since DUMP makes an instance for one value. */
+    private int[] lastSeen = {};
 
     private byte[] out = {};
     private int outSize;
@@ -31,7 +32,11 @@ final class Lzf {
     int compress(byte[] in, int length, byte[] target) {
         int bits =
                 Math.max(MIN_TABLE_BITS, Math.min(MAX_TABLE_BITS, Integer.SIZE - Integer.numberOfLeadingZeros(length)));
-        Arrays.fill(lastSeen, 0, 1 << bits, 0);
+        if (lastSeen.length < 1 << bits) {
+            lastSeen = new int[1 << bits];
+        } else {
+            Arrays.fill(lastSeen, 0, 1 << bits, 0);
+        }
         out = target;
         outSize = 0;
         outLimit = target.length;

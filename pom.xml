@@ -282,6 +282,7 @@
                 <goal>integration-test</goal>
               </goals>
               <configuration>
+                <argLine>${test.jvm} -Drondo.reuse-jvms=true</argLine>
                 <forkCount>2</forkCount>
                 <groups>in-pairs</groups>
                 <runOrder>alphabetical</runOrder> <!-- else the longest, ChaosIT, may run last and alone -->
@@ -295,6 +296,7 @@
                 <goal>verify</goal>
               </goals>
               <configuration>
+                <argLine>${test.jvm} -Drondo.reuse-jvms=true</argLine>
                 <forkCount>3</forkCount>
                 <excludedGroups>alone,in-pairs,${excluded.tags}</excludedGroups>
                 <runOrder>alphabetical</runOrder> <!-- the last packages have short tests, so all forks end together -->

@@ -36,13 +36,18 @@ public final class Rondo {
         System.exit(isServer ? server(List.of(args)) : Subcommands.run(args));
     }
 
-    /**
-     * Stops the node in order, after a signal or after the main thread's exit. This method ends the JVM itself.
-     * Otherwise the exit code would report the signal, although an orderly stop is not a failure.
-     */
+    /** Stops the node in order, after a signal or after the main thread's exit. */
     private static void stop(RondoServer server, PidFile pidFile) {
         server.close();
         pidFile.close();
+        haltAfter(server);
+    }
+
+    /**
+     * Ends the JVM with the exit code of a node. Otherwise the exit code would report the signal, although an orderly
+     * stop is not a failure.
+     */
+    static void haltAfter(RondoServer server) {
         try {
             Runtime.getRuntime().halt(server.awaitStop());
         } catch (InterruptedException e) {
@@ -62,6 +67,19 @@ public final class Rondo {
         }
     }
 
+    /** Creates a node that has the process for itself. {@code startNs} is when its start began. */
+    static RondoServer prepare(Config config, long startNs) throws StartException {
+        LogFile.open(config);
+        // Both apply to the whole process: no client with TLS may keep a core busy with further handshakes, and a
+        // thread of a library must not end without a log entry.
+        System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        Thread.setDefaultUncaughtExceptionHandler(
+                (thread, e) -> log.error("The thread {} has ended by itself", thread.getName(), e));
+        RondoServer server = RondoServer.prepare(config, Seams.NONE, startNs);
+        server.ownJvm();
+        return server;
+    }
+
     private static int server(List<String> arguments) throws InterruptedException {
         try {
             Config config = ConfigReader.read(arguments.subList(1, arguments.size()), System.getenv());
@@ -69,16 +87,8 @@ public final class Rondo {
             if (config.get(Config.DAEMONIZE) && systemd == null && !Background.isHere()) {
                 return Background.start(Rondo.class, arguments);
             }
-            LogFile.open(config);
-            // Both apply to the whole process: no client with TLS may keep a core busy with further handshakes, and a
-            // thread of a library must not end without a log entry.
-            System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-            Thread.setDefaultUncaughtExceptionHandler(
-                    (thread, e) -> log.error("The thread {} has ended by itself", thread.getName(), e));
             long upMs = ManagementFactory.getRuntimeMXBean().getUptime();
-            long startNs = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs);
-            RondoServer server = RondoServer.prepare(config, Seams.NONE, startNs);
-            server.ownJvm();
+            RondoServer server = prepare(config, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs));
             PidFile pidFile = PidFile.write(config);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server, pidFile), "shutdown"));
             server.open();

@@ -90,7 +90,7 @@ public final class RondoCluster implements AutoCloseable {
         Launch launch = (port, others, all) -> {
             List<String> own = new ArrayList<>(List.of(all));
             own.addAll(List.of("--dir", next.next().toString())); // the last one counts
-            return RondoNodes.launch(port, others, own.toArray(String[]::new));
+            return RondoNodes.launchInOwnJvm(port, others, own.toArray(String[]::new));
         };
         return new RondoCluster(launch, directives).start(folders.size());
     }
@@ -295,9 +295,7 @@ public final class RondoCluster implements AutoCloseable {
         Map<String, ServerProcess> byAddress =
                 nodes.stream().collect(Collectors.toMap(node -> "127.0.0.1:" + node.port(), node -> node));
         try (RespConnection connection = anyNode().connect()) {
-            return SlotOwners.ask(connection).stream()
-                    .map(owners -> owners.stream().map(byAddress::get).toList())
-                    .toList();
+            return SlotOwners.ask(connection, byAddress::get);
         }
     }
 
@@ -320,7 +318,7 @@ public final class RondoCluster implements AutoCloseable {
                 nodes.forEach(node -> node.ask("FLUSHALL"));
                 anyNode().ask("FUNCTION", "FLUSH");
             } else {
-                nodes.forEach(ServerProcess::close);
+                ServerProcess.closeAll(nodes);
             }
         }
     }

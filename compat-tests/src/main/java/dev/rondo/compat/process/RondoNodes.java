@@ -1,5 +1,6 @@
 package dev.rondo.compat.process;
 
+import dev.rondo.server.NodeSeries;
 import dev.rondo.server.process.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -85,6 +86,11 @@ public final class RondoNodes {
         return launch(java(JVM_FLAGS), port, otherBusPorts, directives);
     }
 
+    /** Like {@link #launch}, in a JVM that ends with the node. Closing it leaves the files as a kill does. */
+    static ServerProcess launchInOwnJvm(int port, List<Integer> otherBusPorts, String... directives) {
+        return prepare(commandLine(), port, otherBusPorts, directives).launch();
+    }
+
     /** Like {@link #launch}, with the JVM's optimizing compiler. */
     static ServerProcess launchForLongRuns(int port, List<Integer> otherBusPorts, String... directives) {
         return launch(java(fastFlags("1g")), port, otherBusPorts, directives);
@@ -92,11 +98,18 @@ public final class RondoNodes {
 
     /** Starts a node that runs any program. The arguments of the node follow {@code commandLine}. */
     static ServerProcess launch(List<String> commandLine, int port, List<Integer> otherBusPorts, String... directives) {
+        return prepare(commandLine, port, otherBusPorts, directives)
+                .reusingJvm()
+                .launch();
+    }
+
+    private static ServerProcess prepare(
+            List<String> commandLine, int port, List<Integer> otherBusPorts, String... directives) {
         Path folder = ServerProcess.newFolder("rondo-" + port);
         List<String> command = new ArrayList<>(commandLine);
         command.addAll(arguments(port, folder, otherBusPorts));
         command.addAll(List.of(directives));
-        return new ServerProcess("rondo", port, folder, command).launch();
+        return new ServerProcess("rondo", port, folder, command);
     }
 
     /**
@@ -140,14 +153,25 @@ public final class RondoNodes {
 
     /** The start of a command line that runs another program with these arguments. The directives of a node follow. */
     public static List<String> commandLine(Class<?> program, String... arguments) {
+        List<String> command = java(program, System.getProperty("java.class.path"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /** The command line of a {@link NodeSeries}. It sees only the libraries of a node. */
+    static List<String> commandLineOfSeries() {
+        return java(
+                NodeSeries.class,
+                RepositoryRoot.find().resolve("compat-tests/target/classes").toString());
+    }
+
+    private static List<String> java(Class<?> program, String classPath) {
         List<String> command = new ArrayList<>();
         command.add(javaProgram());
         command.addAll(JVM_FLAGS);
         command.addAll(StartArchive.flags());
         // The archive is for class paths that begin with this jar.
-        String classPath = jar() + File.pathSeparator + System.getProperty("java.class.path");
-        command.addAll(List.of("-cp", classPath, program.getName()));
-        command.addAll(List.of(arguments));
+        command.addAll(List.of("-cp", jar() + File.pathSeparator + classPath, program.getName()));
         return command;
     }
 

@@ -37,6 +37,8 @@ public final class ServerProcess implements AutoCloseable {
 
     private volatile @Nullable Process process;
 
+    private boolean mayReuseJvm;
+    private @Nullable ReusableJvm jvm; // null if the process runs the command line itself
     private boolean paused;
     private final Thread onJvmExit = new Thread(this::endWithJvm);
 
@@ -64,23 +66,37 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /**
+     * Lets the node run in a JVM that other nodes have used, or will use: see {@link ReusableJvm}. Its folder must come
+     * from {@link #newFolder}, its directives must have no relative paths, and nobody may need its files after {@link
+     * #close}.
+     */
+    public ServerProcess reusingJvm() {
+        mayReuseJvm = true;
+        return this;
+    }
+
     /** Starts the process without waiting for it to serve. */
     public ServerProcess launch() {
         if (isAlive()) {
             throw new IllegalStateException(this + " runs already");
         }
         try {
-            Process started = new ProcessBuilder(commandLine)
-                    .directory(folder.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                    .start();
-            process = started;
+            jvm = mayReuseJvm ? ReusableJvm.run(commandLine, log) : null;
+            process = jvm != null ? jvm.process() : start();
             paused = false;
             return this;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + commandLine, e);
         }
+    }
+
+    private Process start() throws IOException {
+        return new ProcessBuilder(commandLine)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
     }
 
     /** Waits until the server answers PING. If it exits or does not answer in time, fails with its last output. */
@@ -151,6 +167,9 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Resident memory of the process, as the kernel counts it. */
     public long residentBytes() {
+        if (jvm != null && jvm.isUsed()) {
+            throw new IllegalStateException("the memory of " + this + " depends on earlier nodes in its JVM");
+        }
         try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid() + "/status"))) {
             String line = lines.filter(l -> l.startsWith("VmRSS:")).findFirst().orElseThrow();
             return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
@@ -174,7 +193,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Sends SIGTERM, without waiting for the end of the process. */
     public void terminate() {
-        running().destroy();
+        running().toHandle().destroy(); // Process.destroy would also close its input
     }
 
     /** Freezes the process (SIGSTOP). Its sockets stay open. */
@@ -220,13 +239,40 @@ public final class ServerProcess implements AutoCloseable {
         return "\n--- last output of " + name + " (" + commandLine + "):\n" + String.join("\n", last);
     }
 
+    /** Closes servers side by side, so that they have no time to take over from each other. */
+    public static void closeAll(List<ServerProcess> servers) {
+        for (ServerProcess server : servers) {
+            if (server.canGiveBackJvm()) {
+                server.jvm.vacate();
+            }
+        }
+        servers.forEach(ServerProcess::close);
+    }
+
     @Override
     public void close() {
         Runtime.getRuntime().removeShutdownHook(onJvmExit);
+        giveBackJvm();
         if (isAlive()) {
             kill();
         }
         removeFolder();
+    }
+
+    private boolean canGiveBackJvm() {
+        return jvm != null && isAlive() && !paused;
+    }
+
+    private void giveBackJvm() {
+        try {
+            if (canGiveBackJvm() && jvm.giveBack()) {
+                jvm = null;
+                process = null;
+            }
+        } catch (IOException e) {
+            kill();
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

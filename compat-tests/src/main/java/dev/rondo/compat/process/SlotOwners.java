@@ -4,6 +4,7 @@ import dev.rondo.compat.wire.Reply;
 import dev.rondo.compat.wire.RespConnection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Queries the owners of all slots from one node, including the replicas, which clients do not see in CLUSTER SLOTS. The
@@ -20,13 +21,20 @@ public final class SlotOwners {
      * empty list.
      */
     public static List<List<String>> ask(RespConnection connection) {
-        List<List<String>> owners = new ArrayList<>();
+        return ask(connection, Function.identity());
+    }
+
+    /** Like {@link #ask(RespConnection)}, with each address converted to what the caller knows as a node. */
+    public static <N> List<List<N>> ask(RespConnection connection, Function<String, N> nodeAt) {
+        List<List<N>> owners = new ArrayList<>();
         for (Reply each : connection.command("RONDO", "SLOTS").asList()) {
             List<Reply> range = each.asList(); // first slot, last slot, owners, future owners
-            List<String> addresses =
-                    range.get(2).asList().stream().map(Reply::asText).toList();
+            List<N> nodes = range.get(2).asList().stream()
+                    .map(Reply::asText)
+                    .map(nodeAt)
+                    .toList();
             for (long slot = range.get(0).asLong(); slot <= range.get(1).asLong(); slot++) {
-                owners.add(addresses);
+                owners.add(nodes);
             }
         }
         return owners;

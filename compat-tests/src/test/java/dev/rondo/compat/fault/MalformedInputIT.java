@@ -3,6 +3,7 @@ package dev.rondo.compat.fault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.compat.process.ServerPair;
 import dev.rondo.compat.process.ServerProcess;
 import dev.rondo.compat.wire.Escaped;
@@ -88,16 +89,18 @@ class MalformedInputIT {
 
     @Test
     void announcedButUnsentMegabytesTakeNoMemory() {
-        long before = SERVERS.rondo().residentBytes();
-        List<RespConnection> clients = new ArrayList<>();
-        for (int i = 0; i < 50; i++) {
-            RespConnection client = SERVERS.rondo().connect();
-            client.sendRaw("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$536870912\r\nonly these bytes come");
-            clients.add(client);
+        try (ServerProcess rondo = RondoNodes.plainWithHeap("384m")) {
+            long before = rondo.residentBytes();
+            List<RespConnection> clients = new ArrayList<>();
+            for (int i = 0; i < 50; i++) {
+                RespConnection client = rondo.connect();
+                client.sendRaw("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$536870912\r\nonly these bytes come");
+                clients.add(client);
+            }
+            assertEquals(Reply.status("PONG"), rondo.ask("PING"));
+            assertTrue(rondo.residentBytes() - before < 200L << 20, "25 GB were announced");
+            clients.forEach(RespConnection::close);
         }
-        assertEquals(Reply.status("PONG"), SERVERS.rondo().ask("PING"));
-        assertTrue(SERVERS.rondo().residentBytes() - before < 200L << 20, "25 GB were announced");
-        clients.forEach(RespConnection::close);
     }
 
     @Test

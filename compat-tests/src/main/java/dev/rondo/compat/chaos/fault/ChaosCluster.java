@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
@@ -132,8 +133,9 @@ public final class ChaosCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        processes[place] =
-                new ServerProcess("node " + place, network.host(place), network.port(place), folder, command).launch();
+        processes[place] = new ServerProcess("node " + place, network.host(place), network.port(place), folder, command)
+                .reusingJvm()
+                .launch();
     }
 
     private Path data(int place, Path folder) {
@@ -353,9 +355,7 @@ public final class ChaosCluster implements AutoCloseable {
     }
 
     private List<List<Integer>> owners(RespConnection connection) {
-        List<List<Integer>> owners = SlotOwners.ask(connection).stream()
-                .map(addresses -> addresses.stream().map(this::placeOf).toList())
-                .toList();
+        List<List<Integer>> owners = SlotOwners.ask(connection, this::placeOf);
         int lost = owners.indexOf(List.of());
         if (lost >= 0) {
             throw new IllegalStateException("slot " + lost + " is not served");
@@ -466,11 +466,7 @@ public final class ChaosCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (ServerProcess process : processes) {
-            if (process != null) {
-                process.close();
-            }
-        }
+        ServerProcess.closeAll(Stream.of(processes).filter(Objects::nonNull).toList());
         removeFolders();
     }
 

@@ -2,9 +2,13 @@ package dev.rondo.server;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.console.NodeAddress;
 import dev.rondo.server.console.Nodes;
 import dev.rondo.server.gateway.Gateway;
+import dev.rondo.server.net.Endpoint;
+import dev.rondo.server.net.tls.ClientTls;
+import dev.rondo.server.settings.ConfiguredTls;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +26,7 @@ final class ConsoleNodes implements Nodes {
 
     private final @Nullable ClusterService cluster;
     private final @Nullable Gateway gateway;
+    private final ConfiguredTls configured;
     private final String host;
     private final int port;
     /** The other members and the former ones, by address. The one that was seen last is at the end. */
@@ -32,10 +37,16 @@ final class ConsoleNodes implements Nodes {
      *
      * @param host the address at which this node listens
      */
-    ConsoleNodes(@Nullable ClusterService cluster, @Nullable Gateway gateway, String host, int port) {
+    ConsoleNodes(
+            @Nullable ClusterService cluster,
+            @Nullable Gateway gateway,
+            ConfiguredTls configured,
+            String host,
+            Config config) {
         this.cluster = cluster;
         this.gateway = gateway;
-        this.port = port;
+        this.configured = configured;
+        this.port = config.get(config.get(Config.TLS_CLUSTER) ? Config.TLS_PORT : Config.PORT);
         // Two addresses stand for all others.
         this.host = switch (host) {
             case "0.0.0.0" -> "127.0.0.1";
@@ -46,8 +57,10 @@ final class ConsoleNodes implements Nodes {
 
     @Override
     public List<NodeAddress> all() {
+        ClientTls tls = configured.outgoing();
+        Endpoint own = new Endpoint(host, port, tls);
         if (cluster == null) {
-            return List.of(new NodeAddress(host + ":" + port, host, port, true));
+            return List.of(new NodeAddress(host + ":" + port, own, true));
         }
         String self = cluster.self().address();
         List<Member> members = new ArrayList<>(cluster.known());
@@ -60,8 +73,9 @@ final class ConsoleNodes implements Nodes {
             others.remove(others.keySet().iterator().next());
         }
         List<NodeAddress> nodes = new ArrayList<>();
-        nodes.add(new NodeAddress(self, host, port, true));
-        others.forEach((name, member) -> nodes.add(new NodeAddress(name, member.host(), member.port(false), false)));
+        nodes.add(new NodeAddress(self, own, true));
+        others.forEach((name, member) ->
+                nodes.add(new NodeAddress(name, new Endpoint(member.host(), member.port(tls != null), tls), false)));
         return nodes;
     }
 

@@ -3,11 +3,13 @@ package dev.rondo.server;
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.gateway.Topology;
+import dev.rondo.server.net.tls.ClientTls;
+import dev.rondo.server.settings.ConfiguredTls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster of this node, as its gateway sees it. */
-record GatewayTopology(ClusterService cluster) implements Topology {
+record GatewayTopology(ClusterService cluster, ConfiguredTls configured) implements Topology {
     @Override
     public Member self() {
         return cluster.self();
@@ -26,5 +28,10 @@ record GatewayTopology(ClusterService cluster) implements Topology {
     @Override
     public void send(Member to, byte[] pass) {
         cluster.directMessages().toGateway(to.id(), pass);
+    }
+
+    @Override
+    public @Nullable ClientTls tls() {
+        return configured.outgoing();
     }
 }

@@ -184,18 +184,20 @@ public final class RondoServer implements AutoCloseable {
         this.scripts = new ScriptLanes(node::get, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
         NetworkStats network = new NetworkStats();
         Info info = new Info();
+        ConfiguredTls tls = new ConfiguredTls();
         NodeParts parts = new NodeParts(
                 node::get,
                 config,
                 info,
                 network,
+                tls::outgoing,
                 broker,
                 housekeeping,
                 activeExpiry,
                 scripts,
                 this::stop,
                 this::stopNow);
-        this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
+        this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster, tls), parts);
         CommitMode commitMode = seams.commits().apply(commitMode());
         CommandTable table = new CommandTable(commands(parts));
         AccessControl access = new AccessControl(users, table, config);
@@ -216,7 +218,7 @@ public final class RondoServer implements AutoCloseable {
                 network,
                 storage));
         this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node.get()), network);
-        ConfiguredTls.apply(config, listener);
+        tls.apply(config, listener);
         this.nodeInfo = new NodeInfo(node::get, config, network, broker, watchdog, listener::port);
         nodeInfo.addTo(info);
         if (cluster != null) {
@@ -233,9 +235,7 @@ public final class RondoServer implements AutoCloseable {
         this.console = config.get(Config.CONSOLE_PORT) == 0
                 ? null
                 : new Console(
-                        new ConsoleNodes(cluster, gateway, addresses.all().get(0), config.get(Config.PORT)),
-                        users,
-                        table);
+                        new ConsoleNodes(cluster, gateway, tls, addresses.all().get(0), config), users, table);
         this.monitoring = config.get(Config.METRICS_PORT) == 0
                 ? null
                 : new Monitoring(metrics(), this::stalledLoops, this::obstacle);

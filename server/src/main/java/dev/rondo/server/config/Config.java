@@ -145,6 +145,14 @@ public final class Config {
     /** In seconds. */
     public static final Directive<Integer> TLS_SESSION_CACHE_TIMEOUT =
             add(tls("tls-session-cache-timeout", 300, integer(0, MOST)));
+    /** Whether the gateway, the console and MIGRATE connect with TLS. The bus has its own encryption. */
+    public static final Directive<Boolean> TLS_CLUSTER = add(atStart("tls-cluster", false, yesNo()));
+    /** The certificate that this node presents when it connects to another one; empty = {@link #TLS_CERT_FILE}. */
+    public static final Directive<String> TLS_CLIENT_CERT_FILE = add(tls("tls-client-cert-file", "", string()));
+
+    public static final Directive<String> TLS_CLIENT_KEY_FILE = add(tls("tls-client-key-file", "", string()));
+    public static final Directive<String> TLS_CLIENT_KEY_FILE_PASS =
+            add(tls("tls-client-key-file-pass", "", string()).with(Trait.SECRET));
 
     // ---- access ----
 

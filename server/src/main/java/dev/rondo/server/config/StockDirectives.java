@@ -213,14 +213,10 @@ final class StockDirectives {
                 withoutEffect("cluster-link-sendbuf-limit", 0L, bytes(0, Long.MAX_VALUE)));
     }
 
-    /** What Redis needs to connect to other nodes with TLS. */
+    /** The directives for TLS that Rondo does not follow. */
     private static List<Directive<?>> tls() {
         return List.of(
-                fixed("tls-cluster", false, yesNo(), BUS_IS_ENCRYPTED),
                 fixed("tls-replication", false, yesNo(), BUS_IS_ENCRYPTED),
-                withoutEffect("tls-client-cert-file", "", string()),
-                withoutEffect("tls-client-key-file", "", string()),
-                withoutEffect("tls-client-key-file-pass", "", string()).with(Trait.SECRET),
                 withoutEffect("tls-dh-params-file", "", string()));
     }
 }

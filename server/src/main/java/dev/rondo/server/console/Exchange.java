@@ -54,7 +54,7 @@ final class Exchange implements Upstream.Events {
         this.requests = requests;
         this.whenDone = whenDone;
         this.missing = requests.size();
-        this.upstream = Upstream.open(loop, node.host(), node.port(), MAX_REPLY_BYTES, this);
+        this.upstream = Upstream.open(loop, node.endpoint(), MAX_REPLY_BYTES, this);
         this.deadline = loop.schedule(
                 () -> end(new Failure(node.name() + " has not answered in " + TIMEOUT_S + " s.")),
                 TIMEOUT_S,

@@ -95,7 +95,7 @@ final class Watch implements Upstream.Events {
         if (roundsToPause > 0) {
             roundsToPause--;
         } else if (upstream == null) {
-            upstream = Upstream.open(loop, node.host(), node.port(), MAX_REPLY_BYTES, this);
+            upstream = Upstream.open(loop, node.endpoint(), MAX_REPLY_BYTES, this);
         } else if (isConnected && missingForLogin == 0 && awaited.isEmpty()) {
             awaited.addAll(requests.keySet());
             for (Map.Entry<String, byte[][]> each : requests.entrySet()) {

@@ -134,6 +134,13 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         }
     }
 
+    /** Instead of {@link #upcoming}, for a caller that chooses the keys and knows their slots. */
+    public void prefetch(Connection connection, Consumer<Prefetcher> addKeys) {
+        prefetcher.clear();
+        addKeys.accept(prefetcher);
+        prefetcher.fetch(databases.get(((Client) connection.session()).database()));
+    }
+
     @Override
     public @Nullable Hold hold(Connection connection, ReplyWriter reply) {
         return held == null ? null : held.hold(connection, reply);

@@ -3,10 +3,12 @@ package dev.rondo.server.dispatch;
 import dev.rondo.server.command.Timer;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.stats.Info;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts that commands about the node itself use, besides the keys. Immutable; the parts are thread-safe.
@@ -15,6 +17,7 @@ import java.util.function.Supplier;
  * @param config the configuration
  * @param info the sections of INFO
  * @param network counters of network traffic
+ * @param outgoingTls how this node connects to other servers; returns null if it does so without TLS
  * @param broker pub/sub
  * @param timer runs delayed tasks
  * @param activeExpiry whether expired keys are removed in the background
@@ -27,6 +30,7 @@ public record NodeParts(
         Config config,
         Info info,
         NetworkStats network,
+        Supplier<@Nullable ClientTls> outgoingTls,
         Broker broker,
         Timer timer,
         AtomicBoolean activeExpiry,

@@ -17,7 +17,6 @@ import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +62,8 @@ final class GatewayHandler implements RequestHandler {
     private final Transactions transactions;
     private final EventFeed events;
     private final Batch.Pool batches = new Batch.Pool();
-    private byte[][] @Nullable [] localRequests = new byte[0][][]; // used only by upcoming
+    private final UpcomingKeys upcoming = new UpcomingKeys();
+    private final Consumer<Prefetcher> addLocalKeys;
     private @Nullable Batch batch; // the replies since the last call of hold, if some are still to come
     private long nowMs;
 
@@ -75,6 +75,7 @@ final class GatewayHandler implements RequestHandler {
         this.peers = peers;
         this.transactions = new Transactions(peers, local::mayCrossSlots);
         this.events = events;
+        this.addLocalKeys = prefetcher -> upcoming.addLocalTo(prefetcher, peers);
     }
 
     // ---- connections ----
@@ -114,23 +115,12 @@ final class GatewayHandler implements RequestHandler {
         local.beginBatch();
     }
 
-    /** Passes on only the requests that will probably run here, since the data of the others is not needed. */
     @Override
     public void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {
-        if (count < Prefetcher.MIN_KEYS) {
-            return;
+        upcoming.set(requests, count);
+        if (count >= Prefetcher.MIN_KEYS) {
+            local.prefetch(connection, addLocalKeys);
         }
-        if (localRequests.length < count) {
-            localRequests = new byte[count][][];
-        }
-        int here = 0;
-        for (int i = 0; i < count; i++) {
-            if (requests[i].length > 1 && peers.wasHere(KeySlot.of(requests[i][1]))) {
-                localRequests[here++] = requests[i];
-            }
-        }
-        local.upcoming(connection, localRequests, here);
-        Arrays.fill(localRequests, 0, here, null);
     }
 
     @Override
@@ -231,7 +221,7 @@ final class GatewayHandler implements RequestHandler {
     // ---- commands on keys ----
 
     private void byKeys(Guest guest, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
-        int slot = spec.hasSingleKey() ? KeySlot.of(arguments[1]) : commonSlot(spec, arguments);
+        int slot = spec.hasSingleKey() ? upcoming.slotOf(arguments[1]) : commonSlot(spec, arguments);
         if (slot == NO_KEYS) {
             local.request(guest.client().connection(), arguments, reply);
             return;

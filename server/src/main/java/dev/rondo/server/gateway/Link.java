@@ -3,7 +3,9 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.net.Connection;
+import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.net.Upstream;
+import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.resp.Ascii;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -78,7 +80,8 @@ final class Link implements Upstream.Events {
         } else {
             topology.send(member, pass);
         }
-        this.upstream = Upstream.open(near, member.host(), member.port(), this);
+        ClientTls tls = topology.tls();
+        this.upstream = Upstream.open(near, new Endpoint(member.host(), member.port(tls != null), tls), this);
         figures.links.increment();
     }
 

@@ -93,10 +93,9 @@ final class Peers {
         return known == null || isSelf(known) ? ownerOf(index) : known;
     }
 
-    /** Whether this node served a slot when it was last looked up. */
-    boolean wasHere(int index) {
-        Member known = owners[index];
-        return known != null && isSelf(known);
+    /** The node that served a slot when it was last looked up; null if there was none. */
+    @Nullable Member lastOwnerOf(int index) {
+        return owners[index];
     }
 
     private @Nullable Member elsewhere(int index) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyScanner;
 import dev.rondo.server.resp.ReplyWriter;
@@ -8,14 +9,17 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +30,14 @@ import org.jspecify.annotations.Nullable;
  * A connection to another server on the event loop of a client's {@link Connection}. Requests are pipelined. Replies
  * are passed on as bytes, in order.
  *
- * <p>At most two groups of requests are under way. All that are written meanwhile wait for the replies to the first of
- * them, and leave together. The server could not begin with them earlier anyway, and large groups cost both sides far
- * fewer system calls. This is Nagle's algorithm, with one more group so that the server never runs dry.
+ * <p>Requests leave in groups, which cost both sides far fewer system calls. This is Nagle's algorithm, with one more
+ * group so that the server never runs dry:
+ *
+ * <ul>
+ *   <li>A full group leaves at once. So the server works on it while this loop reads from further clients.
+ *   <li>A smaller group leaves at the end of the loop's round, if at most one other group is under way. Otherwise it
+ *       waits for replies. The server could not begin with it earlier anyway.
+ * </ul>
  *
  * <p>Confined to its event loop.
  */
@@ -51,6 +60,9 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     private static final int CONNECT_TIMEOUT_MS = 1000;
     private static final int SPILL_BYTES = 64 * 1024;
+    /** Measured with the gateway: smaller groups cost too many system calls, and larger ones leave cores idle. */
+    private static final int GROUP_REQUESTS = 128;
+
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final byte[] NOTHING = {};
 
@@ -81,27 +93,32 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     }
 
     /** Begins to connect to a server. {@code near} is any client of the event loop that shall own the connection. */
-    public static Upstream open(Connection near, String host, int port, Events events) {
-        return near.newUpstream(events).open(host, port);
+    public static Upstream open(Connection near, Endpoint server, Events events) {
+        return near.newUpstream(events).open(server);
     }
 
     /**
      * Begins to connect to a server without being near a client. A larger reply than the maximum ends the connection.
      */
-    public static Upstream open(EventLoop loop, String host, int port, int maxReplyBytes, Events events) {
+    public static Upstream open(EventLoop loop, Endpoint server, int maxReplyBytes, Events events) {
         Upstream upstream = new Upstream(byte[]::new, loop, new SharedBytes(), events);
         upstream.maxReplyBytes = maxReplyBytes;
-        return upstream.open(host, port);
+        return upstream.open(server);
     }
 
-    private Upstream open(String host, int port) {
+    private Upstream open(Endpoint server) {
         // The look-up of a name can take long, so no event loop may do it.
-        CompletableFuture.supplyAsync(() -> new InetSocketAddress(host, port)).whenCompleteAsync(this::connect, loop);
+        CompletableFuture.supplyAsync(() -> new InetSocketAddress(server.host(), server.port()))
+                .whenCompleteAsync((address, failure) -> connect(server, address, failure), loop);
         return this;
     }
 
-    private void connect(@Nullable InetSocketAddress address, @Nullable Throwable failure) {
+    private void connect(Endpoint server, @Nullable InetSocketAddress address, @Nullable Throwable failure) {
         if (closed) {
+            return;
+        }
+        if (server.port() == 0) {
+            end(server.tls() == null ? "it has no port without TLS; see tls-cluster" : "it has no tls-port");
             return;
         }
         if (address == null || address.isUnresolved()) {
@@ -115,7 +132,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .handler(this)
+                .handler(pipeline(server))
                 .connect(address);
         channel = opening.channel();
         opening.addListener(done -> {
@@ -123,6 +140,20 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                 end(String.valueOf(done.cause().getMessage()));
             }
         });
+    }
+
+    private ChannelHandler pipeline(Endpoint server) {
+        ClientTls tls = server.tls();
+        if (tls == null) {
+            return this;
+        }
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel created) {
+                created.pipeline()
+                        .addLast(tls.newHandler(created.alloc(), server.host(), server.port()), Upstream.this);
+            }
+        };
     }
 
     // ---- requests ----
@@ -137,7 +168,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         if (!flushIsDue) {
             flushIsDue = true;
             loop.execute(this::flush);
-        } else if (requests.size() >= SPILL_BYTES) {
+        } else if (isGroupFull()) {
             flush();
         }
     }
@@ -147,9 +178,13 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         return channel != null && channel.isWritable() && requests.size() < WATER_MARK.high();
     }
 
+    private boolean isGroupFull() {
+        return written - secondGroupEnd >= GROUP_REQUESTS || requests.size() >= SPILL_BYTES;
+    }
+
     private void flush() {
         Channel open = channel;
-        boolean mustWait = answered < firstGroupEnd && requests.size() < SPILL_BYTES; // for the next replies
+        boolean mustWait = answered < firstGroupEnd && !isGroupFull(); // for the next replies
         if (closed || open == null || !flushIsDue || mustWait) {
             return;
         }
@@ -237,6 +272,13 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         end("the connection was closed");
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
+            end("the TLS handshake has failed: " + handshake.cause().getMessage());
+        }
     }
 
     @Override

@@ -53,12 +53,10 @@ public record BindAddresses(List<String> all) {
     /** The names of the directives by the ports that they open. */
     private static Map<Integer, String> ports(Config config) throws StartException {
         mainPort(config);
-        if (config.get(Config.PORT) == 0 && config.get(Config.GATEWAY_PORT) != 0) {
-            throw new StartException(
-                    "gateway-port needs port, because gateways connect to the ports of other nodes without TLS");
-        }
-        if (config.get(Config.PORT) == 0 && config.get(Config.CONSOLE_PORT) != 0) {
-            throw new StartException("console-port needs port, because the console connects to nodes without TLS");
+        for (Directive<Integer> each : List.of(Config.GATEWAY_PORT, Config.CONSOLE_PORT)) {
+            if (config.get(each) != 0 && config.get(Config.PORT) == 0 && !config.get(Config.TLS_CLUSTER)) {
+                throw new StartException(each.name() + " needs port, or tls-cluster yes to connect to nodes with TLS");
+            }
         }
         Map<Integer, String> ports = new LinkedHashMap<>();
         List<Directive<Integer>> all = List.of(

@@ -37,10 +37,15 @@ final class BusSecret {
         }
         boolean isOpen = secret.isEmpty() || isOptional;
         String need = users.isLoginNeeded() ? "password" : needsCertificate(config) ? "certificate" : null;
-        if (isOpen && need != null && !config.get(Config.ALLOW_OPEN_BUS) && !isOfThisMachine(bus.bindHost())) {
+        boolean isExposed = isOpen && !config.get(Config.ALLOW_OPEN_BUS) && !isOfThisMachine(bus.bindHost());
+        if (isExposed && need != null) {
             throw new StartException("clients need a " + need + ", but whoever reaches the cluster bus on "
                     + bus.bindHost() + " would get all data without one; give all nodes the same --cluster-secret, or"
                     + " say --cluster-allow-open-bus yes if you trust everybody in that network");
+        }
+        if (isExposed && config.get(Config.TLS_CLUSTER)) { // in Redis, this directive encrypts the bus too
+            throw new StartException("tls-cluster does not encrypt the cluster bus; give all nodes the same"
+                    + " --cluster-secret for that");
         }
         return bus.withSecret(secret.isEmpty() ? null : secret, isOptional ? "" : nullIfEmpty(old));
     }

@@ -6,6 +6,7 @@ import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.Secrets;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.net.tls.ServerTls;
 import dev.rondo.server.net.tls.TlsException;
 import dev.rondo.server.net.tls.TlsSettings;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,16 +32,25 @@ public final class ConfiguredTls {
     private static final int MAX_FILE_BYTES = 4 << 20;
     private static final int MAX_FILES = 10_000;
 
-    private ConfiguredTls() {}
+    private volatile @Nullable ClientTls outgoing;
+
+    /** How this node connects to other nodes; null if it does so without TLS. Valid after {@link #apply}. */
+    public @Nullable ClientTls outgoing() {
+        return outgoing;
+    }
 
     /** Gives the listener a port with TLS if the configuration has one. */
-    public static void apply(Config config, Listener listener) throws StartException {
+    public void apply(Config config, Listener listener) throws StartException {
         int port = config.get(Config.TLS_PORT);
         if (port == 0) {
+            if (config.get(Config.TLS_CLUSTER)) {
+                throw new StartException("tls-cluster needs tls-port, because other nodes connect to that port");
+            }
             return;
         }
         try {
             ServerTls tls = read(config);
+            outgoing = readOutgoing(config);
             listener.listenWithTls(port, tls);
             tell(tls);
         } catch (ConfigException e) {
@@ -47,8 +58,10 @@ public final class ConfiguredTls {
         }
         config.prepareTls(draft -> {
             ServerTls next = read(draft);
+            ClientTls nextOutgoing = readOutgoing(draft);
             return () -> {
                 listener.tls(next);
+                outgoing = nextOutgoing;
                 tell(next);
             };
         });
@@ -75,7 +88,7 @@ public final class ConfiguredTls {
                 needed(config, Config.TLS_CERT_FILE),
                 needed(config, Config.TLS_KEY_FILE),
                 config.get(Config.TLS_KEY_FILE_PASS),
-                clients == TlsSettings.Clients.WITHOUT_CERTIFICATE ? List.of() : authorities(config),
+                clients == TlsSettings.Clients.WITHOUT_CERTIFICATE ? List.of() : authoritiesOfClients(config),
                 clients,
                 config.get(Config.TLS_PROTOCOLS),
                 config.get(Config.TLS_CIPHERS),
@@ -88,6 +101,30 @@ public final class ConfiguredTls {
             return ServerTls.of(settings);
         } catch (TlsException e) {
             throw new ConfigException(e.getMessage());
+        }
+    }
+
+    /** As in Redis, the node presents the certificate of its port, unless it has one for its role as a client. */
+    private static @Nullable ClientTls readOutgoing(Config config) throws ConfigException {
+        if (!config.get(Config.TLS_CLUSTER)) {
+            return null;
+        }
+        boolean hasOwn = !config.get(Config.TLS_CLIENT_CERT_FILE).isEmpty()
+                || !config.get(Config.TLS_CLIENT_KEY_FILE).isEmpty();
+        List<String> authorities = authorities(config);
+        if (authorities.isEmpty()) {
+            throw new ConfigException("tls-cluster checks the certificates of other nodes, and nothing says who signs"
+                    + " them; set tls-ca-cert-file or tls-ca-cert-dir");
+        }
+        try {
+            return ClientTls.of(
+                    String.join("\n", authorities),
+                    needed(config, hasOwn ? Config.TLS_CLIENT_CERT_FILE : Config.TLS_CERT_FILE),
+                    needed(config, hasOwn ? Config.TLS_CLIENT_KEY_FILE : Config.TLS_KEY_FILE),
+                    config.get(hasOwn ? Config.TLS_CLIENT_KEY_FILE_PASS : Config.TLS_KEY_FILE_PASS));
+        } catch (TlsException e) {
+            throw new ConfigException(
+                    (hasOwn ? "tls-client-cert-file and its key: " : "tls-cluster: ") + e.getMessage());
         }
     }
 
@@ -106,6 +143,11 @@ public final class ConfiguredTls {
         if (!config.get(Config.TLS_CA_CERT_DIR).isEmpty()) {
             texts.addAll(textsIn(path(config, Config.TLS_CA_CERT_DIR)));
         }
+        return texts;
+    }
+
+    private static List<String> authoritiesOfClients(Config config) throws ConfigException {
+        List<String> texts = authorities(config);
         if (texts.isEmpty()) {
             throw new ConfigException(
                     "clients need a certificate, and nothing says who signs them; set tls-ca-cert-file or"

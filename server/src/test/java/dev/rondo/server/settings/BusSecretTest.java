@@ -55,6 +55,16 @@ class BusSecretTest {
     }
 
     @Test
+    void tlsBetweenNodesDoesNotLeaveTheBusInClear() throws Exception {
+        assertTrue(
+                refusal("192.0.2.1", "tls-cluster", "yes").startsWith("tls-cluster does not encrypt the cluster bus"));
+        assertEquals(
+                "s3cret",
+                bus("192.0.2.1", "tls-cluster", "yes", "cluster-secret", "s3cret")
+                        .secret());
+    }
+
+    @Test
     void withoutAPasswordTheBusMayBeOpen() throws Exception {
         assertNull(bus("192.0.2.1").secret());
     }

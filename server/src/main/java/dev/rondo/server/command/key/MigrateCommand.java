@@ -102,7 +102,7 @@ public final class MigrateCommand {
         try {
             byte[][] request = call.arguments();
             Runnable sending = () -> {
-                migration.run();
+                migration.run(parts.outgoingTls().get());
                 connection.retry(request);
             };
             senders.execute(sending);

@@ -3,6 +3,7 @@ package dev.rondo.server.command.key;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -92,9 +93,9 @@ final class Migration {
         abandoned = true;
     }
 
-    /** Sends the keys. Throws nothing: errors are in {@link #error}. */
-    void run() {
-        try (RespClient target = RespClient.connect(options.host(), options.port(), options.timeoutMs())) {
+    /** Sends the keys, with TLS unless {@code tls} is null. Throws nothing: errors are in {@link #error}. */
+    void run(@Nullable ClientTls tls) {
+        try (RespClient target = RespClient.connect(options.host(), options.port(), options.timeoutMs(), tls)) {
             try {
                 logIn(target);
                 sendAll(target);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -40,6 +41,13 @@ public final class ClientTls {
      */
     public static ClientTls of(@Nullable String authorities, @Nullable String certificates, String key)
             throws TlsException {
+        return of(authorities, certificates, key, "");
+    }
+
+    /** Like {@link #of(String, String, String)}, with the password of an encrypted key. */
+    public static ClientTls of(
+            @Nullable String authorities, @Nullable String certificates, String key, String keyPassword)
+            throws TlsException {
         String hostCheck = authorities == null ? "HTTPS" : null;
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK) // Jedis needs sockets of the JVM
@@ -49,8 +57,7 @@ public final class ClientTls {
         }
         if (certificates != null) {
             List<X509Certificate> chain = certificates(certificates);
-            String algorithm = chain.get(0).getPublicKey().getAlgorithm();
-            builder.keyManager(Pem.privateKey(key, "", algorithm), chain);
+            builder.keyManager(Pem.keyOf(chain.get(0), key, keyPassword), chain);
         }
         try {
             return new ClientTls((JdkSslContext) builder.build(), hostCheck);
@@ -67,9 +74,9 @@ public final class ClientTls {
         return certificates;
     }
 
-    /** A handler for a connection of Netty. */
+    /** A handler for a connection of Netty. The expensive steps of the handshake don't run on its event loop. */
     public SslHandler newHandler(ByteBufAllocator allocator, String host, int port) {
-        return context.newHandler(allocator, host, port);
+        return context.newHandler(allocator, host, port, CompletableFuture::runAsync);
     }
 
     /** Creates sockets that need {@link #parameters}. */

@@ -4,9 +4,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -177,5 +179,36 @@ final class Pem {
             all.put(part);
         }
         return all.array();
+    }
+
+    /** Like {@link #privateKey}, and checks that the key belongs to the certificate. */
+    static PrivateKey keyOf(X509Certificate certificate, String text, String password) throws TlsException {
+        PrivateKey key = privateKey(text, password, certificate.getPublicKey().getAlgorithm());
+        if (!belongsTo(certificate, key)) {
+            throw new TlsException("the key does not belong to the certificate");
+        }
+        return key;
+    }
+
+    /** Whether the certificate confirms what the key has signed. */
+    private static boolean belongsTo(X509Certificate certificate, PrivateKey key) throws TlsException {
+        String algorithm =
+                switch (key.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EC" -> "SHA256withECDSA";
+                    default -> key.getAlgorithm();
+                };
+        byte[] text = "rondo".getBytes(StandardCharsets.US_ASCII);
+        try {
+            Signature signature = Signature.getInstance(algorithm);
+            signature.initSign(key);
+            signature.update(text);
+            byte[] signed = signature.sign();
+            signature.initVerify(certificate.getPublicKey());
+            signature.update(text);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException e) {
+            throw new TlsException("the key can't sign: " + e.getMessage(), e);
+        }
     }
 }

@@ -6,10 +6,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -87,36 +85,9 @@ public final class ServerTls {
 
     private static PrivateKey key(TlsSettings settings, X509Certificate certificate) throws TlsException {
         try {
-            String algorithm = certificate.getPublicKey().getAlgorithm();
-            PrivateKey key = Pem.privateKey(settings.key(), settings.keyPassword(), algorithm);
-            if (!belongsTo(certificate, key)) {
-                throw new TlsException("the key does not belong to the certificate in tls-cert-file");
-            }
-            return key;
+            return Pem.keyOf(certificate, settings.key(), settings.keyPassword());
         } catch (TlsException e) {
             throw new TlsException("tls-key-file: " + e.getMessage(), e);
-        }
-    }
-
-    /** Whether the certificate confirms what the key has signed. */
-    private static boolean belongsTo(X509Certificate certificate, PrivateKey key) throws TlsException {
-        String algorithm =
-                switch (key.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> key.getAlgorithm();
-                };
-        byte[] text = "rondo".getBytes(StandardCharsets.US_ASCII);
-        try {
-            Signature signature = Signature.getInstance(algorithm);
-            signature.initSign(key);
-            signature.update(text);
-            byte[] signed = signature.sign();
-            signature.initVerify(certificate.getPublicKey());
-            signature.update(text);
-            return signature.verify(signed);
-        } catch (GeneralSecurityException e) {
-            throw new TlsException("the key can't sign: " + e.getMessage(), e);
         }
     }
 

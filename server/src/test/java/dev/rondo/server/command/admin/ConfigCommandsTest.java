@@ -75,10 +75,10 @@ class ConfigCommandsTest {
             assertEquals("OK", client.call("CONFIG", "SET", wish[0], wish[1]));
             assertEquals(List.of(wish[0], wish[1]), client.call("CONFIG", "GET", wish[0]));
         }
-        Err refused = (Err) client.call("CONFIG", "SET", "timeout", "5", "tls-cluster", "yes");
+        Err refused = (Err) client.call("CONFIG", "SET", "timeout", "5", "tls-replication", "yes");
         assertTrue(refused.text()
-                .startsWith(
-                        failed("tls-cluster", "the bus has its own encryption").text()));
+                .startsWith(failed("tls-replication", "the bus has its own encryption")
+                        .text()));
         assertEquals(List.of("timeout", "0"), client.call("CONFIG", "GET", "timeout"));
     }
 

@@ -88,8 +88,7 @@ class ServerTlsTest {
     @Test
     void aKeyOfAnotherCertificateIsRefused() {
         assertEquals(
-                "tls-key-file: the key does not belong to the certificate in tls-cert-file",
-                refusal("server.crt", "other.key", ""));
+                "tls-key-file: the key does not belong to the certificate", refusal("server.crt", "other.key", ""));
         assertEquals("tls-cert-file: it has no certificate in the PEM form", refusal("server.key", "server.key", ""));
         assertEquals("tls-key-file: it has no private key in the PEM form", refusal("server.crt", "server.crt", ""));
     }

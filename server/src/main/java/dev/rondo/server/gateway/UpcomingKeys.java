@@ -1,0 +1,55 @@
+package dev.rondo.server.gateway;
+
+import dev.rondo.membership.Member;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Prefetcher;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first arguments of requests that were received together, with their slots. In most commands, this argument is the
+ * key. So the slot of a key is computed once, both for prefetching and for routing. Confined to one event loop.
+ */
+final class UpcomingKeys {
+    private final byte[] @Nullable [] keys = new byte[Prefetcher.MAX_KEYS][];
+    private final int[] slots = new int[Prefetcher.MAX_KEYS];
+    private final @Nullable Member[] owners = new Member[Prefetcher.MAX_KEYS];
+    private int size;
+    private int next; // the place of the key that is probably used next
+
+    /** Takes the keys of the first {@code count} requests, and forgets earlier ones. */
+    void set(byte[][] @Nullable [] requests, int count) {
+        size = 0;
+        next = 0;
+        for (int i = 0; i < count && size < keys.length; i++) {
+            byte[][] request = requests[i];
+            if (request.length > 1 && request[1].length <= Prefetcher.MAX_KEY_BYTES) {
+                keys[size] = request[1];
+                slots[size++] = KeySlot.of(request[1]);
+            }
+        }
+    }
+
+    /** Gives the keys that this node probably serves to a prefetcher. The data of the others is not needed here. */
+    void addLocalTo(Prefetcher prefetcher, Peers peers) {
+        for (int i = 0; i < size; i++) { // a loop without a branch, so that its waits for memory overlap
+            owners[i] = peers.lastOwnerOf(slots[i]);
+        }
+        for (int i = 0; i < size; i++) {
+            Member owner = owners[i];
+            if (owner != null && peers.isSelf(owner)) {
+                prefetcher.add(keys[i], slots[i]);
+            }
+        }
+    }
+
+    /** {@link KeySlot#of} any key. It is fastest if keys are asked for in the order of their requests. */
+    int slotOf(byte[] key) {
+        for (int place = next; place < size; place++) {
+            if (keys[place] == key) {
+                next = place + 1;
+                return slots[place];
+            }
+        }
+        return KeySlot.of(key);
+    }
+}

@@ -1,0 +1,159 @@
+package dev.rondo.server;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.WireClient.Err;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.tls.TestAuthority;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The directive tls-cluster. These nodes have no port without TLS, and demand certificates. */
+@Timeout(120)
+class TlsBetweenNodesTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private static Path folder;
+
+    private static TestAuthority authority;
+    private static TestAuthority stranger;
+
+    @BeforeAll
+    static void sign() throws IOException {
+        authority = new TestAuthority(folder).sign("node").sign("client");
+        stranger = new TestAuthority(Files.createDirectory(folder.resolve("stranger"))).sign("node");
+    }
+
+    private static String[] directives(String... more) {
+        Stream<String> usual = Stream.of(
+                "port", "0",
+                "tls-port", Integer.toString(PlainNode.freePort()),
+                "tls-cluster", "yes",
+                "tls-cert-file", authority.file("node.crt").toString(),
+                "tls-key-file", authority.file("node.key").toString(),
+                "tls-ca-cert-file", authority.file("ca.crt").toString());
+        return Stream.concat(usual, Stream.of(more)).toArray(String[]::new);
+    }
+
+    private static WireClient connect(int port) {
+        return new WireClient(port, authority.client("client"));
+    }
+
+    @Test
+    void theGatewayServesTheKeysOfAllNodes() {
+        int port = PlainNode.freePort();
+        String[] first = PlainNode.clusterOfOne("gateway-port", Integer.toString(port));
+        try (PlainNode node = new PlainNode(directives(first));
+                PlainNode other = new PlainNode(directives(PlainNode.clusterOfOne("join", "127.0.0.1:" + first[3])));
+                WireClient own = connect(node.port());
+                WireClient direct = connect(other.port());
+                WireClient client = connect(port)) {
+            await().atMost(PATIENCE)
+                    .until(() -> ((String) direct.call("INFO", "cluster")).contains("cluster_slots_primary:8192"));
+            String large = "x".repeat(500_000);
+            for (int i = 0; i < 400; i++) {
+                client.send("SET", "key" + i, i % 50 == 0 ? large : "value" + i);
+                client.send("GET", "key" + i);
+                assertEquals("OK", client.read());
+                assertEquals(i % 50 == 0 ? large : "value" + i, client.read());
+            }
+            assertEquals(400L, client.call("DBSIZE"));
+            assertTrue((Long) direct.call("DBSIZE") > 100);
+            assertTrue((Long) own.call("DBSIZE") > 100);
+        }
+    }
+
+    @Test
+    void migrateNeedsCertificatesOfTheAuthorityOnBothSides() {
+        String crt = stranger.file("node.crt").toString();
+        String key = stranger.file("node.key").toString();
+        try (PlainNode source = new PlainNode(directives());
+                PlainNode target = new PlainNode(directives());
+                PlainNode impostor = new PlainNode(directives("tls-cert-file", crt, "tls-key-file", key));
+                WireClient client = connect(source.port());
+                WireClient there = connect(target.port())) {
+            assertEquals("OK", client.call("MSET", "first", "1", "second", "2"));
+            assertEquals("OK", migrate(client, target, "first"));
+            assertEquals("1", there.call("GET", "first"));
+
+            assertInstanceOf(Err.class, migrate(client, impostor, "second"));
+            assertEquals("OK", client.call("CONFIG", "SET", "tls-client-cert-file", crt, "tls-client-key-file", key));
+            assertInstanceOf(Err.class, migrate(client, target, "second"));
+            assertEquals(List.of("second"), client.call("KEYS", "*"));
+        }
+    }
+
+    private static Object migrate(WireClient client, PlainNode to, String key) {
+        return client.call("MIGRATE", "127.0.0.1", Integer.toString(to.port()), key, "0", "20000");
+    }
+
+    @Test
+    void theConsoleRunsCommandsIfItTrustsTheNode() throws IOException {
+        int port = PlainNode.freePort();
+        try (PlainNode node = new PlainNode(directives("console-port", Integer.toString(port)));
+                WireClient client = connect(node.port())) {
+            String answer = ping(port, node);
+            assertTrue(answer.endsWith("+PONG\r\n"), answer);
+
+            assertEquals(
+                    "OK",
+                    client.call(
+                            "CONFIG",
+                            "SET",
+                            "tls-ca-cert-file",
+                            stranger.file("ca.crt").toString()));
+            answer = ping(port, node);
+            assertTrue(answer.contains("the TLS handshake has failed"), answer);
+        }
+    }
+
+    private static String ping(int consolePort, PlainNode node) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), consolePort)) {
+            String host = "127.0.0.1:" + consolePort;
+            String request = "POST /commands?node=127.0.0.1:" + node.port() + " HTTP/1.1\r\nHost: " + host
+                    + "\r\nOrigin: http://" + host + "\r\nContent-Length: 6\r\n\r\nPING\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+
+    @Test
+    void aNodeSaysWhatIsMissing() {
+        String console = Integer.toString(PlainNode.freePort());
+        assertRefused("tls-cluster needs tls-port", "port", console, "tls-port", "0");
+        assertRefused("nothing says who signs them", "tls-auth-clients", "no", "tls-ca-cert-file", "");
+        assertRefused("console-port needs port, or tls-cluster yes", "tls-cluster", "no", "console-port", console);
+        assertRefused(
+                "set tls-client-key-file",
+                "tls-client-cert-file",
+                authority.file("client.crt").toString());
+        assertRefused(
+                "does not belong to the certificate",
+                "tls-client-cert-file",
+                authority.file("client.crt").toString(),
+                "tls-client-key-file",
+                authority.file("node.key").toString());
+    }
+
+    private static void assertRefused(String words, String... more) {
+        String reason = assertThrows(StartException.class, () -> PlainNode.on(folder.resolve("data"), directives(more)))
+                .getMessage();
+        assertTrue(reason.contains(words), reason);
+    }
+}

@@ -22,6 +22,7 @@
   <modules>
     <module>membership</module>
     <module>server</module>
+    <module>server/junit</module>
     <module>compat-tests</module>
     <module>examples</module>
   </modules>

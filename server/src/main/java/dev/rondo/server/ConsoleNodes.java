@@ -7,7 +7,6 @@ import dev.rondo.server.console.NodeAddress;
 import dev.rondo.server.console.Nodes;
 import dev.rondo.server.gateway.Gateway;
 import dev.rondo.server.net.Endpoint;
-import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.settings.ConfiguredTls;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,7 +25,7 @@ final class ConsoleNodes implements Nodes {
 
     private final @Nullable ClusterService cluster;
     private final @Nullable Gateway gateway;
-    private final ConfiguredTls configured;
+    private final ConfiguredTls tls;
     private final String host;
     private final int port;
     /** The other members and the former ones, by address. The one that was seen last is at the end. */
@@ -40,12 +39,12 @@ final class ConsoleNodes implements Nodes {
     ConsoleNodes(
             @Nullable ClusterService cluster,
             @Nullable Gateway gateway,
-            ConfiguredTls configured,
+            ConfiguredTls tls,
             String host,
             Config config) {
         this.cluster = cluster;
         this.gateway = gateway;
-        this.configured = configured;
+        this.tls = tls;
         this.port = config.get(config.get(Config.TLS_CLUSTER) ? Config.TLS_PORT : Config.PORT);
         // Two addresses stand for all others.
         this.host = switch (host) {
@@ -57,8 +56,7 @@ final class ConsoleNodes implements Nodes {
 
     @Override
     public List<NodeAddress> all() {
-        ClientTls tls = configured.outgoing();
-        Endpoint own = new Endpoint(host, port, tls);
+        Endpoint own = new Endpoint(host, port, tls.outgoing());
         if (cluster == null) {
             return List.of(new NodeAddress(host + ":" + port, own, true));
         }
@@ -74,8 +72,7 @@ final class ConsoleNodes implements Nodes {
         }
         List<NodeAddress> nodes = new ArrayList<>();
         nodes.add(new NodeAddress(self, own, true));
-        others.forEach((name, member) ->
-                nodes.add(new NodeAddress(name, new Endpoint(member.host(), member.port(tls != null), tls), false)));
+        others.forEach((name, member) -> nodes.add(new NodeAddress(name, tls.endpointOf(member), false)));
         return nodes;
     }
 

@@ -3,13 +3,13 @@ package dev.rondo.server;
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.gateway.Topology;
-import dev.rondo.server.net.tls.ClientTls;
+import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.settings.ConfiguredTls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster of this node, as its gateway sees it. */
-record GatewayTopology(ClusterService cluster, ConfiguredTls configured) implements Topology {
+record GatewayTopology(ClusterService cluster, ConfiguredTls tls) implements Topology {
     @Override
     public Member self() {
         return cluster.self();
@@ -31,7 +31,7 @@ record GatewayTopology(ClusterService cluster, ConfiguredTls configured) impleme
     }
 
     @Override
-    public @Nullable ClientTls tls() {
-        return configured.outgoing();
+    public Endpoint endpointOf(Member member) {
+        return tls.endpointOf(member);
     }
 }

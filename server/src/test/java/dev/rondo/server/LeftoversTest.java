@@ -119,6 +119,7 @@ class LeftoversTest {
                 .toList();
     }
 
+    /** Threads of nodes. Those of JGroups have the name of the cluster between commas. */
     private static Set<Thread> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread ->

@@ -23,7 +23,9 @@ class SourceSizeTest {
     private static final String REASON = "The class is long because";
 
     private static final Path ROOT = Path.of("..");
-    private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
+    /** A module inside another one has only a POM. */
+    private static final Pattern MODULE = Pattern.compile("<module>([^/]+)</module>");
+
     private static final Pattern COMMENT = Pattern.compile(" *(/\\*|\\*|//)");
     /** Only the comments of top-level classes begin at the start of a line. */
     private static final Pattern CLASS_COMMENT = Pattern.compile("^/\\*\\*.*?\\*/", Pattern.MULTILINE | Pattern.DOTALL);

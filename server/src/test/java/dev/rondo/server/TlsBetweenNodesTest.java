@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.net.tls.TestAuthority;
+import dev.rondo.server.net.tls.TlsException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -80,6 +85,44 @@ class TlsBetweenNodesTest {
     }
 
     @Test
+    void theGatewayTellsWhyItDoesNotTrustANodeAndSeldomTriesAgain() throws TlsException {
+        int port = PlainNode.freePort();
+        String[] first = PlainNode.clusterOfOne("gateway-port", Integer.toString(port));
+        String[] second = PlainNode.clusterOfOne(
+                "join", "127.0.0.1:" + first[3],
+                "tls-cert-file", stranger.file("node.crt").toString(),
+                "tls-key-file", stranger.file("node.key").toString());
+        try (PlainNode node = new PlainNode(directives(first));
+                PlainNode impostor = new PlainNode(directives(second));
+                WireClient own = connect(node.port());
+                WireClient there = new WireClient(
+                        impostor.port(),
+                        ClientTls.of(
+                                stranger.text("ca.crt"), authority.text("client.crt"), authority.text("client.key")));
+                WireClient client = connect(port)) {
+            await().atMost(PATIENCE)
+                    .until(() -> ((String) own.call("INFO", "cluster")).contains("cluster_slots_primary:8192"));
+            String key = IntStream.range(0, 100)
+                    .mapToObj(i -> "key" + i)
+                    .filter(each -> own.call("GET", each) instanceof Err)
+                    .findFirst()
+                    .orElseThrow();
+            client.send("GET", key); // the gateway tries for longer than the client waits at a time
+            Object reply = await().atMost(PATIENCE)
+                    .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                    .until(client::read, Objects::nonNull);
+            String reason = assertInstanceOf(Err.class, reply).text();
+            assertTrue(reason.contains("the TLS handshake has failed"), reason);
+            long attempts = ((String) there.call("INFO", "stats"))
+                    .lines()
+                    .filter(line -> line.startsWith("total_connections_received:"))
+                    .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1)))
+                    .sum();
+            assertTrue(attempts > 3 && attempts < 30, attempts + " attempts in 10 s");
+        }
+    }
+
+    @Test
     void migrateNeedsCertificatesOfTheAuthorityOnBothSides() {
         String crt = stranger.file("node.crt").toString();
         String key = stranger.file("node.key").toString();
@@ -93,6 +136,10 @@ class TlsBetweenNodesTest {
             assertEquals("1", there.call("GET", "first"));
 
             assertInstanceOf(Err.class, migrate(client, impostor, "second"));
+            assertEquals("OK", there.call("CONFIG", "SET", "tls-protocols", "TLSv1.2"));
+            assertEquals("OK", client.call("CONFIG", "SET", "tls-protocols", "TLSv1.3"));
+            assertInstanceOf(Err.class, migrate(client, target, "second"));
+            assertEquals("OK", there.call("CONFIG", "SET", "tls-protocols", "TLSv1.3"));
             assertEquals("OK", client.call("CONFIG", "SET", "tls-client-cert-file", crt, "tls-client-key-file", key));
             assertInstanceOf(Err.class, migrate(client, target, "second"));
             assertEquals(List.of("second"), client.call("KEYS", "*"));
@@ -140,7 +187,7 @@ class TlsBetweenNodesTest {
         assertRefused("nothing says who signs them", "tls-auth-clients", "no", "tls-ca-cert-file", "");
         assertRefused("console-port needs port, or tls-cluster yes", "tls-cluster", "no", "console-port", console);
         assertRefused(
-                "set tls-client-key-file",
+                "must be set together",
                 "tls-client-cert-file",
                 authority.file("client.crt").toString());
         assertRefused(

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A JVM that runs the nodes of several tests, one after the other: see {@link NodeSeries}. Starting a JVM and compiling
  * the code of a node take more processor time than most tests. Used only with {@code -Drondo.reuse-jvms=true}.
  *
- * <p>The JVM writes its output to one open file. This file moves into the folder of each node. The JVM ends with this
- * one, since its input ends then. For one thread at a time.
+ * <p>The JVM writes its output to one open file. This file moves into the folder of each node. The JVM ends with the
+ * test's JVM, which closes its input. For one thread at a time.
  */
 final class ReusableJvm {
     private static final boolean IS_ENABLED = Boolean.getBoolean("rondo.reuse-jvms");
@@ -73,7 +73,7 @@ final class ReusableJvm {
     }
 
     /** Whether another node has run in this JVM before the present one. */
-    boolean isUsed() {
+    boolean hasRunEarlierNode() {
         return nodes > 1;
     }
 

@@ -167,7 +167,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Resident memory of the process, as the kernel counts it. */
     public long residentBytes() {
-        if (jvm != null && jvm.isUsed()) {
+        if (jvm != null && jvm.hasRunEarlierNode()) {
             throw new IllegalStateException("the memory of " + this + " depends on earlier nodes in its JVM");
         }
         try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid() + "/status"))) {

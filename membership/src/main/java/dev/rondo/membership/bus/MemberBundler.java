@@ -50,7 +50,7 @@ public final class MemberBundler extends PerDestinationBundler {
                 this::forgetStrangers, remove_delay, remove_delay, TimeUnit.MILLISECONDS);
     }
 
-    /** JGroups goes on taking messages after this. These would start new threads that never end. */
+    /** JGroups still passes messages afterwards. {@link #send} drops them: they would start threads that never end. */
     @Override
     public void stop() {
         Future<?> task = timer;

@@ -34,8 +34,7 @@ final class EventFeed {
     private record Waiting(Runnable action, long sinceNs) {}
 
     private final Topology topology;
-    private final Passes passes;
-    private final GatewayFigures figures;
+    private final Dialer dialer;
     private final Broker broker;
     private final Map<Client, Boolean> listeners = new HashMap<>(); // this field and the next ones are guarded by this
     private final List<Waiting> waiting = new ArrayList<>();
@@ -46,8 +45,7 @@ final class EventFeed {
 
     EventFeed(Topology topology, Passes passes, GatewayFigures figures, Broker broker) {
         this.topology = topology;
-        this.passes = passes;
-        this.figures = figures;
+        this.dialer = new Dialer(topology, passes, figures);
         this.broker = broker;
     }
 
@@ -116,8 +114,7 @@ final class EventFeed {
         }
         boolean isComplete = true;
         for (Member member : others) {
-            Source source = sources.computeIfAbsent(
-                    member.id(), id -> new Source(Link.open(member, topology, passes, figures, false, home)));
+            Source source = sources.computeIfAbsent(member.id(), id -> new Source(dialer.open(member, false, home)));
             source.subscribe();
             isComplete &= source.isOpen;
         }

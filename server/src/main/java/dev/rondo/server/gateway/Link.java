@@ -5,7 +5,6 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.net.Upstream;
-import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.resp.Ascii;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -51,7 +50,7 @@ final class Link implements Upstream.Events {
 
     final Member member;
     final boolean isToThisNode;
-    private final GatewayFigures figures;
+    private final Dialer dialer;
     private final byte[] pass;
     private final boolean isCommon;
     private final Queue<Answer> due = new ArrayDeque<>();
@@ -60,44 +59,21 @@ final class Link implements Upstream.Events {
     private Upstream upstream;
     private String user = "";
     private int protocol;
-    private String reason = "it does not answer yet";
+    private String reason = ""; // why it has ended
+    private boolean isGivenUp; // by this node
     private long usedAtNs = System.nanoTime();
 
-    private Link(
-            Member member,
-            Topology topology,
-            Passes passes,
-            GatewayFigures figures,
-            boolean isCommon,
-            Connection near) {
+    /** Only the {@link Dialer} creates links. */
+    Link(Dialer dialer, Member member, boolean isToThisNode, byte[] pass, boolean isCommon) {
+        this.dialer = dialer;
         this.member = member;
-        this.figures = figures;
-        this.pass = passes.create();
+        this.isToThisNode = isToThisNode;
+        this.pass = pass;
         this.isCommon = isCommon;
-        this.isToThisNode = member.id().equals(topology.self().id());
-        if (isToThisNode) {
-            passes.announced(pass);
-        } else {
-            topology.send(member, pass);
-        }
-        ClientTls tls = topology.tls();
-        this.upstream = Upstream.open(near, new Endpoint(member.host(), member.port(tls != null), tls), this);
-        figures.links.increment();
     }
 
-    /**
-     * Begins to connect to a node, on the event loop of the client {@code near}.
-     *
-     * @param isCommon whether many clients use the connection at the same time
-     */
-    static Link open(
-            Member member,
-            Topology topology,
-            Passes passes,
-            GatewayFigures figures,
-            boolean isCommon,
-            Connection near) {
-        return new Link(member, topology, passes, figures, isCommon, near);
+    void connect(Connection near, Endpoint node) {
+        upstream = Upstream.open(near, node, this);
     }
 
     // ---- state ----
@@ -113,7 +89,7 @@ final class Link implements Upstream.Events {
 
     /** Why the link is not ready. */
     String reason() {
-        return reason;
+        return isClosed() ? reason : dialer.problem(member);
     }
 
     /** {@link System#nanoTime} of the last request or, if there was none, of the start. */
@@ -122,6 +98,7 @@ final class Link implements Upstream.Events {
     }
 
     void close(String why) {
+        isGivenUp = true;
         upstream.close(why);
     }
 
@@ -193,16 +170,18 @@ final class Link implements Upstream.Events {
             (next == null ? pushes : next).replied(bytes, from, to);
         } else if (bytes[from] == '+') {
             state = State.READY;
+            dialer.admitted(this);
         } else {
-            close(new String(bytes, from + 1, to - from - 3, StandardCharsets.ISO_8859_1));
+            upstream.close(new String(bytes, from + 1, to - from - 3, StandardCharsets.ISO_8859_1));
         }
     }
 
     @Override
     public void closed(String why, long unsent) {
+        boolean hasFailed = state == State.CONNECTING && !isGivenUp;
         state = State.CLOSED;
         reason = why;
-        figures.links.decrement();
+        dialer.closed(this, hasFailed);
         for (@Nullable Answer next = due.poll(); next != null; next = due.poll()) {
             next.lost(why, due.size() >= unsent);
         }

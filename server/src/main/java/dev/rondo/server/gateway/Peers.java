@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Peers {
     private static final long TICK_MS = 200;
-    /** A node that refused a connection is asked again after this time. */
-    private static final long RECONNECT_NS = 20_000_000;
     /** Maximum number of unused connections to one node. */
     private static final int MOST_SPARE = 16;
 
@@ -36,7 +34,7 @@ final class Peers {
 
     private final Node node;
     private final Topology topology;
-    private final Passes passes;
+    private final Dialer dialer;
     private final GatewayFigures figures;
     private final Keyspace keyspace;
     private final Map<NodeId, Link> common = new HashMap<>();
@@ -52,7 +50,7 @@ final class Peers {
     Peers(Node node, Topology topology, Passes passes, GatewayFigures figures) {
         this.node = node;
         this.topology = topology;
-        this.passes = passes;
+        this.dialer = new Dialer(topology, passes, figures);
         this.figures = figures;
         this.keyspace = node.databases().get(0);
     }
@@ -191,10 +189,7 @@ final class Peers {
 
     private Link commonLink(Member member, Connection near) {
         Link link = common.get(member.id());
-        boolean isOutdated = link == null
-                || link.member.incarnation() != member.incarnation()
-                || link.isClosed() && System.nanoTime() - link.usedAtNs() > RECONNECT_NS;
-        if (isOutdated) {
+        if (link == null || link.isClosed() || link.member.incarnation() != member.incarnation()) {
             link = open(member, true, near);
             common.put(member.id(), link);
         }
@@ -212,7 +207,7 @@ final class Peers {
     }
 
     private Link open(Member member, boolean isCommon, Connection near) {
-        Link link = Link.open(member, topology, passes, figures, isCommon, near);
+        Link link = dialer.open(member, isCommon, near);
         all.add(link);
         if (!ticks) {
             ticks = true;

@@ -1,7 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
-import dev.rondo.server.net.tls.ClientTls;
+import dev.rondo.server.net.Endpoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +19,6 @@ public interface Topology {
     /** Sends a pass to another node, over the cluster bus. It may get lost. */
     void send(Member to, byte[] pass);
 
-    /** How this node connects to others; null if it does so without TLS. */
-    @Nullable ClientTls tls();
+    /** Where and how this node connects to another one. */
+    Endpoint endpointOf(Member member);
 }

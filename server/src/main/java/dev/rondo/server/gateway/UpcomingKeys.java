@@ -6,8 +6,8 @@ import dev.rondo.server.keyspace.Prefetcher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first arguments of requests that were received together, with their slots. In most commands, this argument is the
- * key. So the slot of a key is computed once, both for prefetching and for routing. Confined to one event loop.
+ * The probable keys of requests that were received together, with their slots.
+ * So the slot of a key is computed once, both for prefetching and for routing. Confined to one event loop.
  */
 final class UpcomingKeys {
     private final byte[] @Nullable [] keys = new byte[Prefetcher.MAX_KEYS][];
@@ -21,10 +21,10 @@ final class UpcomingKeys {
         size = 0;
         next = 0;
         for (int i = 0; i < count && size < keys.length; i++) {
-            byte[][] request = requests[i];
-            if (request.length > 1 && request[1].length <= Prefetcher.MAX_KEY_BYTES) {
-                keys[size] = request[1];
-                slots[size++] = KeySlot.of(request[1]);
+            byte[] key = Prefetcher.probableKey(requests[i]);
+            if (key != null) {
+                keys[size] = key;
+                slots[size++] = KeySlot.of(key);
             }
         }
     }
@@ -42,7 +42,7 @@ final class UpcomingKeys {
         }
     }
 
-    /** {@link KeySlot#of} any key. It is fastest if keys are asked for in the order of their requests. */
+    /** Returns the slot of any key. It is fastest in the order of the requests. */
     int slotOf(byte[] key) {
         for (int place = next; place < size; place++) {
             if (keys[place] == key) {

@@ -38,17 +38,22 @@ public final class Prefetcher {
     private int next; // the place of the key that is probably used next
     private int seen; // keeps the compiler from removing the reads as useless
 
-    /** Loads the data of one argument of each of {@code count} requests, which is the first key in most commands. */
+    /** Loads the data of the {@link #probableKey} of each of {@code count} requests. */
     public void fetch(Keyspace keyspace, byte[][] @Nullable [] requests, int count) {
         clear();
         for (int i = 0; i < count; i++) {
-            byte[][] request = requests[i];
-            int first = request.length > KEYS_OF_SCRIPT && runsScript(request[0]) ? KEYS_OF_SCRIPT : 1;
-            if (request.length > first && request[first].length <= MAX_KEY_BYTES) {
-                add(request[first], KeySlot.of(request[first]));
+            byte[] key = probableKey(requests[i]);
+            if (key != null) {
+                add(key, KeySlot.of(key));
             }
         }
         fetch(keyspace);
+    }
+
+    /** The argument that is the first key in most commands; null if there is none, or if it is long. */
+    public static byte @Nullable [] probableKey(byte[][] request) {
+        int first = request.length > KEYS_OF_SCRIPT && runsScript(request[0]) ? KEYS_OF_SCRIPT : 1;
+        return request.length > first && request[first].length <= MAX_KEY_BYTES ? request[first] : null;
     }
 
     /** Whether the name begins like EVAL or FCALL. No other command does. */

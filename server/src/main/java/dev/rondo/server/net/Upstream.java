@@ -61,7 +61,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private static final int CONNECT_TIMEOUT_MS = 1000;
     private static final int SPILL_BYTES = 64 * 1024;
     /** Measured with the gateway: smaller groups cost too many system calls, and larger ones leave cores idle. */
-    private static final int GROUP_REQUESTS = 128;
+    static final int GROUP_REQUESTS = 128;
 
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final byte[] NOTHING = {};
@@ -75,6 +75,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private byte[] leftover = NOTHING;
     private int leftoverBytes;
     private boolean flushIsDue;
+    private boolean isInSend;
     private long written; // requests
     private long answered;
     private long firstGroupEnd; // the number of requests up to the end of the older group that is under way
@@ -158,7 +159,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     // ---- requests ----
 
-    /** Sends a request soon. The arguments must not change. */
+    /** Sends a request soon. The arguments must not change. No event is reported during this call. */
     public void send(byte[]... arguments) {
         requests.array(arguments.length);
         for (byte[] argument : arguments) {
@@ -169,7 +170,12 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             flushIsDue = true;
             loop.execute(this::flush);
         } else if (isGroupFull()) {
-            flush();
+            isInSend = true;
+            try {
+                flush();
+            } finally {
+                isInSend = false;
+            }
         }
     }
 
@@ -292,7 +298,9 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     }
 
     private void end(String reason) {
-        if (!closed) {
+        if (isInSend) { // a write has failed, and the caller of send has not counted its request yet
+            loop.execute(() -> end(reason));
+        } else if (!closed) {
             closed = true;
             held.clear();
             if (channel != null) {

@@ -45,7 +45,7 @@ final class BusSecret {
         }
         if (isExposed && config.get(Config.TLS_CLUSTER)) { // in Redis, this directive encrypts the bus too
             throw new StartException("tls-cluster does not encrypt the cluster bus; give all nodes the same"
-                    + " --cluster-secret for that");
+                    + " --cluster-secret, or say --cluster-allow-open-bus yes");
         }
         return bus.withSecret(secret.isEmpty() ? null : secret, isOptional ? "" : nullIfEmpty(old));
     }

@@ -1,10 +1,12 @@
 package dev.rondo.server.settings;
 
+import dev.rondo.membership.Member;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.Secrets;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.net.tls.ServerTls;
@@ -37,6 +39,12 @@ public final class ConfiguredTls {
     /** How this node connects to other nodes; null if it does so without TLS. Valid after {@link #apply}. */
     public @Nullable ClientTls outgoing() {
         return outgoing;
+    }
+
+    /** Where and how this node connects to another one. */
+    public Endpoint endpointOf(Member member) {
+        ClientTls tls = outgoing;
+        return new Endpoint(member.host(), member.port(tls != null), tls);
     }
 
     /** Gives the listener a port with TLS if the configuration has one. */
@@ -78,18 +86,35 @@ public final class ConfiguredTls {
     }
 
     private static ServerTls read(Config config) throws ConfigException {
-        TlsSettings.Clients clients =
-                switch (config.get(Config.TLS_AUTH_CLIENTS)) {
-                    case "no" -> TlsSettings.Clients.WITHOUT_CERTIFICATE;
-                    case "optional" -> TlsSettings.Clients.WITH_OPTIONAL_CERTIFICATE;
-                    default -> TlsSettings.Clients.WITH_CERTIFICATE;
-                };
-        TlsSettings settings = new TlsSettings(
-                needed(config, Config.TLS_CERT_FILE),
-                needed(config, Config.TLS_KEY_FILE),
-                config.get(Config.TLS_KEY_FILE_PASS),
-                clients == TlsSettings.Clients.WITHOUT_CERTIFICATE ? List.of() : authoritiesOfClients(config),
-                clients,
+        boolean asksClients = clients(config) != TlsSettings.Clients.WITHOUT_CERTIFICATE;
+        try {
+            return ServerTls.of(settings(
+                    config,
+                    needed(config, Config.TLS_CERT_FILE),
+                    needed(config, Config.TLS_KEY_FILE),
+                    config.get(Config.TLS_KEY_FILE_PASS),
+                    asksClients ? authoritiesOfClients(config) : List.of()));
+        } catch (TlsException e) {
+            throw new ConfigException(e.getMessage());
+        }
+    }
+
+    private static TlsSettings.Clients clients(Config config) {
+        return switch (config.get(Config.TLS_AUTH_CLIENTS)) {
+            case "no" -> TlsSettings.Clients.WITHOUT_CERTIFICATE;
+            case "optional" -> TlsSettings.Clients.WITH_OPTIONAL_CERTIFICATE;
+            default -> TlsSettings.Clients.WITH_CERTIFICATE;
+        };
+    }
+
+    private static TlsSettings settings(
+            Config config, String certificates, String key, String keyPassword, List<String> authorities) {
+        return new TlsSettings(
+                certificates,
+                key,
+                keyPassword,
+                authorities,
+                clients(config),
                 config.get(Config.TLS_PROTOCOLS),
                 config.get(Config.TLS_CIPHERS),
                 config.get(Config.TLS_CIPHERSUITES),
@@ -97,11 +122,6 @@ public final class ConfiguredTls {
                 config.get(Config.TLS_SESSION_CACHE_SIZE),
                 // No session can be resumed after a second. The JVM can't do without them.
                 config.get(Config.TLS_SESSION_CACHING) ? Math.max(1, config.get(Config.TLS_SESSION_CACHE_TIMEOUT)) : 1);
-        try {
-            return ServerTls.of(settings);
-        } catch (TlsException e) {
-            throw new ConfigException(e.getMessage());
-        }
     }
 
     /** As in Redis, the node presents the certificate of its port, unless it has one for its role as a client. */
@@ -109,19 +129,22 @@ public final class ConfiguredTls {
         if (!config.get(Config.TLS_CLUSTER)) {
             return null;
         }
-        boolean hasOwn = !config.get(Config.TLS_CLIENT_CERT_FILE).isEmpty()
-                || !config.get(Config.TLS_CLIENT_KEY_FILE).isEmpty();
+        boolean hasOwn = !config.get(Config.TLS_CLIENT_CERT_FILE).isEmpty();
+        if (hasOwn == config.get(Config.TLS_CLIENT_KEY_FILE).isEmpty()) {
+            throw new ConfigException("tls-client-cert-file and tls-client-key-file must be set together");
+        }
         List<String> authorities = authorities(config);
         if (authorities.isEmpty()) {
             throw new ConfigException("tls-cluster checks the certificates of other nodes, and nothing says who signs"
                     + " them; set tls-ca-cert-file or tls-ca-cert-dir");
         }
         try {
-            return ClientTls.of(
-                    String.join("\n", authorities),
+            return ClientTls.of(settings(
+                    config,
                     needed(config, hasOwn ? Config.TLS_CLIENT_CERT_FILE : Config.TLS_CERT_FILE),
                     needed(config, hasOwn ? Config.TLS_CLIENT_KEY_FILE : Config.TLS_KEY_FILE),
-                    config.get(hasOwn ? Config.TLS_CLIENT_KEY_FILE_PASS : Config.TLS_KEY_FILE_PASS));
+                    config.get(hasOwn ? Config.TLS_CLIENT_KEY_FILE_PASS : Config.TLS_KEY_FILE_PASS),
+                    authorities));
         } catch (TlsException e) {
             throw new ConfigException(
                     (hasOwn ? "tls-client-cert-file and its key: " : "tls-cluster: ") + e.getMessage());

@@ -41,14 +41,32 @@ public final class ClientTls {
      */
     public static ClientTls of(@Nullable String authorities, @Nullable String certificates, String key)
             throws TlsException {
-        return of(authorities, certificates, key, "");
+        String hostCheck = authorities == null ? "HTTPS" : null;
+        try {
+            return new ClientTls(
+                    (JdkSslContext) builder(authorities, certificates, key, "", hostCheck)
+                            .build(),
+                    hostCheck);
+        } catch (SSLException e) {
+            throw new TlsException("TLS can't be set up: " + e.getMessage(), e);
+        }
     }
 
-    /** Like {@link #of(String, String, String)}, with the password of an encrypted key. */
-    public static ClientTls of(
-            @Nullable String authorities, @Nullable String certificates, String key, String keyPassword)
+    /** Creates the side of a node that connects to other servers. The settings must have authorities. */
+    public static ClientTls of(TlsSettings settings) throws TlsException {
+        String authorities = String.join("\n", settings.authorities());
+        SslContextBuilder builder =
+                builder(authorities, settings.certificates(), settings.key(), settings.keyPassword(), null);
+        return new ClientTls((JdkSslContext) ServerTls.build(builder, settings), null);
+    }
+
+    private static SslContextBuilder builder(
+            @Nullable String authorities,
+            @Nullable String certificates,
+            String key,
+            String keyPassword,
+            @Nullable String hostCheck)
             throws TlsException {
-        String hostCheck = authorities == null ? "HTTPS" : null;
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK) // Jedis needs sockets of the JVM
                 .endpointIdentificationAlgorithm(hostCheck);
@@ -59,11 +77,7 @@ public final class ClientTls {
             List<X509Certificate> chain = certificates(certificates);
             builder.keyManager(Pem.keyOf(chain.get(0), key, keyPassword), chain);
         }
-        try {
-            return new ClientTls((JdkSslContext) builder.build(), hostCheck);
-        } catch (SSLException e) {
-            throw new TlsException("TLS can't be set up: " + e.getMessage(), e);
-        }
+        return builder;
     }
 
     private static List<X509Certificate> certificates(String text) throws TlsException {

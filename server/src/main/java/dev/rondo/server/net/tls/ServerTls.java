@@ -59,13 +59,18 @@ public final class ServerTls {
                                     ? ClientAuth.REQUIRE
                                     : ClientAuth.OPTIONAL);
         }
+        return new ServerTls(build(builder, settings), certificate, settings.prefersOwnCiphers());
+    }
+
+    /** Builds either side of TLS with the protocols and cipher suites of the settings. */
+    static SslContext build(SslContextBuilder builder, TlsSettings settings) throws TlsException {
         try {
             SSLParameters secure = SSLContext.getDefault().getDefaultSSLParameters();
             if (!settings.protocols().isBlank()) {
                 builder.protocols(protocols(settings.protocols(), List.of(secure.getProtocols())));
             }
             builder.ciphers(suites(settings, List.of(secure.getCipherSuites())), SupportedCipherSuiteFilter.INSTANCE);
-            return new ServerTls(builder.build(), certificate, settings.prefersOwnCiphers());
+            return builder.build();
         } catch (SSLException | GeneralSecurityException | IllegalArgumentException e) {
             throw new TlsException("TLS can't be set up: " + e.getMessage(), e);
         }

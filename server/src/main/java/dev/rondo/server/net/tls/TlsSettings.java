@@ -3,12 +3,13 @@ package dev.rondo.server.net.tls;
 import java.util.List;
 
 /**
- * The settings of a server with TLS. Keys and certificates are texts in the PEM form.
+ * The settings of a server with TLS, also for its connections to other servers. Keys and certificates are texts in the
+ * PEM form.
  *
  * @param certificates the server's certificate, followed by those of intermediate authorities
  * @param key the private key of the server's certificate
  * @param keyPassword for an encrypted key
- * @param authorities certificates of the authorities that sign the certificates of clients
+ * @param authorities certificates of the authorities that sign the certificates of the other side
  * @param clients who needs a certificate
  * @param protocols names separated by blanks; empty = those that the JVM regards as secure
  * @param ciphers suites up to TLS 1.2, in the form of OpenSSL; empty = those with forward secrecy

@@ -1,0 +1,88 @@
+package dev.rondo.server.gateway;
+
+import dev.rondo.membership.Member;
+import dev.rondo.server.net.Connection;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens links, and pauses after those that a node has not let in. The pause doubles with each failure. So an expired
+ * certificate does not keep both nodes busy with handshakes. Confined to one event loop at a time.
+ */
+final class Dialer {
+    private static final Logger log = LoggerFactory.getLogger(Dialer.class);
+    private static final long FIRST_PAUSE_NS = 20_000_000;
+    private static final int MOST_DOUBLINGS = 5;
+    /** A node that dies leaves the cluster before there are this many failures. */
+    private static final int FAILURES_TO_LOG = 10;
+
+    /** The last of {@code count} links to one node that have failed in a row. */
+    private record Failure(Link link, int count, long atNs) {
+        boolean isRecent() {
+            return System.nanoTime() - atNs < FIRST_PAUSE_NS << Math.min(MOST_DOUBLINGS, count - 1);
+        }
+    }
+
+    private final Topology topology;
+    private final Passes passes;
+    private final GatewayFigures figures;
+    private final Map<Member, Failure> failures = new HashMap<>();
+
+    Dialer(Topology topology, Passes passes, GatewayFigures figures) {
+        this.topology = topology;
+        this.passes = passes;
+        this.figures = figures;
+    }
+
+    /**
+     * Begins to connect to a node, on the event loop of the client {@code near}. During a pause, returns the closed
+     * link that has caused it.
+     *
+     * @param isCommon whether many clients use the connection at the same time
+     */
+    Link open(Member member, boolean isCommon, Connection near) {
+        Failure last = failures.get(member);
+        if (last != null && last.isRecent()) {
+            return last.link;
+        }
+        boolean isToThisNode = member.id().equals(topology.self().id());
+        byte[] pass = passes.create();
+        if (isToThisNode) {
+            passes.announced(pass);
+        } else {
+            topology.send(member, pass);
+        }
+        Link link = new Link(this, member, isToThisNode, pass, isCommon);
+        link.connect(near, topology.endpointOf(member));
+        figures.links.increment();
+        return link;
+    }
+
+    /** Why a node has not let a link in yet. */
+    String problem(Member member) {
+        Failure last = failures.get(member);
+        return last == null ? "it does not answer yet" : last.link.reason();
+    }
+
+    /** Called when a node has let a link in. */
+    void admitted(Link link) {
+        failures.remove(link.member);
+    }
+
+    /** Called when a link has ended. {@code hasFailed} means that its node has not let it in. */
+    void closed(Link link, boolean hasFailed) {
+        figures.links.decrement();
+        Failure last = failures.get(link.member);
+        if (!hasFailed || last != null && last.isRecent()) { // links that were opened together count once
+            return;
+        }
+        int count = last == null ? 1 : last.count + 1;
+        failures.keySet().retainAll(topology.members());
+        failures.put(link.member, new Failure(link, count, System.nanoTime()));
+        if (count == FAILURES_TO_LOG) {
+            log.warn("The gateway can't connect to {}: {}", link.member.address(), link.reason());
+        }
+    }
+}

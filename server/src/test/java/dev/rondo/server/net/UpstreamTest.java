@@ -1,0 +1,96 @@
+package dev.rondo.server.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.rondo.server.resp.Ascii;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** When requests leave, seen from a server that never answers. */
+@Timeout(60)
+class UpstreamTest implements Upstream.Events {
+    private static final int MANY = 1000;
+    private static final int PING_BYTES = "*1\r\n$4\r\nPING\r\n".length();
+
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Listener.newIo());
+    private final EventLoop loop = loops.next();
+    private final CompletableFuture<Void> connected = new CompletableFuture<>();
+    private final CompletableFuture<Long> unsent = new CompletableFuture<>();
+    private Upstream upstream;
+    private Socket server;
+
+    @BeforeEach
+    void connect() throws Exception {
+        try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            upstream = Upstream.open(loop, new Endpoint("127.0.0.1", listening.getLocalPort(), null), 1024, this);
+            server = listening.accept();
+            server.setSoTimeout(20_000);
+        }
+        connected.get();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        server.close();
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void connected() {
+        connected.complete(null);
+    }
+
+    @Override
+    public void replied(byte[] bytes, int from, int to) {
+        unsent.completeExceptionally(new AssertionError("the server has sent nothing"));
+    }
+
+    @Override
+    public void closed(String reason, long count) {
+        unsent.complete(count);
+    }
+
+    private void ping(int times) {
+        for (int i = 0; i < times; i++) {
+            upstream.send(Ascii.bytes("PING"));
+        }
+    }
+
+    @Test
+    void fullGroupsLeaveAtOnceAndTheRestWaitsForReplies() throws Exception {
+        int full = MANY / Upstream.GROUP_REQUESTS * Upstream.GROUP_REQUESTS;
+        byte[] received = loop.submit(() -> {
+                    ping(MANY);
+                    return server.getInputStream().readNBytes(full * PING_BYTES);
+                })
+                .get();
+        assertEquals(full * PING_BYTES, received.length);
+        loop.execute(() -> upstream.close("enough"));
+        assertEquals(MANY - full, unsent.get());
+    }
+
+    @Test
+    void aWriteThatFailsIsReportedOnlyAfterSendHasReturned() throws Exception {
+        boolean wasReportedAtOnce = loop.submit(() -> {
+                    server.setSoLinger(true, 0);
+                    server.close();
+                    ping(MANY);
+                    return unsent.isDone();
+                })
+                .get();
+        assertFalse(wasReportedAtOnce);
+        unsent.get();
+    }
+}

@@ -117,6 +117,9 @@ public final class Slot {
                 unpacked = null;
                 pack(changed);
             }
+            if (entries.isResizing() && lock.getHoldCount() == 1) {
+                entries.moveSome();
+            }
         } finally {
             lock.unlock();
         }
@@ -378,6 +381,10 @@ public final class Slot {
     /** As {@link #find(byte[])}, if the {@link HashTable#hash} of the key is known. */
     public @Nullable Entry find(byte[] key, int hash) {
         return entries.find(key, hash);
+    }
+
+    boolean isResizing() {
+        return entries.isResizing();
     }
 
     /** Reads the first, a middle and the last field of this object, for {@link Prefetcher}. Requires no lock. */

@@ -227,7 +227,16 @@ public final class HashTable<N extends HashTable.Node<N>> {
         }
     }
 
-    private void moveSome() {
+    /** Whether the nodes are spread over two arrays. Then a search may have to look in both. */
+    public boolean isResizing() {
+        return old.length != 0;
+    }
+
+    /**
+     * Does a step of a resize, as adding and removing do. Without such steps, a table whose keys only get new values
+     * would never finish. Must not be called during a visit.
+     */
+    public void moveSome() {
         int end = Math.min(old.length, oldNext + BUCKETS_MOVED_PER_STEP);
         for (; oldNext < end; oldNext++) {
             N node = old[oldNext];

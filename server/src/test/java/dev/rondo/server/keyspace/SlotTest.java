@@ -125,6 +125,23 @@ class SlotTest {
     }
 
     @Test
+    void aResizeEndsEvenIfNoKeyIsAddedOrRemoved() {
+        Slot other = new Slot(0, 7, new TrackingTable(), new MemoryUse(), new SlotContents());
+        other.lock();
+        for (int i = 0; i < 1025; i++) {
+            other.add(Ascii.decimal(i), 1L);
+        }
+        other.unlock();
+        assertTrue(other.isResizing());
+        for (int i = 0; i < 1025; i++) {
+            other.lock();
+            assertNotNull(other.find(Ascii.decimal(i)));
+            other.unlock();
+        }
+        assertFalse(other.isResizing());
+    }
+
+    @Test
     void versionsRiseEvenWhenTheClockDoesNot() {
         long first = slot.nextVersion(1_000);
         long second = slot.nextVersion(1_000);

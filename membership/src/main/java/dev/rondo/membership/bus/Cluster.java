@@ -117,7 +117,7 @@ public final class Cluster implements AutoCloseable {
      * @return true if the message is on its way; false if the member is not in the view or this node is closing
      */
     public boolean send(NodeId to, byte[] buffer, int offset, int length) {
-        return !membership.isClosed() && bus.send(to, Delivery.ORDERED, ByteBuffer.wrap(buffer, offset, length));
+        return !membership.isClosed() && bus.send(to, Delivery.STREAMED, ByteBuffer.wrap(buffer, offset, length));
     }
 
     /**
@@ -141,8 +141,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Notes that the slots held by this node have changed. The next report is sent after 20 ms, but at least 200 ms
-     * after the last one, and covers all changes until then.
+     * Notes that the slots held by this node have changed. The next report covers all changes until then. It is sent
+     * when they have paused for 20 ms, or after 700 ms. Two reports are at least 20 ms for each member apart.
      */
     public void holdingsChanged() {
         membership.holdingsChanged();

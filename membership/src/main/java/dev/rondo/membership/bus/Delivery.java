@@ -6,6 +6,8 @@ import org.jgroups.Message;
 enum Delivery {
     /** In order, and again after a loss. The sender may have to wait for buffer space. */
     ORDERED,
+    /** Like {@link #ORDERED}, but the sender writes to the socket itself. For messages that are batches already. */
+    STREAMED,
     /** At most once, in any order. The sender never waits: it may be the thread that has to free buffer space. */
     UNORDERED,
     /**
@@ -15,20 +17,23 @@ enum Delivery {
     EXPRESS;
 
     /** No protocol of the bus uses this flag. */
-    private static final Message.Flag EXPRESS_FLAG = Message.Flag.NO_RELAY;
+    private static final Message.Flag DIRECT_FLAG = Message.Flag.NO_RELAY;
 
     void mark(Message message) {
-        if (this != ORDERED) {
+        if (this == UNORDERED || this == EXPRESS) {
             message.setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY);
         }
-        if (this == EXPRESS) {
-            message.setFlag(EXPRESS_FLAG);
+        if (this == STREAMED || this == EXPRESS) {
+            message.setFlag(DIRECT_FLAG);
         }
     }
 
+    /** Whether the sender writes the message to the socket itself. */
+    static boolean skipsQueue(Message message) {
+        return message.isFlagSet(DIRECT_FLAG) && message.getDest() != null;
+    }
+
     static boolean isExpress(Message message) {
-        return message.isFlagSet(EXPRESS_FLAG)
-                && message.isFlagSet(Message.Flag.NO_RELIABILITY)
-                && message.getDest() != null;
+        return skipsQueue(message) && message.isFlagSet(Message.Flag.NO_RELIABILITY);
     }
 }

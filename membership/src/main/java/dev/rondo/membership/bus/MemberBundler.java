@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Public because JGroups creates it by reflection; not for other use.
  */
 public final class MemberBundler extends PerDestinationBundler {
-    private static final ThreadLocal<ByteArrayDataOutputStream> EXPRESS_BUFFER =
+    private static final ThreadLocal<ByteArrayDataOutputStream> DIRECT_BUFFER =
             ThreadLocal.withInitial(() -> new ByteArrayDataOutputStream(1024, true));
 
     private Set<Address> strangers = Set.of(); // used only by the timer task
@@ -66,11 +66,11 @@ public final class MemberBundler extends PerDestinationBundler {
         removeLeftMembers(List.copyOf(dests.keySet()));
     }
 
-    /** An express message skips the queue if there is a connection. Sockets never block. */
+    /** Some messages skip the queue if there is a connection. Sockets never block. */
     @Override
     public void send(Message message) throws Exception {
-        if (Delivery.isExpress(message) && isConnectedTo(message.getDest())) {
-            ByteArrayDataOutputStream buffer = EXPRESS_BUFFER.get();
+        if (Delivery.skipsQueue(message) && isConnectedTo(message.getDest())) {
+            ByteArrayDataOutputStream buffer = DIRECT_BUFFER.get();
             buffer.position(0);
             sendSingleMessage(message.getDest(), message, buffer);
         } else if (!isStopped) {

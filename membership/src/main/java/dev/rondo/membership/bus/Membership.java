@@ -42,6 +42,8 @@ final class Membership implements AutoCloseable {
     private static final long REPORT_PERIOD_PER_MEMBER_NS = 20_000_000;
 
     private static final long MAX_REPORT_PERIOD_NS = 200_000_000;
+    /** Maximum time for which a report waits for a pause in the changes. */
+    private static final long MAX_REPORT_DELAY_NS = 700_000_000;
     /** Delay before failed work is tried again. */
     private static final long RETRY_NS = 200_000_000;
 
@@ -100,6 +102,7 @@ final class Membership implements AutoCloseable {
     private long answeredRound;
     private long reportNumber;
     private long reportDueNs = NOT_DUE;
+    private long changedNs; // the first change that is not reported yet
     private long reportedNs = System.nanoTime() - MAX_REPORT_PERIOD_NS;
     private @Nullable Future<?> alarm;
     private boolean refusedOnce;
@@ -440,10 +443,7 @@ final class Membership implements AutoCloseable {
 
     /** Sends a report if one was requested or if there is news; returns the maximum time until the next report. */
     private long report() {
-        if (mailbox.takeHoldingsChanged() && reportDueNs == NOT_DUE) {
-            long periodNs = Math.min(MAX_REPORT_PERIOD_NS, view.members().size() * REPORT_PERIOD_PER_MEMBER_NS);
-            reportDueNs = Math.max(nowNs + REPORT_DEBOUNCE_NS, reportedNs + periodNs);
-        }
+        scheduleReport();
         Mailbox.Question question = mailbox.takeQuestion();
         if (question != null && !view.members().contains(question.from())) {
             // The sender has a view that this node will get soon, or that does not contain this node.
@@ -461,7 +461,24 @@ final class Membership implements AutoCloseable {
         return reportDueNs == NOT_DUE ? NOT_DUE : reportDueNs - nowNs;
     }
 
+    /**
+     * Sets when changes are reported. While they keep coming, for instance because slots are copied, the report waits
+     * for a pause. Each report and each plan walks through all slots, which would take time from the copies.
+     */
+    private void scheduleReport() {
+        if (reportDueNs == NOT_DUE) {
+            if (mailbox.takeHoldingsChanged()) {
+                long periodNs = Math.min(MAX_REPORT_PERIOD_NS, view.members().size() * REPORT_PERIOD_PER_MEMBER_NS);
+                reportDueNs = Math.max(nowNs + REPORT_DEBOUNCE_NS, reportedNs + periodNs);
+                changedNs = nowNs;
+            }
+        } else if (nowNs >= reportDueNs && nowNs - changedNs < MAX_REPORT_DELAY_NS && mailbox.takeHoldingsChanged()) {
+            reportDueNs = nowNs + REPORT_DEBOUNCE_NS;
+        }
+    }
+
     private void sendReport(Identity to, SlotTable with) {
+        mailbox.takeHoldingsChanged(); // this report has the changes until now
         reportDueNs = NOT_DUE;
         reportedNs = nowNs;
         if (to.equals(identity)) {

@@ -22,7 +22,9 @@ public final class Entry extends HashTable.Node<Entry> {
     /** The length byte of a key that is at least this long. Such a key is the whole rest of the array. */
     private static final int LONG_KEY = 255;
 
-    private static final int KEY_START = 1;
+    /** The offset of the key in {@link #array}. */
+    public static final int KEY_START = 1;
+
     private static final int CACHE_LINE_BYTES = 64;
 
     private Object value; // the Packing of a value in the array, or the value itself

@@ -102,6 +102,12 @@ public final class RdbWriter {
         }
     }
 
+    /** Writes what precedes the bytes of an uncompressed string value: its type and length. */
+    public void beginString(int length) {
+        writeByte(RdbReader.TYPE_STRING);
+        writeLength(length);
+    }
+
     /** Writes the bytes of a listpack as a string. */
     public void writeListpack(Listpack pack) {
         writeString(pack.toByteArray());

@@ -101,7 +101,9 @@ final class Inbound {
             refuse(from, reader, streamId);
             return;
         }
-        send(from, reader.acknowledgement());
+        if (message[offset] == Messages.STREAM) {
+            send(from, reader.acknowledgement());
+        }
     }
 
     private StreamReader newReader() {

@@ -4,6 +4,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.type.HashTable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +29,15 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
     private static final byte[] EVERY_KEY = {};
 
     static void write(RecordWriter record, Entry entry) {
-        record.put(PRESENT).bytes(entry.key()).number(entry.version()).number(entry.expireAtMs() + 1);
-        record.value(entry.value());
+        byte[] array = entry.array();
+        int keyEnd = entry.keyEnd();
+        record.put(PRESENT).bytes(array, Entry.KEY_START, keyEnd - Entry.KEY_START);
+        record.number(entry.version()).number(entry.expireAtMs() + 1);
+        if (entry.isPackedString()) {
+            record.string(array, keyEnd, array.length - keyEnd);
+        } else {
+            record.value(entry.value());
+        }
     }
 
     static void writeAbsent(RecordWriter record, byte[] key, long version) {
@@ -97,12 +105,13 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
             slot.flushUpTo(version);
             return;
         }
-        Entry entry = slot.find(key);
         if (value == null) {
             slot.remove(key, version);
         } else {
+            int hash = HashTable.hash(key);
+            Entry entry = slot.find(key, hash);
             if (entry == null) {
-                entry = slot.add(key, value);
+                entry = slot.add(key, hash, value);
             } else {
                 slot.setValue(entry, value);
             }

@@ -193,7 +193,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     public void received(NodeId from, long incarnation, byte[] message, int offset, int length) {
         long id = Messages.streamId(message, offset);
         if (!streams.isIncarnation(from, incarnation)) {
-            if (message[offset] == Messages.STREAM) {
+            if (Messages.isStream(message, offset)) {
                 inbound.refuseStranger(from, id);
             }
             return;
@@ -201,7 +201,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         PeerStream stream = streams.present(from);
         boolean concernsStream = stream != null && stream.id() == id;
         switch (message[offset]) {
-            case Messages.STREAM -> inbound.received(from, message, offset, length);
+            case Messages.STREAM, Messages.STREAM_UNANSWERED -> inbound.received(from, message, offset, length);
             case Messages.ACKNOWLEDGE -> {
                 if (concernsStream) {
                     Messages.dropped(message, offset, length, (slot, behind) -> endFeed(stream, slot, behind));
@@ -251,7 +251,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     /** Whether a message from another node can change slots. */
     public static boolean hasChanges(byte[] message, int offset) {
-        return message[offset] == Messages.STREAM;
+        return Messages.isStream(message, offset);
     }
 
     /** Stops the feeds over a broken stream, and forgets the requests that were sent over it. */

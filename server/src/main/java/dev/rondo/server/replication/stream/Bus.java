@@ -4,7 +4,10 @@ import dev.rondo.membership.NodeId;
 
 /** Sends messages to other nodes. Thread-safe. Must not be called on an event loop. */
 public interface Bus {
-    /** Sends {@code message[0..length)} reliably and in order. Returns false if the node is unreachable. */
+    /**
+     * Sends {@code message[0..length)} reliably and in order. Returns false if the node is unreachable. The array may
+     * be reused after the call.
+     */
     boolean send(NodeId to, byte[] message, int length);
 
     /**

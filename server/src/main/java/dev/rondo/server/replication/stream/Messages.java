@@ -25,6 +25,9 @@ public final class Messages {
     /** The sender has taken this slot over and serves it now. */
     public static final byte SERVED = 6;
 
+    /** Like {@link #STREAM}, but needs no acknowledgement: that of a later message covers it. */
+    public static final byte STREAM_UNANSWERED = 7;
+
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private static final int HEADER_BYTES = 1 + Long.BYTES + Long.BYTES;
@@ -32,8 +35,13 @@ public final class Messages {
 
     private Messages() {}
 
-    static void streamHeader(byte[] message, long streamId, long offset) {
-        message[0] = STREAM;
+    /** Whether a message has a part of a stream. */
+    public static boolean isStream(byte[] message, int offset) {
+        return message[offset] == STREAM || message[offset] == STREAM_UNANSWERED;
+    }
+
+    static void streamHeader(byte[] message, long streamId, long offset, boolean wantsAnswer) {
+        message[0] = wantsAnswer ? STREAM : STREAM_UNANSWERED;
         LONGS.set(message, 1, streamId);
         LONGS.set(message, 9, offset);
     }

@@ -2,7 +2,6 @@ package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.NodeId;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,6 +11,9 @@ import org.slf4j.LoggerFactory;
  * The ordered byte stream of records from this node to one other node. Any thread may append records, and never waits.
  * One sender loop packs them into messages, and limits the number of bytes that are not acknowledged yet.
  *
+ * <p>An acknowledgement wakes four threads, which costs more than a small message. So a busy stream asks for one only
+ * every few messages, unless somebody waits for it. It always asks when it has nothing more to send.
+ *
  * <p>If the peer does not keep up and more bytes wait than the limit allows, the stream breaks. It drops everything
  * unsent and notifies its owner, which must synchronize the peer's slots again over a new stream. The largest waiting
  * record does not count. Otherwise, a key above the limit would break every stream.
@@ -20,7 +22,7 @@ public final class PeerStream implements AutoCloseable {
     /** Sends messages to the peer. Called on the sender thread. May block for a limited time. */
     @FunctionalInterface
     interface Transport {
-        /** Returns false if the peer is unreachable. */
+        /** Returns false if the peer is unreachable. The array is reused after the call. */
         boolean send(byte[] message, int length);
     }
 
@@ -38,6 +40,12 @@ public final class PeerStream implements AutoCloseable {
     /** The peer is asked for its position after this time without a message or an acknowledgement. */
     private static final long PROBE_NS = 1_000_000_000;
 
+    /** Maximum number of messages in a row that need no acknowledgement. */
+    private static final int MAX_UNANSWERED = 7;
+
+    /** Maximum number of arrays that are kept for later messages. */
+    private static final int MAX_SPARE = 16;
+
     private final long id;
     private final long limitBytes;
     private final Transport transport;
@@ -48,6 +56,7 @@ public final class PeerStream implements AutoCloseable {
 
     // Guarded by this.
     private final ArrayDeque<byte[]> full = new ArrayDeque<>();
+    private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
     private byte[] tail;
     private int tailSize = HEADER_BYTES;
     private long appended;
@@ -69,6 +78,9 @@ public final class PeerStream implements AutoCloseable {
     private volatile boolean closed;
     private long sent; // sender thread only
     private long sentAtNs; // sender thread only
+    private boolean isBusy; // whether the last step has sent records; sender thread only
+    private int unanswered; // messages since the last one that asked for an acknowledgement; sender thread only
+    private long asked; // the offset after that message; sender thread only
 
     /**
      * Creates a stream that only collects records until {@link #start}.
@@ -146,9 +158,7 @@ public final class PeerStream implements AutoCloseable {
         int from = 0;
         while (from < length) {
             if (tailSize == tail.length) {
-                full.add(tail);
-                tail = new byte[settings.messageBytes()];
-                tailSize = HEADER_BYTES;
+                full.add(takeTail());
             }
             int part = Math.min(length - from, tail.length - tailSize);
             System.arraycopy(bytes, from, tail, tailSize, part);
@@ -156,6 +166,20 @@ public final class PeerStream implements AutoCloseable {
             from += part;
         }
         return appended;
+    }
+
+    /** Replaces the tail with an empty array. One that was used before is still in the processor's cache. */
+    private byte[] takeTail() {
+        byte[] taken = tail;
+        tail = spare.isEmpty() ? new byte[settings.messageBytes()] : spare.removeLast();
+        tailSize = HEADER_BYTES;
+        return taken;
+    }
+
+    private synchronized void giveBack(byte[] message) {
+        if (spare.size() < MAX_SPARE) {
+            spare.add(message);
+        }
     }
 
     /** Sends everything appended so far without collecting more, because a caller waits for its acknowledgement. */
@@ -260,16 +284,19 @@ public final class PeerStream implements AutoCloseable {
         byte[] message = null;
         int size = 0;
         boolean isTooSlow;
-        urgent = false; // reset before the queue is read, so that no later hurry() is lost
+        boolean isAwaited = urgent;
+        if (isAwaited) {
+            urgent = false; // reset before the queue is read, so that no later hurry() is lost
+        }
         synchronized (this) {
+            isAwaited |= lastAwaited > asked;
             isTooSlow = overflowed;
             if (!overflowed && !full.isEmpty()) {
                 message = full.poll();
                 size = message.length;
             } else if (!overflowed && tailSize > HEADER_BYTES) {
-                message = Arrays.copyOf(tail, tailSize); // the bus keeps the array
                 size = tailSize;
-                tailSize = HEADER_BYTES;
+                message = takeTail();
             }
         }
         if (isTooSlow) {
@@ -278,7 +305,10 @@ public final class PeerStream implements AutoCloseable {
         } else if (message == null) {
             return probe();
         }
-        send(message, size);
+        boolean isMuch = unanswered == MAX_UNANSWERED || sent + size - asked >= settings.messageBytes();
+        send(message, size, isAwaited || isMuch || !isBusy);
+        giveBack(message);
+        isBusy = true;
         if (size < settings.messageBytes() && !urgent && settings.lingerNs() > 0) {
             LockSupport.parkNanos(settings.lingerNs());
         }
@@ -286,10 +316,12 @@ public final class PeerStream implements AutoCloseable {
     }
 
     /** Must not hold the lock, which event loops need, and which others take while they replace the stream. */
-    private void send(byte[] message, int size) {
+    private void send(byte[] message, int size, boolean wantsAnswer) {
         assert !Thread.holdsLock(this);
-        Messages.streamHeader(message, id, sent);
+        Messages.streamHeader(message, id, sent, wantsAnswer);
         sent += size - HEADER_BYTES;
+        unanswered = wantsAnswer ? 0 : unanswered + 1;
+        asked = wantsAnswer ? sent : asked;
         sentAtNs = settings.nanoTime().getAsLong();
         if (!transport.send(message, size)) {
             breakOff("it is not reachable");
@@ -297,15 +329,19 @@ public final class PeerStream implements AutoCloseable {
     }
 
     /**
-     * Sends an empty message if the peer owes an acknowledgement. The peer then acknowledges again. Or it refuses the
-     * stream, because it lacks a message, or because it refused the stream before and that answer was lost.
+     * Sends an empty message if the last one has not asked for an acknowledgement, or if that is overdue. The peer then
+     * acknowledges. Or it refuses the stream, because it lacks a message, or because it refused the stream before and
+     * that answer was lost.
      */
     private boolean probe() {
         long nowNs = settings.nanoTime().getAsLong();
-        if (sent == acknowledged || nowNs - sentAtNs < PROBE_NS || nowNs - acknowledgedAtNs < PROBE_NS) {
+        isBusy = false;
+        boolean isOverdue =
+                sent != acknowledged && nowNs - sentAtNs >= PROBE_NS && nowNs - acknowledgedAtNs >= PROBE_NS;
+        if (unanswered == 0 && !isOverdue) {
             return false;
         }
-        send(new byte[HEADER_BYTES], HEADER_BYTES);
+        send(new byte[HEADER_BYTES], HEADER_BYTES, true);
         return true;
     }
 

@@ -75,16 +75,32 @@ public final class RecordWriter {
         return bytes(value, 0, value.length);
     }
 
-    RecordWriter bytes(byte[] value, int offset, int length) {
-        number(length);
+    /** Writes a length and a part of an array. */
+    public RecordWriter bytes(byte[] value, int offset, int length) {
+        return number(length).append(value, offset, length);
+    }
+
+    private RecordWriter append(byte[] value, int offset, int length) {
         ensure(length);
         System.arraycopy(value, offset, bytes, size, length);
         size += length;
         return this;
     }
 
+    /** Writes a part of an array as a string value, for {@link RecordReader#value}. It copies the bytes only once. */
+    public RecordWriter string(byte[] array, int offset, int length) {
+        values.reset();
+        values.beginString(length);
+        return number((long) values.size() + length)
+                .append(values.array(), 0, values.size())
+                .append(array, offset, length);
+    }
+
     /** Writes a value of any type, as bytes with its RDB type and encoding. */
     public RecordWriter value(Object value) {
+        if (value instanceof byte[] string) {
+            return string(string, 0, string.length);
+        }
         values.reset();
         values.writeByte(RdbWriter.typeOf(value));
         values.writeValue(value);

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +33,8 @@ class PeerStreamTest {
         volatile boolean acknowledging = true;
         volatile boolean reachable = true;
         volatile long received;
+        int messages;
+        int acknowledgements;
 
         @Override
         public boolean send(byte[] message, int length) {
@@ -47,7 +51,9 @@ class PeerStreamTest {
                 records.add(record.bytes());
             });
             received = reader.offset();
-            if (acknowledging) {
+            messages++;
+            if (acknowledging && message[0] == Messages.STREAM) {
+                acknowledgements++;
                 stream.join().acknowledge(received);
             }
             return true;
@@ -79,6 +85,43 @@ class PeerStreamTest {
             await().atMost(Duration.ofSeconds(20)).until(() -> stream.backlog() == 0);
             assertEquals(1, peer.records.size());
         }
+    }
+
+    @Test
+    void aBusyStreamAsksForFewAcknowledgementsUnlessSomebodyWaits() {
+        Peer peer = new Peer();
+        List<Loops.Loop> senders = new ArrayList<>();
+        Loops byHand = (name, loop) -> {
+            senders.add(loop);
+            return () -> {};
+        };
+        StreamSettings settings = new StreamSettings(byHand, () -> 1, 4096, 1 << 20, 0);
+        PeerStream stream = new PeerStream(settings, PEER, 7, LIMIT_BYTES, peer, (broken, reason) -> fail(reason));
+        peer.stream.complete(stream);
+        stream.start();
+        Loops.Loop sender = senders.get(0);
+        IntConsumer send = bytes -> {
+            stream.append(record(new byte[bytes]));
+            sender.step();
+        };
+
+        send.accept(10);
+        assertEquals(0, stream.backlog(), "the first message after a pause");
+        IntStream.range(0, 17).forEach(i -> send.accept(10));
+        assertEquals(List.of(18, 3), List.of(peer.messages, peer.acknowledgements));
+        sender.step();
+        assertEquals(0, stream.backlog(), "nothing more to send");
+
+        send.accept(10);
+        stream.hurry();
+        send.accept(10);
+        assertEquals(0, stream.backlog(), "a client waits");
+        stream.await(stream.end() + 1);
+        send.accept(10);
+        assertEquals(0, stream.backlog(), "a copy waits");
+        send.accept(3000);
+        send.accept(3000);
+        assertEquals(0, stream.backlog(), "more bytes than a message can have");
     }
 
     private static RecordWriter record(byte[] content) {

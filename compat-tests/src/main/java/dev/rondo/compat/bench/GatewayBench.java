@@ -1,14 +1,21 @@
 package dev.rondo.compat.bench;
 
+import dev.rondo.compat.bench.PipelinedLoad.Target;
 import dev.rondo.compat.process.RondoCluster;
+import dev.rondo.compat.process.ServerProcess;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
  * {@code rondo bench gateway}: one cluster of three nodes, used directly by a client that knows the slots, and by a
- * plain client through the gateway of one node. Both have as many connections, requests in flight and keys.
+ * plain client through the gateway of one node. Both have as many connections, requests in flight and keys. It
+ * measures twice: with redis-benchmark, and with a {@link PipelinedLoad}, which can use the same keys both ways.
  */
 @Command(
         name = "gateway",
@@ -57,8 +64,34 @@ final class GatewayBench implements Callable<Integer> {
                             "gateway",
                             rondo.nodes(),
                             (test, requests) -> plain.run(gatewayPort, false, test, depth, requests)));
+            System.out.println("redis-benchmark; the direct client uses only one slot of each node\n");
             new Contest(rounds, seconds, warmUpSeconds, 5 * KEYS).run(ways, System.out);
+            System.out.println("\nThe same keys both ways, in all slots\n");
+            rondo.nodes().forEach(node -> node.ask("FLUSHALL"));
+            new Contest(rounds, seconds, 0, 20 * KEYS).run(withSameKeys(rondo), System.out);
         }
         return 0;
+    }
+
+    private List<LoadedCluster> withSameKeys(RondoCluster rondo) {
+        List<List<ServerProcess>> owners = rondo.owners();
+        List<Target> primaries = new ArrayList<>();
+        for (ServerProcess node : rondo.nodes()) {
+            int[] keys = IntStream.range(0, KEYS)
+                    .filter(key -> owners.get(KeySlot.of(Ascii.bytes(PipelinedLoad.key(key))))
+                            .get(0)
+                            .equals(node))
+                    .toArray();
+            primaries.add(new Target(node.port(), keys));
+        }
+        Target gateway = new Target(
+                RondoCluster.gatewayOf(rondo.node(0)), IntStream.range(0, KEYS).toArray());
+        return List.of(
+                new LoadedCluster(
+                        "direct", rondo.nodes(), new PipelinedLoad(primaries, CONNECTIONS, depth, VALUE_BYTES)::run),
+                new LoadedCluster(
+                        "gateway",
+                        rondo.nodes(),
+                        new PipelinedLoad(List.of(gateway), CONNECTIONS, depth, VALUE_BYTES)::run));
     }
 }

@@ -21,10 +21,12 @@ public record Measurement(double requestsPerSecond, double p50Ms, double p99Ms) 
     static Measurement parse(String output, String test) {
         for (String line : output.split("[\r\n]+")) {
             String[] columns = line.replace("\"", "").split(",");
-            if (columns.length == COLUMNS
-                    && columns[0].replaceFirst(" \\(.*", "").equalsIgnoreCase(test)) {
+            int extra = columns.length - COLUMNS; // the name of a test with a script has commas
+            if (extra >= 0 && columns[0].replaceFirst(" .*", "").equalsIgnoreCase(test)) {
                 return new Measurement(
-                        Double.parseDouble(columns[1]), Double.parseDouble(columns[4]), Double.parseDouble(columns[6]));
+                        Double.parseDouble(columns[extra + 1]),
+                        Double.parseDouble(columns[extra + 4]),
+                        Double.parseDouble(columns[extra + 6]));
             }
         }
         throw new IllegalStateException("redis-benchmark printed no line for " + test + ": " + output);

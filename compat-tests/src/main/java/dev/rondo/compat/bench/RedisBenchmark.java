@@ -8,6 +8,10 @@ import java.util.Locale;
 public final class RedisBenchmark {
     private static final int TIMEOUT_S = 120;
 
+    /** A rate limiter. */
+    private static final String SCRIPT =
+            "local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('EXPIRE', KEYS[1], 3600) end return n";
+
     private final int clients;
     private final int dataBytes;
     private final int keys;
@@ -31,7 +35,7 @@ public final class RedisBenchmark {
     /**
      * Runs one test.
      *
-     * @param test name of a test of redis-benchmark, such as "SET" or "LRANGE_100"
+     * @param test name of a test of redis-benchmark, such as "SET" or "LRANGE_100"; or "EVAL" for a short script
      * @param depth requests in flight on each connection
      * @throws IllegalStateException if redis-benchmark fails (the message contains its output) or exceeds the time
      *     limit. It loops forever after a leaving node has closed one of its connections.
@@ -43,6 +47,9 @@ public final class RedisBenchmark {
         command.addAll(List.of("-d", text(dataBytes), "-r", text(keys), "-n", text(requests)));
         if (cluster) {
             command.add("--cluster");
+        }
+        if (test.equalsIgnoreCase("EVAL")) { // a command replaces the tests of redis-benchmark
+            command.addAll(List.of("EVAL", SCRIPT, "1", cluster ? "limit:{tag}:__rand_int__" : "limit:__rand_int__"));
         }
         return Measurement.parse(Program.output(command, timeoutS), test);
     }

@@ -55,7 +55,8 @@ final class TypesBench implements Callable<Integer> {
             "LRANGE_300",
             "LRANGE_500",
             "LRANGE_600",
-            "MSET");
+            "MSET",
+            "EVAL");
 
     @Option(names = "--clients", description = "connections (default: ${DEFAULT-VALUE})")
     private int clients = 50;

@@ -153,7 +153,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Creates a connection to another server, which belongs to the same event loop. */
     Upstream newUpstream(Upstream.Events events) {
-        return new Upstream(worker::input, context.channel().eventLoop(), listener.stats().shared, events);
+        return new Upstream(
+                worker::input, worker.buffers, context.channel().eventLoop(), listener.stats().shared, events);
     }
 
     // ---- requests ----
@@ -162,6 +163,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
+        if (!usesTls) {
+            ctx.channel().config().setRecvByteBufAllocator(worker.buffers.forReads());
+        }
         remoteAddress = text(ctx.channel().remoteAddress());
         localAddress = text(ctx.channel().localAddress());
         session = worker.handler.opened(this);
@@ -327,7 +331,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Sends the held output that may leave now, as far as the client takes it. Event loop only. */
     public void releaseHeld() {
         for (int chunks = 1; !chunkUnderWay && isOpen(); chunks++) {
-            ByteBuf chunk = held.next(context.alloc());
+            ByteBuf chunk = held.next(worker.buffers::forWrite);
             if (chunk == null) {
                 break;
             }

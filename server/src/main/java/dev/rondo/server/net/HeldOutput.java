@@ -2,13 +2,13 @@ package dev.rondo.server.net;
 
 import dev.rondo.server.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +87,7 @@ final class HeldOutput {
     }
 
     /** Returns the next bytes that may leave, at most one chunk; null if there are none. */
-    @Nullable ByteBuf next(ByteBufAllocator allocator) {
+    @Nullable ByteBuf next(IntFunction<ByteBuf> buffers) {
         @Nullable ByteBuf chunk = null;
         for (Part first = parts.peek(); first != null && first.mayLeave(); first = parts.peek()) {
             if (first.hold != null) {
@@ -96,7 +96,7 @@ final class HeldOutput {
             }
             byte[] output = first.bytes;
             if (chunk == null) {
-                chunk = allocator.ioBuffer((int) Math.min(CHUNK_BYTES, heldBytes));
+                chunk = buffers.apply((int) Math.min(CHUNK_BYTES, heldBytes));
             }
             int count = Math.min(output.length - sent, CHUNK_BYTES - chunk.readableBytes());
             chunk.writeBytes(output, sent, count);

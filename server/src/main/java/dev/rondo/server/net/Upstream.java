@@ -67,6 +67,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private static final byte[] NOTHING = {};
 
     private final IntFunction<byte[]> scratch;
+    private final @Nullable SocketBuffers buffers; // null if the loop has none
     private final EventLoop loop;
     private final Events events;
     private final ReplyWriter requests = ReplyWriter.referring(1024);
@@ -86,8 +87,14 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private int maxReplyBytes = Integer.MAX_VALUE;
 
     /** {@code scratch} returns an array of at least a given size, which is used only during a read. */
-    Upstream(IntFunction<byte[]> scratch, EventLoop loop, SharedBytes shared, Events events) {
+    Upstream(
+            IntFunction<byte[]> scratch,
+            @Nullable SocketBuffers buffers,
+            EventLoop loop,
+            SharedBytes shared,
+            Events events) {
         this.scratch = scratch;
+        this.buffers = buffers;
         this.loop = loop;
         this.held = new HeldOutput(shared);
         this.events = events;
@@ -102,7 +109,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
      * Begins to connect to a server without being near a client. A larger reply than the maximum ends the connection.
      */
     public static Upstream open(EventLoop loop, Endpoint server, int maxReplyBytes, Events events) {
-        Upstream upstream = new Upstream(byte[]::new, loop, new SharedBytes(), events);
+        Upstream upstream = new Upstream(byte[]::new, null, loop, new SharedBytes(), events);
         upstream.maxReplyBytes = maxReplyBytes;
         return upstream.open(server);
     }
@@ -133,6 +140,9 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        buffers == null || server.tls() != null ? null : buffers.forReads())
                 .handler(pipeline(server))
                 .connect(address);
         channel = opening.channel();
@@ -198,7 +208,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         firstGroupEnd = secondGroupEnd;
         secondGroupEnd = written;
         if (requests.size() <= SPILL_BYTES && !requests.hasReferences() && held.isEmpty()) {
-            ByteBuf out = open.alloc().ioBuffer(requests.size());
+            ByteBuf out = buffers == null ? open.alloc().ioBuffer(requests.size()) : buffers.forWrite(requests.size());
             out.writeBytes(requests.array(), 0, requests.size());
             open.writeAndFlush(out, open.voidPromise());
         } else {
@@ -211,7 +221,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     /** Sends what did not fit into one buffer, chunk by chunk, so that it takes little direct memory. */
     private void sendHeld(Channel open) {
         while (!chunkUnderWay) {
-            ByteBuf chunk = held.next(open.alloc());
+            ByteBuf chunk = held.next(open.alloc()::ioBuffer);
             if (chunk == null) {
                 break;
             }

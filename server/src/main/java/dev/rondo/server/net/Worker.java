@@ -8,6 +8,7 @@ final class Worker {
     final ReplyWriter reply = ReplyWriter.referring(64 * 1024);
     final RequestBatch batch = new RequestBatch();
     final Flushes flushes = new Flushes();
+    final SocketBuffers buffers = new SocketBuffers();
     private byte[] input = new byte[64 * 1024];
 
     Worker(RequestHandler handler) {

@@ -237,10 +237,10 @@ public final class ReplyWriter {
 
     public void bulk(byte[] bytes, int offset, int length) {
         ensure(length + 32);
-        header('$', length);
-        System.arraycopy(bytes, offset, buffer, size, length);
-        size += length;
-        crlf();
+        byte[] out = buffer;
+        int at = header(out, size, '$', length);
+        System.arraycopy(bytes, offset, out, at, length);
+        size = crlf(out, at + length);
     }
 
     /** A bulk string of one byte for each char of {@code text}. */
@@ -393,20 +393,26 @@ public final class ReplyWriter {
 
     private void header(char type, long value) {
         ensure(Ascii.MAX_LONG_DIGITS + 3);
-        buffer[size++] = (byte) type;
+        size = header(buffer, size, type, value);
+    }
+
+    /** Writes a line with a number where there is room for it, and returns the index after it. */
+    private static int header(byte[] out, int from, char type, long value) {
+        int at = from;
+        out[at++] = (byte) type;
         if (value >= 0 && value < 10) {
-            buffer[size++] = (byte) ('0' + value);
+            out[at++] = (byte) ('0' + value);
         } else if (value >= 10 && value < 1000) { // most lengths
             int number = (int) value;
             if (number >= 100) {
-                buffer[size++] = (byte) ('0' + number / 100);
+                out[at++] = (byte) ('0' + number / 100);
             }
-            buffer[size++] = (byte) ('0' + number / 10 % 10);
-            buffer[size++] = (byte) ('0' + number % 10);
+            out[at++] = (byte) ('0' + number / 10 % 10);
+            out[at++] = (byte) ('0' + number % 10);
         } else {
-            size = Ascii.write(value, buffer, size);
+            at = Ascii.write(value, out, at);
         }
-        crlf();
+        return crlf(out, at);
     }
 
     private void line(char type, String text) {
@@ -425,8 +431,13 @@ public final class ReplyWriter {
 
     private void crlf() {
         ensure(2);
-        buffer[size++] = '\r';
-        buffer[size++] = '\n';
+        size = crlf(buffer, size);
+    }
+
+    private static int crlf(byte[] out, int at) {
+        out[at] = '\r';
+        out[at + 1] = '\n';
+        return at + 2;
     }
 
     private void ensure(int more) {

@@ -1,0 +1,29 @@
+package dev.rondo.compat.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.process.RedisServers;
+import dev.rondo.compat.process.ServerProcess;
+import dev.rondo.compat.wire.Reply;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PipelinedLoadIT {
+    @Test
+    void itSendsWhatItCountsAndChecksTheReplies() {
+        try (ServerProcess redis = RedisServers.plain()) {
+            List<PipelinedLoad.Target> target = List.of(new PipelinedLoad.Target(redis.port(), new int[] {7, 1234}));
+            PipelinedLoad load = new PipelinedLoad(target, 5, 16, 3);
+            assertThrows(IllegalStateException.class, () -> load.run("GET", 1600));
+
+            load.run("SET", 1600);
+            load.run("GET", 1600);
+
+            assertEquals(Reply.integer(2), redis.ask("EXISTS", "key:000000000007", "key:000000001234"));
+            assertEquals(Reply.integer(2), redis.ask("DBSIZE"));
+            assertTrue(redis.ask("INFO", "commandstats").asText().contains("cmdstat_set:calls=1600,"));
+        }
+    }
+}

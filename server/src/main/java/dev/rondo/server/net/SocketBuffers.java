@@ -1,0 +1,53 @@
+package dev.rondo.server.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
+import java.nio.ByteBuffer;
+
+/**
+ * One direct buffer for the reads of an event loop, and one for writes that are flushed at once. Netty's pool hands out
+ * many buffers in turns, and these are not in the processor's cache. The pool is used only while somebody else has not
+ * released the buffer, for instance a socket that is full. Confined to the event loop.
+ */
+final class SocketBuffers {
+    private static final int BYTES = 64 * 1024;
+
+    private final ByteBuf input = Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(BYTES));
+    private final ByteBuf output = Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(BYTES));
+
+    /** Returns an empty buffer with room for so many bytes. The caller must release it, or pass it to a channel. */
+    ByteBuf forWrite(int bytes) {
+        return lend(output, bytes);
+    }
+
+    private static ByteBuf lend(ByteBuf own, int bytes) {
+        return own.refCnt() == 1 && bytes <= BYTES
+                ? own.clear().retain()
+                : PooledByteBufAllocator.DEFAULT.ioBuffer(bytes);
+    }
+
+    /** For a channel of this loop without TLS. The handler of TLS would keep the buffer. */
+    RecvByteBufAllocator forReads() {
+        return new DefaultMaxMessagesRecvByteBufAllocator() {
+            @Override
+            @SuppressWarnings("deprecation") // Netty's own interface returns this type
+            public Handle newHandle() {
+                return new MaxMessageHandle() {
+                    @Override
+                    public ByteBuf allocate(ByteBufAllocator unused) {
+                        return lend(input, BYTES);
+                    }
+
+                    @Override
+                    public int guess() {
+                        return BYTES;
+                    }
+                };
+            }
+        };
+    }
+}

@@ -132,7 +132,7 @@ public final class Cluster implements AutoCloseable {
      * Sends bytes to a node even if it is not in this node's view. Two nodes may reach each other although the members
      * have not agreed on a common view, for example if a third one can reach only one of them.
      *
-     * @param ordered whether to send like {@link #send}; otherwise like {@link #sendUnordered}. Then the listener of
+     * @param ordered whether to send reliably and in order; otherwise like {@link #sendUnordered}. Then the listener of
      *     the other node gets the message on the thread that reads all sockets, and must not block
      * @param parts their remaining bytes are the message. So a caller can put a header in front without a copy
      */

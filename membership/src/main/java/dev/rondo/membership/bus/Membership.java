@@ -42,7 +42,7 @@ final class Membership implements AutoCloseable {
     private static final long REPORT_PERIOD_PER_MEMBER_NS = 20_000_000;
 
     private static final long MAX_REPORT_PERIOD_NS = 200_000_000;
-    /** Maximum time for which a report waits for a pause in the changes. */
+    /** Maximum time for which a report waits for a pause. After 800 ms, the coordinator would repeat its table. */
     private static final long MAX_REPORT_DELAY_NS = 700_000_000;
     /** Delay before failed work is tried again. */
     private static final long RETRY_NS = 200_000_000;
@@ -102,6 +102,7 @@ final class Membership implements AutoCloseable {
     private long answeredRound;
     private long reportNumber;
     private long reportDueNs = NOT_DUE;
+    private volatile boolean isReportUrgent; // it has news of an operator, and must not wait for a pause
     private long changedNs; // the first change that is not reported yet
     private long reportedNs = System.nanoTime() - MAX_REPORT_PERIOD_NS;
     private @Nullable Future<?> alarm;
@@ -180,7 +181,7 @@ final class Membership implements AutoCloseable {
         synchronized (this) {
             self = self.withWeight(weight);
         }
-        holdingsChanged();
+        reportSoon();
     }
 
     /** Changes directives for the whole cluster. */
@@ -188,6 +189,11 @@ final class Membership implements AutoCloseable {
         synchronized (this) {
             settings = settings.changed(values, System.currentTimeMillis());
         }
+        reportSoon();
+    }
+
+    private void reportSoon() {
+        isReportUrgent = true;
         holdingsChanged();
     }
 
@@ -472,12 +478,16 @@ final class Membership implements AutoCloseable {
                 reportDueNs = Math.max(nowNs + REPORT_DEBOUNCE_NS, reportedNs + periodNs);
                 changedNs = nowNs;
             }
-        } else if (nowNs >= reportDueNs && nowNs - changedNs < MAX_REPORT_DELAY_NS && mailbox.takeHoldingsChanged()) {
+        } else if (nowNs >= reportDueNs
+                && !isReportUrgent
+                && nowNs - changedNs < MAX_REPORT_DELAY_NS
+                && mailbox.takeHoldingsChanged()) {
             reportDueNs = nowNs + REPORT_DEBOUNCE_NS;
         }
     }
 
     private void sendReport(Identity to, SlotTable with) {
+        isReportUrgent = false;
         mailbox.takeHoldingsChanged(); // this report has the changes until now
         reportDueNs = NOT_DUE;
         reportedNs = nowNs;

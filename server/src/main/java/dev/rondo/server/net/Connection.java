@@ -164,7 +164,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         context = ctx;
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
         if (!usesTls) {
-            ctx.channel().config().setRecvByteBufAllocator(worker.buffers.forReads());
+            ctx.channel().config().setRecvByteBufAllocator(worker.buffers.forReads(1));
         }
         remoteAddress = text(ctx.channel().remoteAddress());
         localAddress = text(ctx.channel().localAddress());

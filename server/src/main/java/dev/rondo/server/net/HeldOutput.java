@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the connection's event loop, apart from {@link #bytes}.
  */
 final class HeldOutput {
-    private static final int CHUNK_BYTES = 64 * 1024;
+    static final int CHUNK_BYTES = 64 * 1024;
 
     private record Part(@Nullable Hold hold, byte[] bytes, int sizeBytes) {
         boolean mayLeave() {

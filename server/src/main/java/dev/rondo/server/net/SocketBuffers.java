@@ -9,12 +9,13 @@ import io.netty.channel.RecvByteBufAllocator;
 import java.nio.ByteBuffer;
 
 /**
- * One direct buffer for the reads of an event loop, and one for writes that are flushed at once. Netty's pool hands out
- * many buffers in turns, and these are not in the processor's cache. The pool is used only while somebody else has not
- * released the buffer, for instance a socket that is full. Confined to the event loop.
+ * One direct buffer for the reads of a {@link Worker}, and one for writes that are flushed at once. Netty's pool hands
+ * out many buffers in turns, and these are not in the processor's cache. The pool is used only while somebody else has
+ * not released the buffer, for instance a socket that is full. Confined to the event loop.
  */
 final class SocketBuffers {
-    private static final int BYTES = 64 * 1024;
+    /** These buffers can't grow, so they must have room for any chunk. */
+    private static final int BYTES = HeldOutput.CHUNK_BYTES;
 
     private final ByteBuf input = Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(BYTES));
     private final ByteBuf output = Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(BYTES));
@@ -31,8 +32,8 @@ final class SocketBuffers {
     }
 
     /** For a channel of this loop without TLS. The handler of TLS would keep the buffer. */
-    RecvByteBufAllocator forReads() {
-        return new DefaultMaxMessagesRecvByteBufAllocator() {
+    RecvByteBufAllocator forReads(int maxReadsInARow) {
+        return new DefaultMaxMessagesRecvByteBufAllocator(maxReadsInARow) {
             @Override
             @SuppressWarnings("deprecation") // Netty's own interface returns this type
             public Handle newHandle() {

@@ -59,6 +59,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     }
 
     private static final int CONNECT_TIMEOUT_MS = 1000;
+    private static final int READS_IN_A_ROW = 16;
     private static final int SPILL_BYTES = 64 * 1024;
     /** Measured with the gateway: smaller groups cost too many system calls, and larger ones leave cores idle. */
     static final int GROUP_REQUESTS = 128;
@@ -142,7 +143,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .option(
                         ChannelOption.RECVBUF_ALLOCATOR,
-                        buffers == null || server.tls() != null ? null : buffers.forReads())
+                        buffers == null || server.tls() != null ? null : buffers.forReads(READS_IN_A_ROW))
                 .handler(pipeline(server))
                 .connect(address);
         channel = opening.channel();

@@ -11,9 +11,6 @@ import org.slf4j.LoggerFactory;
  * The ordered byte stream of records from this node to one other node. Any thread may append records, and never waits.
  * One sender loop packs them into messages, and limits the number of bytes that are not acknowledged yet.
  *
- * <p>An acknowledgement wakes four threads, which costs more than a small message. So a busy stream asks for one only
- * every few messages, unless somebody waits for it. It always asks when it has nothing more to send.
- *
  * <p>If the peer does not keep up and more bytes wait than the limit allows, the stream breaks. It drops everything
  * unsent and notifies its owner, which must synchronize the peer's slots again over a new stream. The largest waiting
  * record does not count. Otherwise, a key above the limit would break every stream.
@@ -39,9 +36,6 @@ public final class PeerStream implements AutoCloseable {
     private static final long IDLE_PARK_NS = 100_000_000;
     /** The peer is asked for its position after this time without a message or an acknowledgement. */
     private static final long PROBE_NS = 1_000_000_000;
-
-    /** Maximum number of messages in a row that need no acknowledgement. */
-    private static final int MAX_UNANSWERED = 7;
 
     /** Maximum number of arrays that are kept for later messages. */
     private static final int MAX_SPARE = 16;
@@ -72,15 +66,14 @@ public final class PeerStream implements AutoCloseable {
     private volatile long nextAwaited = Long.MAX_VALUE; // written under this
 
     private long lastAwaited; // guarded by this
+    private long lastHurried; // guarded by this
     private volatile boolean senderIdle;
     private volatile boolean urgent;
     private volatile boolean refused;
     private volatile boolean closed;
     private long sent; // sender thread only
     private long sentAtNs; // sender thread only
-    private boolean isBusy; // whether the last step has sent records; sender thread only
-    private int unanswered; // messages since the last one that asked for an acknowledgement; sender thread only
-    private long asked; // the offset after that message; sender thread only
+    private final AnswerPolicy answers; // sender thread only
 
     /**
      * Creates a stream that only collects records until {@link #start}.
@@ -99,6 +92,7 @@ public final class PeerStream implements AutoCloseable {
         this.settings = settings;
         this.acknowledgedAtNs = settings.nanoTime().getAsLong();
         this.peer = peer;
+        this.answers = new AnswerPolicy(settings.messageBytes() - HEADER_BYTES);
         this.tail = new byte[settings.messageBytes()];
         this.id = id;
         this.limitBytes = limitBytes;
@@ -184,6 +178,9 @@ public final class PeerStream implements AutoCloseable {
 
     /** Sends everything appended so far without collecting more, because a caller waits for its acknowledgement. */
     public void hurry() {
+        synchronized (this) {
+            lastHurried = appended;
+        }
         urgent = true;
         wake();
     }
@@ -284,12 +281,10 @@ public final class PeerStream implements AutoCloseable {
         byte[] message = null;
         int size = 0;
         boolean isTooSlow;
-        boolean isAwaited = urgent;
-        if (isAwaited) {
-            urgent = false; // reset before the queue is read, so that no later hurry() is lost
-        }
+        long needed;
+        urgent = false; // reset before the queue is read, so that no later hurry() is lost
         synchronized (this) {
-            isAwaited |= lastAwaited > asked;
+            needed = Math.max(lastAwaited, lastHurried);
             isTooSlow = overflowed;
             if (!overflowed && !full.isEmpty()) {
                 message = full.poll();
@@ -305,10 +300,8 @@ public final class PeerStream implements AutoCloseable {
         } else if (message == null) {
             return probe();
         }
-        boolean isMuch = unanswered == MAX_UNANSWERED || sent + size - asked >= settings.messageBytes();
-        send(message, size, isAwaited || isMuch || !isBusy);
+        send(message, size, answers.asksWith(sent + size - HEADER_BYTES, needed));
         giveBack(message);
-        isBusy = true;
         if (size < settings.messageBytes() && !urgent && settings.lingerNs() > 0) {
             LockSupport.parkNanos(settings.lingerNs());
         }
@@ -320,8 +313,6 @@ public final class PeerStream implements AutoCloseable {
         assert !Thread.holdsLock(this);
         Messages.streamHeader(message, id, sent, wantsAnswer);
         sent += size - HEADER_BYTES;
-        unanswered = wantsAnswer ? 0 : unanswered + 1;
-        asked = wantsAnswer ? sent : asked;
         sentAtNs = settings.nanoTime().getAsLong();
         if (!transport.send(message, size)) {
             breakOff("it is not reachable");
@@ -335,10 +326,9 @@ public final class PeerStream implements AutoCloseable {
      */
     private boolean probe() {
         long nowNs = settings.nanoTime().getAsLong();
-        isBusy = false;
         boolean isOverdue =
                 sent != acknowledged && nowNs - sentAtNs >= PROBE_NS && nowNs - acknowledgedAtNs >= PROBE_NS;
-        if (unanswered == 0 && !isOverdue) {
+        if (!answers.asksAtPause(sent) && !isOverdue) {
             return false;
         }
         send(new byte[HEADER_BYTES], HEADER_BYTES, true);

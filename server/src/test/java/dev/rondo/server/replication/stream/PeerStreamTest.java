@@ -113,9 +113,11 @@ class PeerStreamTest {
         assertEquals(0, stream.backlog(), "nothing more to send");
 
         send.accept(10);
+        stream.append(record(new byte[5000]));
         stream.hurry();
-        send.accept(10);
-        assertEquals(0, stream.backlog(), "a client waits");
+        sender.step();
+        sender.step();
+        assertEquals(0, stream.backlog(), "a client waits for two messages");
         stream.await(stream.end() + 1);
         send.accept(10);
         assertEquals(0, stream.backlog(), "a copy waits");

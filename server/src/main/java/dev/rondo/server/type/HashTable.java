@@ -233,8 +233,8 @@ public final class HashTable<N extends HashTable.Node<N>> {
     }
 
     /**
-     * Does a step of a resize, as adding and removing do. Without such steps, a table whose keys only get new values
-     * would never finish. Must not be called during a visit.
+     * Moves a few buckets to the new array. Adding and removing do this too, but a table may see neither for a long
+     * time. Must not be called during a visit.
      */
     public void moveSome() {
         int end = Math.min(old.length, oldNext + BUCKETS_MOVED_PER_STEP);

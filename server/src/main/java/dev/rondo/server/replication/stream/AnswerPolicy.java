@@ -23,7 +23,7 @@ final class AnswerPolicy {
      * Whether the next message asks.
      *
      * @param end the stream's offset after the message
-     * @param needed the highest offset for whose acknowledgement somebody has waited
+     * @param needed a client or a copy needs the acknowledgement up to this offset
      */
     boolean asksWith(long end, long needed) {
         boolean asks = isPaused || needed > asked || unanswered == MAX_UNANSWERED || end - asked >= maxBytes;

@@ -7,8 +7,8 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.ClientCache;
 import dev.rondo.server.command.ClientHome;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
@@ -55,7 +55,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     private final Node node;
     private final boolean isAtReplicaPort;
-    private final CommandTable table;
+    private final CommandFinder commands;
     private final Databases databases;
     private final Storage storage;
     private final Ownership ownership;
@@ -82,7 +82,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     public Dispatcher(Node node, boolean isAtReplicaPort) {
         this.node = node;
         this.isAtReplicaPort = isAtReplicaPort;
-        this.table = node.commands();
+        this.commands = new CommandFinder(node.commands());
         this.databases = node.databases();
         this.storage = node.storage();
         this.ownership = node.ownership();
@@ -256,7 +256,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     }
 
     private void dispatch(Client client, byte[][] arguments, ReplyWriter reply) {
-        CommandSpec spec = table.find(arguments[0]);
+        CommandSpec spec = commands.find(arguments[0]);
         if (spec != null && spec.isContainer() && arguments.length > 1) {
             CommandSpec container = spec;
             spec = container.subcommand(arguments[1]);

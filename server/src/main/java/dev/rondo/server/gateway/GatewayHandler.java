@@ -1,11 +1,10 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.membership.Member;
 import dev.rondo.server.command.Blocked;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.dispatch.Dispatcher;
@@ -56,7 +55,7 @@ final class GatewayHandler implements RequestHandler {
 
     private final Dispatcher local;
     private final Node node;
-    private final CommandTable table;
+    private final CommandFinder commands;
     private final Route[] routes;
     private final Peers peers;
     private final Transactions transactions;
@@ -70,8 +69,8 @@ final class GatewayHandler implements RequestHandler {
     GatewayHandler(Node node, Peers peers, EventFeed events) {
         this.local = new Dispatcher(node);
         this.node = node;
-        this.table = node.commands();
-        this.routes = table.all().stream().map(Route::of).toArray(Route[]::new);
+        this.commands = new CommandFinder(node.commands());
+        this.routes = node.commands().all().stream().map(Route::of).toArray(Route[]::new);
         this.peers = peers;
         this.transactions = new Transactions(peers, local::mayCrossSlots);
         this.events = events;
@@ -149,17 +148,27 @@ final class GatewayHandler implements RequestHandler {
 
     /** Reserves the place of the next reply. The result must get it once. */
     private Consumer<byte[]> place(Client client, ReplyWriter reply) {
+        Batch present = batchOf(client, reply);
+        return present.filler(reserve(client, present));
+    }
+
+    /** Returns the batch for a reply that will come. All earlier replies are in it. */
+    private Batch batchOf(Client client, ReplyWriter reply) {
         Batch present = batch;
         if (present == null) {
             present = batches.take(guest(client));
             batch = present;
         }
         addWritten(present, client.connection(), reply);
+        return present;
+    }
+
+    private static int reserve(Client client, Batch in) {
         boolean isWanted = client.replies() == Client.Replies.ON;
         if (!isWanted) {
             client.replyDropped();
         }
-        return present.add(isWanted);
+        return in.reserve(isWanted);
     }
 
     // ---- requests ----
@@ -168,7 +177,7 @@ final class GatewayHandler implements RequestHandler {
     public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
         Client client = (Client) connection.session();
         boolean isLetIn = client.isAuthenticated() || !node.access().users().isLoginNeeded();
-        CommandSpec spec = isLetIn ? table.named(arguments) : null;
+        CommandSpec spec = isLetIn ? commands.named(arguments) : null;
         Route route = spec == null ? Route.HERE : route(client, spec, arguments);
         if (spec == null || route == Route.HERE && !needsOrder(spec)) {
             local.request(connection, arguments, reply);
@@ -226,7 +235,7 @@ final class GatewayHandler implements RequestHandler {
             local.request(guest.client().connection(), arguments, reply);
             return;
         }
-        Member owner = slot < 0 ? null : peers.probableOwnerOf(slot);
+        boolean isHere = slot >= 0 && peers.isHere(slot);
         if (!guest.mayPipeline()) {
             await(guest, arguments);
         } else if (slot == SEVERAL_SLOTS && route == Route.SPLIT) {
@@ -236,7 +245,7 @@ final class GatewayHandler implements RequestHandler {
             if (isFirst(guest, arguments)) {
                 alone(guest, spec, arguments, reply);
             }
-        } else if (owner != null && peers.isSelf(owner) && !guest.waitsForThisNode()) {
+        } else if (isHere && !guest.waitsForThisNode()) {
             here(guest, spec, slot, arguments, reply);
         } else {
             guest.client().requested(spec, nowMs);
@@ -269,7 +278,8 @@ final class GatewayHandler implements RequestHandler {
     }
 
     private void forward(Guest guest, CommandSpec spec, int slot, byte[][] arguments, ReplyWriter reply) {
-        guest.submit(new Request(guest, arguments, slot, spec.is(Flag.READONLY), place(guest.client(), reply)));
+        Batch present = batchOf(guest.client(), reply);
+        guest.submit(arguments, slot, spec.is(Flag.READONLY), present, reserve(guest.client(), present));
     }
 
     private void split(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {

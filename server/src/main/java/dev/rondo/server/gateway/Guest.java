@@ -141,11 +141,7 @@ final class Guest {
 
     /** Sends a request as soon as possible. */
     void submit(Request request) {
-        request.number(submitted++);
-        if (isIdle()) {
-            attempts = 0;
-            isAlone = false;
-        }
+        request.number(beginRequest());
         isAlone |= request.letsNobodyPass();
         if (!waiting.isEmpty() || !isSent(request)) {
             waiting.add(request);
@@ -153,24 +149,52 @@ final class Guest {
         }
     }
 
+    /** As {@link #submit(Request)}, for a single command whose reply has a place in a batch. */
+    void submit(byte[][] arguments, int slot, boolean isRepeatable, Batch batch, int place) {
+        Link link = peers.usualLink(slot);
+        if (link != null && waiting.isEmpty() && mayUse(link)) {
+            long number = beginRequest();
+            beginSending(link);
+            link.send(new FastRequest(arguments, slot, isRepeatable, number, link, batch, place), arguments);
+        } else {
+            submit(new Request(this, arguments, slot, isRepeatable, batch.filler(place)));
+        }
+    }
+
+    /** Returns the number of a new request, which does not count as under way yet. An idle client starts afresh. */
+    private long beginRequest() {
+        if (isIdle()) {
+            attempts = 0;
+            isAlone = false;
+        }
+        return submitted++;
+    }
+
     private boolean isSent(Request request) {
         Link link = request.isAbandoned() ? null : peers.linkFor(request, client.connection());
-        if (link == null || !link.isReady()) {
+        if (link == null || !mayUse(link)) {
             return false;
         }
-        if (underWay == 0) {
+        isAlone |= request.letsNobodyPass(); // it can have become so since it was submitted
+        beginSending(link);
+        request.send(link);
+        return true;
+    }
+
+    /** The link must be ready. After a change of routes, all earlier requests must be answered: they may come back. */
+    private boolean mayUse(Link link) {
+        return link.isReady() && (underWay == 0 || routes == peers.routes());
+    }
+
+    /** Counts a request as under way, and names its client to the node. */
+    private void beginSending(Link link) {
+        if (underWay++ == 0) {
             routes = peers.routes();
             hasSentToThisNode = false;
-        } else if (routes != peers.routes()) {
-            return false; // an earlier request may still come back
         }
         hasSentToThisNode |= link.isToThisNode;
-        isAlone |= request.letsNobodyPass(); // it can have become so since it was submitted
         link.speakFor(client);
-        request.send(link);
-        underWay++;
-        peers.figures().forwarded.increment();
-        return true;
+        peers.countForwarded();
     }
 
     /** Confirms to a node that it has sent a request for a slot back, so that it takes new ones. */
@@ -195,6 +219,11 @@ final class Guest {
     /** Called when a request has its reply. {@link #goOn} must follow. */
     void finished(Request request) {
         leave(request);
+    }
+
+    /** Called when a {@link FastRequest} has its reply. {@link #goOn} must follow. */
+    void fastRequestFinished() {
+        underWay--;
     }
 
     private void leave(Request request) {

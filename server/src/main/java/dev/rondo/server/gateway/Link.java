@@ -60,6 +60,7 @@ final class Link implements Upstream.Events {
     private String user = "";
     private int protocol;
     private String reason = ""; // why it has ended
+    private boolean isReplaced;
     private boolean isGivenUp; // by this node
     private long usedAtNs = System.nanoTime();
 
@@ -85,6 +86,16 @@ final class Link implements Upstream.Events {
 
     boolean isClosed() {
         return state == State.CLOSED;
+    }
+
+    /** Notes that another link has taken the place of this one. Requests that are under way still get replies. */
+    void retire() {
+        isReplaced = true;
+    }
+
+    /** Whether the link is closed, or another one has taken its place. */
+    boolean isRetired() {
+        return isReplaced || isClosed();
     }
 
     /** Why the link is not ready. */

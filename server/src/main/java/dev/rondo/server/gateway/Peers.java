@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +33,32 @@ final class Peers {
 
     private static final long SPARE_NS = 60_000_000_000L;
 
+    /** A node that serves slots, with all that a request needs to know of it. */
+    private static final class Owner {
+        final Member member;
+        final boolean isSelf;
+
+        @Nullable Link common; // a cache of the map; null or retired if it must be looked up again
+
+        Owner(Member member, boolean isSelf) {
+            this.member = member;
+            this.isSelf = isSelf;
+        }
+    }
+
     private final Node node;
     private final Topology topology;
     private final Dialer dialer;
     private final GatewayFigures figures;
+    private final AtomicLong forwarded;
     private final Keyspace keyspace;
     private final Map<NodeId, Link> common = new HashMap<>();
     private final Map<NodeId, Deque<Link>> spare = new HashMap<>();
     private final Set<Link> all = new HashSet<>();
     /** The last known node of each slot. */
-    private final @Nullable Member[] owners = new Member[KeySlot.SLOTS];
+    private final @Nullable Owner[] owners = new Owner[KeySlot.SLOTS];
 
+    private final Map<NodeId, Owner> ownersById = new HashMap<>();
     private final Map<Integer, Long> lostSinceNs = new HashMap<>();
     private long routes;
     private boolean ticks;
@@ -52,11 +68,16 @@ final class Peers {
         this.topology = topology;
         this.dialer = new Dialer(topology, passes, figures);
         this.figures = figures;
+        this.forwarded = figures.newForwarded();
         this.keyspace = node.databases().get(0);
     }
 
     GatewayFigures figures() {
         return figures;
+    }
+
+    void countForwarded() {
+        forwarded.setOpaque(forwarded.getPlain() + 1); // only this loop writes, so it needs no costly memory fence
     }
 
     Member self() {
@@ -73,7 +94,8 @@ final class Peers {
     @Nullable Member ownerOf(int index) {
         Slot slot = keyspace.slot(index);
         Member owner = slot.isServed() || node.ownership().isDue(slot) ? topology.self() : elsewhere(index);
-        if (!Objects.equals(owner, owners[index])) {
+        Owner known = owners[index];
+        if (!Objects.equals(owner, known == null ? null : known.member)) {
             moved(index, owner);
         }
         if (owner == null) {
@@ -86,14 +108,25 @@ final class Peers {
      * Like {@link #ownerOf}, but faster: the answer can be outdated if it is another node. That node then says so, and
      * the request is sent again.
      */
-    @Nullable Member probableOwnerOf(int index) {
-        Member known = owners[index];
-        return known == null || isSelf(known) ? ownerOf(index) : known;
+    private @Nullable Owner probableOwnerOf(int index) {
+        Owner known = owners[index];
+        if (known == null || known.isSelf && !keyspace.slot(index).isServed()) {
+            ownerOf(index);
+            return owners[index];
+        }
+        return known;
     }
 
-    /** The node that served a slot when it was last looked up; null if there was none. */
-    @Nullable Member lastOwnerOf(int index) {
-        return owners[index];
+    /** Whether this node serves a slot. The answer "no" can be outdated. */
+    boolean isHere(int index) {
+        Owner owner = probableOwnerOf(index);
+        return owner != null && owner.isSelf;
+    }
+
+    /** Whether this node served a slot when it was last looked up. */
+    boolean wasHere(int index) {
+        Owner known = owners[index];
+        return known != null && known.isSelf;
     }
 
     private @Nullable Member elsewhere(int index) {
@@ -102,12 +135,20 @@ final class Peers {
     }
 
     private void moved(int index, @Nullable Member owner) {
-        Member before = owners[index];
-        owners[index] = owner;
+        Owner before = owners[index];
+        owners[index] = owner == null ? null : intern(owner);
         if (before != null) {
             routes++;
         }
         lostSinceNs.remove(index);
+    }
+
+    /** All slots of a node share one owner, and so its cached link. */
+    private Owner intern(Member member) {
+        return ownersById.compute(
+                member.id(),
+                (id, known) ->
+                        known != null && known.member.equals(member) ? known : new Owner(member, isSelf(member)));
     }
 
     /**
@@ -181,17 +222,30 @@ final class Peers {
     }
 
     /** The open common link to the probable owner of a slot. Null if there is none, or if that node has restarted. */
-    private @Nullable Link usualLink(int slot) {
-        Member owner = slot < 0 ? null : probableOwnerOf(slot);
-        Link link = owner == null ? null : common.get(owner.id());
-        return link != null && !link.isClosed() && link.member.incarnation() == owner.incarnation() ? link : null;
+    @Nullable Link usualLink(int slot) {
+        Owner owner = slot < 0 ? null : probableOwnerOf(slot);
+        if (owner == null) {
+            return null;
+        }
+        if (owner.common == null || owner.common.isRetired()) {
+            owner.common = existingCommonLink(owner.member);
+        }
+        return owner.common;
+    }
+
+    private @Nullable Link existingCommonLink(Member member) {
+        Link link = common.get(member.id());
+        return link != null && !link.isClosed() && link.member.incarnation() == member.incarnation() ? link : null;
     }
 
     private Link commonLink(Member member, Connection near) {
-        Link link = common.get(member.id());
-        if (link == null || link.isClosed() || link.member.incarnation() != member.incarnation()) {
+        Link link = existingCommonLink(member);
+        if (link == null) {
             link = open(member, true, near);
-            common.put(member.id(), link);
+            Link replaced = common.put(member.id(), link);
+            if (replaced != null) { // an owner may still have it
+                replaced.retire();
+            }
         }
         return link;
     }
@@ -228,6 +282,7 @@ final class Peers {
     private void tick() {
         long nowNs = System.nanoTime();
         all.removeIf(Link::isClosed);
+        ownersById.values().removeIf(owner -> !isReachable(owner.member));
         for (Link link : new ArrayList<>(all)) {
             if (!isReachable(link.member)) {
                 link.close("it has left the cluster");

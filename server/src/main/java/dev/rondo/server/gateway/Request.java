@@ -146,13 +146,18 @@ final class Request implements Link.Answer {
 
     /** Sends the request. */
     void send(Link by) {
-        sentOver = by;
-        repliesDue = before.size() + 1;
-        firstError = null;
+        markSent(by);
         for (byte[][] command : before) {
             by.send(this, command);
         }
         by.send(this, arguments);
+    }
+
+    /** Notes that the request is under way. */
+    void markSent(Link by) {
+        sentOver = by;
+        repliesDue = before.size() + 1;
+        firstError = null;
     }
 
     // ---- answers ----
@@ -168,12 +173,6 @@ final class Request implements Link.Answer {
             return;
         }
         boolean hasFailed = isError || keepsLink && firstError != null; // WATCH needs all of its keys
-        if (!hasFailed && answer instanceof Batch.Place place) { // the usual case needs no array of its own
-            guest.finished(this);
-            place.accept(bytes, from, to);
-            guest.goOn();
-            return;
-        }
         byte[] reply = hasFailed && firstError != null ? firstError : Arrays.copyOfRange(bytes, from, to);
         if (!hasFailed) {
             finish(reply);

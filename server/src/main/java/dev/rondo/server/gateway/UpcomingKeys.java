@@ -1,6 +1,5 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.membership.Member;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Prefetcher;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class UpcomingKeys {
     private final byte[] @Nullable [] keys = new byte[Prefetcher.MAX_KEYS][];
     private final int[] slots = new int[Prefetcher.MAX_KEYS];
-    private final @Nullable Member[] owners = new Member[Prefetcher.MAX_KEYS];
+    private final int[] local = new int[Prefetcher.MAX_KEYS]; // places of the keys that this node probably serves
     private int size;
     private int next; // the place of the key that is probably used next
 
@@ -31,14 +30,13 @@ final class UpcomingKeys {
 
     /** Gives the keys that this node probably serves to a prefetcher. The data of the others is not needed here. */
     void addLocalTo(Prefetcher prefetcher, Peers peers) {
-        for (int i = 0; i < size; i++) { // a loop without a branch, so that its waits for memory overlap
-            owners[i] = peers.lastOwnerOf(slots[i]);
+        int count = 0;
+        for (int i = 0; i < size; i++) { // no branch depends on the owner, so the waits for memory overlap
+            local[count] = i;
+            count += peers.wasHere(slots[i]) ? 1 : 0;
         }
-        for (int i = 0; i < size; i++) {
-            Member owner = owners[i];
-            if (owner != null && peers.isSelf(owner)) {
-                prefetcher.add(keys[i], slots[i]);
-            }
+        for (int i = 0; i < count; i++) {
+            prefetcher.add(keys[local[i]], slots[local[i]]);
         }
     }
 

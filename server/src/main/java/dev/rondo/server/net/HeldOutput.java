@@ -88,25 +88,39 @@ final class HeldOutput {
 
     /** Returns the next bytes that may leave, at most one chunk; null if there are none. */
     @Nullable ByteBuf next(IntFunction<ByteBuf> buffers) {
-        @Nullable ByteBuf chunk = null;
-        for (Part first = parts.peek(); first != null && first.mayLeave(); first = parts.peek()) {
-            if (first.hold != null) {
-                unfold(first.hold);
-                continue;
-            }
-            byte[] output = first.bytes;
-            if (chunk == null) {
-                chunk = buffers.apply((int) Math.min(CHUNK_BYTES, heldBytes));
-            }
-            int count = Math.min(output.length - sent, CHUNK_BYTES - chunk.readableBytes());
-            chunk.writeBytes(output, sent, count);
-            sent += count;
-            if (sent < output.length) {
-                return chunk;
-            }
-            removeFirst();
+        if (parts.isEmpty() || !parts.element().mayLeave()) {
+            return null;
         }
-        return chunk;
+        ByteBuf chunk = buffers.apply((int) Math.min(CHUNK_BYTES, heldBytes));
+        boolean hasBytes = false; // not if the client wants none of the replies
+        try {
+            fill(chunk);
+            hasBytes = chunk.isReadable();
+        } finally {
+            if (!hasBytes) {
+                chunk.release();
+            }
+        }
+        return hasBytes ? chunk : null;
+    }
+
+    private void fill(ByteBuf chunk) {
+        for (Part first = parts.peek(); first != null && first.mayLeave(); first = parts.peek()) {
+            int room = CHUNK_BYTES - chunk.readableBytes();
+            if (first.hold == null) {
+                int count = Math.min(first.bytes.length - sent, room);
+                chunk.writeBytes(first.bytes, sent, count);
+                sent += count;
+                if (sent < first.bytes.length) {
+                    return;
+                }
+                removeFirst();
+            } else if (first.hold.moveTo((replies, length) -> chunk.writeBytes(replies, 0, length), room)) {
+                removeFirst();
+            } else {
+                unfold(first.hold);
+            }
+        }
     }
 
     /** Replaces the first part, which is settled, with its bytes. */

@@ -7,15 +7,30 @@ import java.util.List;
  * too, so that the order stays. Confined to the connection's event loop.
  */
 public interface Hold {
+    /** Takes a copy of the first bytes of an array. */
+    @FunctionalInterface
+    interface Output {
+        void write(byte[] bytes, int length);
+    }
+
     /** Whether the replies may be sent. */
     boolean isSettled();
 
     /** The bytes of the replies. They may change until {@link #isSettled} is true. */
     byte[] replies();
 
-    /** The same bytes in several arrays, so that large replies need not be copied. Called once, to send them. */
+    /** The same bytes in several arrays, so that large replies need not be copied. Called at most once. */
     default List<byte[]> pieces() {
         return List.of(replies());
+    }
+
+    /**
+     * Instead of {@link #pieces}: writes the replies without making arrays of them, if that is possible.
+     *
+     * @return false if nothing was written, for instance because the replies have more than {@code roomBytes}
+     */
+    default boolean moveTo(Output output, int roomBytes) {
+        return false;
     }
 
     /** The approximate memory use until the replies may be sent. */

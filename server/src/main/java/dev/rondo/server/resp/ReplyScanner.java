@@ -2,12 +2,14 @@ package dev.rondo.server.resp;
 
 /**
  * Finds the end of each reply in the bytes from a server, in RESP2 or RESP3, without decoding it. The bytes of a reply
- * may arrive in any split, and each of them is looked at only once. Confined to one thread at a time.
+ * may arrive in any split, and scanning always takes linear time. Confined to one thread at a time.
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP specification</a>
  */
 public final class ReplyScanner {
     private static final long MAX_BYTES = Integer.MAX_VALUE - 64;
+    private static final int MAX_SHORT_DIGITS = 5;
+    private static final int CRLF_BYTES = 2;
 
     private int position; // can lie behind the bytes that have arrived
     private long missing; // how many values of the present reply still have to begin
@@ -30,6 +32,9 @@ public final class ReplyScanner {
      */
     public boolean isComplete(byte[] input, int limit) throws ProtocolException {
         if (!isInside) {
+            if (skipsShortString(input, limit)) {
+                return true;
+            }
             isInside = true;
             missing = 1;
         }
@@ -42,6 +47,23 @@ public final class ReplyScanner {
         }
         isInside = position > limit;
         return !isInside;
+    }
+
+    /** Skips a complete bulk string of 1 to 99,999 bytes in one pass. For any other reply, it changes nothing. */
+    private boolean skipsShortString(byte[] input, int limit) {
+        int at = position;
+        if (limit - at < MAX_SHORT_DIGITS + CRLF_BYTES || input[at++] != '$' || input[at] == '0') {
+            return false;
+        }
+        int length = 0;
+        for (int end = at + MAX_SHORT_DIGITS; at < end && input[at] >= '0' && input[at] <= '9'; at++) {
+            length = 10 * length + input[at] - '0';
+        }
+        if (length == 0 || input[at] != '\r' || length + 2 * CRLF_BYTES > limit - at) {
+            return false;
+        }
+        position = at + length + 2 * CRLF_BYTES;
+        return true;
     }
 
     private int lineEnd(byte[] input, int limit) {

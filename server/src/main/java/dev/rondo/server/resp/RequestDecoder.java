@@ -189,8 +189,14 @@ public final class RequestDecoder {
     /** Returns the same array as for the last request, if the command has the same name. */
     private byte[] name(byte[] input, int from, int length) {
         byte[] last = lastName;
-        if (Arrays.equals(last, 0, last.length, input, from, from + length)) {
-            return last;
+        int same = 0;
+        if (last.length == length) {
+            while (same < length && last[same] == input[from + same]) { // for so few bytes, Arrays.equals is slower
+                same++;
+            }
+            if (same == length) {
+                return last;
+            }
         }
         byte[] name = copy(input, from, length);
         lastName = length <= MAX_NAME_BYTES ? name : EMPTY;

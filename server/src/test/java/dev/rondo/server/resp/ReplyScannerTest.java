@@ -14,6 +14,7 @@ class ReplyScannerTest {
             "-ERR no\r\n",
             ":12\r\n",
             "$5\r\nab\r\nc\r\n",
+            "$100\r\n" + "x".repeat(100) + "\r\n",
             "$0\r\n\r\n",
             "$-1\r\n",
             "*-1\r\n",
@@ -54,7 +55,8 @@ class ReplyScannerTest {
 
     @Test
     void refusesWhatIsNoReply() {
-        for (String bytes : List.of("GET\r\n", "$x\r\n", "*99999999999\r\n", "$2147483647\r\n")) {
+        for (String bytes : List.of(
+                "GET\r\n", "$x\r\n", "$1x\r\nabc\r\n", "$03\r\nabc\r\n", "*99999999999\r\n", "$2147483647\r\n")) {
             byte[] input = Ascii.bytes(bytes);
             assertThrows(ProtocolException.class, () -> new ReplyScanner().isComplete(input, input.length), bytes);
         }

@@ -79,7 +79,9 @@ public final class HashRing {
         int[][] result = new int[SlotTable.SLOTS][];
         IdentityHashMap<List<NodeId>, int[]> known = new IdentityHashMap<>(); // equal lists are the same object
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            result[slot] = known.computeIfAbsent(lists.owners(slot), list -> indexesOf(list, indexes));
+            result[slot] = slot > 0 && lists.owners(slot) == lists.owners(slot - 1)
+                    ? result[slot - 1]
+                    : known.computeIfAbsent(lists.owners(slot), list -> indexesOf(list, indexes));
         }
         return result;
     }

@@ -248,6 +248,22 @@ public final class Holdings {
         return at < 0 || origins[at] == NOBODY ? null : incarnations.get(origins[at]);
     }
 
+    /** Splits runs until their slots differ only in their sequence numbers, and in the positions of restored copies. */
+    void split(SlotRuns runs) {
+        List.of(primary, inSync, outdated, unmerged, stale).forEach(runs::split);
+        if (followers != null) {
+            followers.values().forEach(runs::split);
+        }
+        restored.split(runs);
+        BitSet all = held();
+        int at = 0;
+        for (int slot = all.nextSetBit(0); slot >= 0; slot = all.nextSetBit(slot + 1), at++) {
+            if (at > 0 && origins[at] != origins[at - 1]) {
+                runs.split(slot);
+            }
+        }
+    }
+
     /** The index of a slot among the held ones; -1 if it is not held. */
     private int find(int slot) {
         int word = slot >>> 6;

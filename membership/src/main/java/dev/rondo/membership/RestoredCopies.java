@@ -83,4 +83,9 @@ public final class RestoredCopies {
         }
         return slots.isEmpty() ? NONE : new RestoredCopies(slots, versions, sequences);
     }
+
+    /** Splits runs until each has either only restored copies or none. */
+    void split(SlotRuns runs) {
+        runs.split(slots);
+    }
 }

@@ -221,6 +221,17 @@ public final class SlotTable {
         return slots;
     }
 
+    /** Splits runs until this table says the same of all slots of a run. */
+    void split(SlotRuns runs) {
+        runs.split(born);
+        lost.values().forEach(runs::split);
+        for (int slot = 1; slot < SLOTS; slot++) {
+            if (owners[slot] != owners[slot - 1] || target[slot] != target[slot - 1]) {
+                runs.split(slot);
+            }
+        }
+    }
+
     /** Maximal runs of consecutive slots with identical owners, in slot order; computed once. */
     public List<Range> ranges() {
         return ranges;
@@ -336,6 +347,12 @@ public final class SlotTable {
             owners[slot] = intern(ids);
             target[slot] = intern(targetIds);
             return this;
+        }
+
+        /** The same for the slots from {@code first} to {@code end - 1}. */
+        void owners(int first, int end, List<NodeId> ids, List<NodeId> targetIds) {
+            Arrays.fill(owners, first, end, intern(ids));
+            Arrays.fill(target, first, end, intern(targetIds));
         }
 
         /** Marks the slot as declared empty in this epoch. */

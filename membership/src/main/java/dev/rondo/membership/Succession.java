@@ -151,6 +151,35 @@ public final class Succession {
         return indexes.getOrDefault(id, NOBODY);
     }
 
+    /** Splits runs until no rule of this class can tell the slots of a run apart. */
+    void split(SlotRuns runs) {
+        newest.split(runs);
+        for (Holdings each : holdings) {
+            each.split(runs);
+        }
+        int first = 0;
+        while (first < SlotTable.SLOTS) {
+            int end = runs.end(first);
+            if (isContested(first)) {
+                for (int slot = first + 1; slot < end; slot++) {
+                    runs.split(slot);
+                }
+            }
+            first = end;
+        }
+    }
+
+    /** Whether members compete for a slot. Only then can the positions of their copies matter. */
+    private boolean isContested(int slot) {
+        int servers = 0;
+        int claims = 0;
+        for (int i = 0; i < holdings.length; i++) {
+            servers += holdings[i].isPrimary(slot) ? 1 : 0;
+            claims += claim(i, slot) == Claim.NONE ? 0 : 1;
+        }
+        return servers > 1 || claims > 1 && server(slot) == NOBODY;
+    }
+
     /**
      * The real primary of the slot. Several members if all of them are equally suitable; none if the slot
      * {@linkplain #isBorn starts empty} or is lost. The array must not be changed.
@@ -212,7 +241,7 @@ public final class Succession {
      * equal.
      */
     private int compareCopies(int i, int other, int slot) {
-        if (holdings[i].restored().has(slot)) {
+        if (holdings[i].restored().has(slot) && holdings[other].restored().has(slot)) {
             return holdings[i].restored().compare(holdings[other].restored(), slot);
         }
         int order = bySequence(i, other, slot);

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the next slot table from the reports of the live members. A pure function that remembers nothing, so any member
@@ -54,12 +54,12 @@ public final class TablePlanner {
     private final Config config;
     private final Succession succession;
     private final List<Member> members;
-    /** The member indexes for each list in the newest table. Many slots share a list. */
-    private final IdentityHashMap<List<Member>, int[]> indexesOf = new IdentityHashMap<>();
+    /** Slots for which all results so far are equal. Each step plans only the first slot of a run. */
+    private final SlotRuns runs;
 
     private final int[] real = new int[SlotTable.SLOTS];
     private final int[] realCount;
-    private final Map<Integer, int[]> candidates = new HashMap<>();
+    private final int[] @Nullable [] candidates = new int[SlotTable.SLOTS][];
     private final BitSet born = new BitSet(SlotTable.SLOTS);
     private final BitSet lost = new BitSet(SlotTable.SLOTS);
     /**
@@ -70,7 +70,8 @@ public final class TablePlanner {
     private int[] lastInput = {};
     private List<NodeId> lastIds = new ArrayList<>();
 
-    private TablePlanner(SlotTable newest, Collection<SlotReport> reports, Config config) {
+    private TablePlanner(SlotTable newest, Collection<SlotReport> reports, Config config, SlotRuns runs) {
+        this.runs = runs;
         this.newest = newest;
         this.config = config;
         this.succession = new Succession(newest, reports, config.lostSlots, config.isComplete, config.isPatient);
@@ -89,49 +90,65 @@ public final class TablePlanner {
      * @param config the goals
      */
     public static SlotTable plan(long newEpoch, SlotTable newest, Collection<SlotReport> reports, Config config) {
-        TablePlanner planner = new TablePlanner(newest, reports, config);
+        return plan(newEpoch, newest, reports, config, new SlotRuns());
+    }
+
+    /** The same, for slots that are split already. That changes only the time that it takes. */
+    static SlotTable plan(
+            long newEpoch, SlotTable newest, Collection<SlotReport> reports, Config config, SlotRuns runs) {
+        TablePlanner planner = new TablePlanner(newest, reports, config, runs);
         return planner.members.isEmpty()
                 ? SlotTable.builder(newEpoch, List.of()).build()
                 : planner.plan(newEpoch);
     }
 
     private SlotTable plan(long newEpoch) {
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            real[slot] = realPrimary(slot);
-            if (real[slot] != NOBODY) {
-                realCount[real[slot]]++;
-            }
+        succession.split(runs);
+        for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
+            findRealPrimary(first, runs.end(first));
         }
-        Assignment ideal = HashRing.assign(
-                Assignment.of(this::ringInput), Assignment.of(this::staleCopies), members, config.replicas);
+        Assignment ideal =
+                HashRing.assign(ofRuns(this::ringInput), ofRuns(this::staleCopies), members, config.replicas);
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             if (real[slot] == NOBODY && !lost.get(slot)) {
                 real[slot] = promote(slot, ideal);
                 realCount[real[slot]]++;
             }
+            if (slot > 0 && (real[slot] != real[slot - 1] || ideal.owners(slot) != ideal.owners(slot - 1))) {
+                runs.split(slot);
+            }
         }
         return publish(newEpoch, ideal);
+    }
+
+    private Assignment ofRuns(IntFunction<List<NodeId>> ofFirst) {
+        List<List<NodeId>> lists = new ArrayList<>(SlotTable.SLOTS);
+        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
+            lists.add(runs.isFirst(slot) ? ofFirst.apply(slot) : lists.get(slot - 1));
+        }
+        return Assignment.of(lists::get);
     }
 
     // ---- 1. who serves the slot ----------------------------------------------------------------------------------
 
     /**
-     * The real primary; {@link #NOBODY} if it must be chosen from {@link #candidates}, or the slot starts empty or is
-     * lost.
+     * Finds the real primary of a run. It is {@link #NOBODY} if it must be chosen from {@link #candidates}, or if the
+     * slots start empty or are lost.
      */
-    private int realPrimary(int slot) {
-        int[] primaries = succession.primaries(slot);
-        boolean begins = succession.isBorn(slot, primaries);
-        born.set(slot, begins);
-        lost.set(slot, primaries.length == 0 && !begins);
-        if (primaries.length <= 1) {
-            return primaries.length == 1 ? primaries[0] : NOBODY;
+    private void findRealPrimary(int first, int end) {
+        int[] primaries = succession.primaries(first);
+        boolean begins = succession.isBorn(first, primaries);
+        born.set(first, end, begins);
+        lost.set(first, end, primaries.length == 0 && !begins);
+        int primary = primaries.length == 1 ? primaries[0] : NOBODY;
+        if (primaries.length > 1) {
+            primary = returnedPrimary(first, primaries);
+            Arrays.fill(candidates, first, end, primaries);
         }
-        int returned = returnedPrimary(slot, primaries);
-        if (returned == NOBODY) {
-            candidates.put(slot, primaries);
+        Arrays.fill(real, first, end, primary);
+        if (primary != NOBODY) {
+            realCount[primary] += end - first;
         }
-        return returned;
     }
 
     /**
@@ -155,7 +172,7 @@ public final class TablePlanner {
      */
     private int promote(int slot, Assignment ideal) {
         int preferred = succession.indexOf(ideal.owners(slot).get(0));
-        int[] freshest = candidates.get(slot);
+        int[] freshest = candidates[slot];
         if (freshest == null) {
             return preferred;
         }
@@ -181,7 +198,7 @@ public final class TablePlanner {
         int size = 0;
         input[size++] = pending && real[slot] != NOBODY ? newOwner : real[slot];
         if (real[slot] == NOBODY || succession.isKnown(real[slot])) { // not from the other side of a split
-            for (int index : indexesOf.computeIfAbsent(newest.target(slot), this::indexesOf)) {
+            for (int index : indexesOf(newest.target(slot))) {
                 size = addOnce(index, size);
             }
         }
@@ -249,37 +266,47 @@ public final class TablePlanner {
     private SlotTable publish(long newEpoch, Assignment ideal) {
         SlotTable.Builder table = SlotTable.builder(newEpoch, members);
         int budget = config.maxMovingSlots;
-        BitSet waiting = new BitSet(SlotTable.SLOTS);
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            if (lost.get(slot)) {
-                table.lost(slot, newest.lastOwners(slot));
+        List<Integer> waiting = new ArrayList<>(); // the first slots of runs
+        for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
+            int end = runs.end(first);
+            if (lost.get(first)) {
+                List<NodeId> lastOwners = newest.lastOwners(first);
+                IntStream.range(first, end).forEach(slot -> table.lost(slot, lastOwners));
                 continue;
             }
-            if (born.get(slot)) {
-                table.born(slot);
+            if (born.get(first)) {
+                IntStream.range(first, end).forEach(table::born);
             }
-            List<NodeId> target = target(slot, ideal);
-            if (isBorn(slot, target) || isReached(slot, target)) {
-                table.owners(slot, target);
-            } else if (isRefill(slot, target)) {
-                table.owners(slot, moving(slot, target), target);
-            } else if (newest.isMoving(slot)) {
-                budget--;
-                table.owners(slot, moving(slot, target), target);
+            List<NodeId> target = target(first, ideal);
+            if (isBorn(first, target) || isReached(first, target)) {
+                table.owners(first, end, target, target);
+            } else if (isRefill(first, target)) {
+                table.owners(first, end, moving(first, target), target);
+            } else if (newest.isMoving(first)) {
+                budget -= end - first;
+                table.owners(first, end, moving(first, target), target);
             } else {
-                waiting.set(slot);
+                waiting.add(first);
             }
         }
-        for (int slot = waiting.nextSetBit(0); slot >= 0; slot = waiting.nextSetBit(slot + 1)) {
-            List<NodeId> target = ideal.owners(slot);
-            if (budget-- > 0) {
-                table.owners(slot, moving(slot, target), target);
-            } else {
-                List<NodeId> present = present(slot, target);
-                table.owners(slot, isReached(slot, present) ? present : moving(slot, present), present);
-            }
+        for (int first : waiting) {
+            budget -= beginMoves(table, first, ideal.owners(first), budget);
         }
         return table.build();
+    }
+
+    /** Lets slots of a run move, at most {@code budget}, and returns their number. The others stay where they are. */
+    private int beginMoves(SlotTable.Builder table, int first, List<NodeId> target, int budget) {
+        int end = runs.end(first);
+        int moved = Math.max(0, Math.min(budget, end - first));
+        if (moved > 0) {
+            table.owners(first, first + moved, moving(first, target), target);
+        }
+        if (first + moved < end) {
+            List<NodeId> present = present(first, target);
+            table.owners(first + moved, end, isReached(first, present) ? present : moving(first, present), present);
+        }
+        return moved;
     }
 
     /**

@@ -40,6 +40,8 @@
     <redisson.version>3.52.0</redisson.version>
     <spring-data-redis.version>4.1.2</spring-data-redis.version>
     <reactor.version>3.6.6</reactor.version>
+    <gson.version>2.14.0</gson.version>
+    <maven-artifact.version>3.9.6</maven-artifact.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>

@@ -180,6 +180,7 @@ final class Bus implements AutoCloseable {
             MailKind kind = MailKind.of(buffer[offset]);
             if (kind == MailKind.APPLICATION) {
                 listener.application(from, buffer, offset + 1, message.getLength() - 1);
+                MessageArrays.consumed(message);
                 return;
             }
             try {

@@ -6,6 +6,7 @@ import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jgroups.Address;
@@ -79,12 +80,17 @@ final class MessageForms {
 
     /** Reads a message that starts with its type. */
     static Message message(DataInput in) throws IOException {
-        return checked(() -> message(in, in.readShort()));
+        return message(in, BytesMessage::new);
+    }
+
+    /** As {@link #message(DataInput)}. {@code withBytes} creates the message if its payload is an array. */
+    static Message message(DataInput in, Supplier<Message> withBytes) throws IOException {
+        return checked(() -> message(in, in.readShort(), withBytes));
     }
 
     /** Reads a message without a type, which has no payload. */
     static Message empty(DataInput in) throws IOException {
-        return checked(() -> message(in, Message.EMPTY_MSG));
+        return checked(() -> message(in, Message.EMPTY_MSG, BytesMessage::new));
     }
 
     /** Converts the various exceptions that JGroups throws for damaged headers and addresses. */
@@ -96,11 +102,12 @@ final class MessageForms {
         }
     }
 
-    private static Message message(DataInput in, short type) throws IOException, ClassNotFoundException {
+    private static Message message(DataInput in, short type, Supplier<Message> withBytes)
+            throws IOException, ClassNotFoundException {
         Message message =
                 switch (type) {
                     case Message.EMPTY_MSG -> new EmptyMessage();
-                    case Message.BYTES_MSG -> new BytesMessage();
+                    case Message.BYTES_MSG -> withBytes.get();
                     case Message.OBJ_MSG -> new ObjectMessage();
                     default -> throw new ProtocolException("a message of type " + type);
                 };
@@ -159,8 +166,10 @@ final class MessageForms {
     private static void readBytes(Message message, DataInput in) throws IOException {
         int length = in.readInt();
         if (length >= 0) {
-            byte[] bytes = new byte[checked(length, SealedServer.MAX_FRAME_BYTES)];
-            in.readFully(bytes);
+            checked(length, SealedServer.MAX_FRAME_BYTES);
+            byte[] bytes =
+                    message instanceof MessageArrays.Borrower borrower ? borrower.borrow(length) : new byte[length];
+            in.readFully(bytes, 0, length);
             message.setArray(bytes, 0, length);
         }
     }
@@ -230,7 +239,7 @@ final class MessageForms {
         int count = checked(in.readInt(), SealedServer.MAX_FRAME_BYTES / MIN_BYTES);
         MessageBatch[] batches = new MessageBatch[2];
         for (int i = 0; i < count; i++) {
-            Message message = message(in, in.readShort()).setDest(destination);
+            Message message = message(in, in.readShort(), BytesMessage::new).setDest(destination);
             if (message.getSrc() == null) {
                 message.setSrc(source);
             }

@@ -21,6 +21,7 @@ public final class SealedTransport extends BasicTCP {
     private static final Logger LOG = LoggerFactory.getLogger(SealedTransport.class);
 
     private final BrokenLinks broken = new BrokenLinks();
+    private final MessageArrays arrays = new MessageArrays();
     private final RareWarning unreadable = new RareWarning(LOG, "bus messages dropped that no protocol here sends");
     private @Nullable BusKey key;
     private int silenceMs;
@@ -167,7 +168,7 @@ public final class SealedTransport extends BasicTCP {
     @Override
     protected void handleSingleMessage(DataInput in, boolean multicast) {
         try {
-            Message message = MessageForms.message(in);
+            Message message = MessageForms.message(in, arrays::newMessage);
             if (multicast || !unicastDestMismatch(message.getDest())) {
                 if (Delivery.isExpress(message)) {
                     passMessageUp(message, true, multicast, true);

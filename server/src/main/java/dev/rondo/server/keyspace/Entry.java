@@ -3,6 +3,7 @@ package dev.rondo.server.keyspace;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.HashTable;
 import dev.rondo.server.type.Packing;
+import dev.rondo.server.type.ShortString;
 import dev.rondo.server.type.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,20 @@ public final class Entry extends HashTable.Node<Entry> {
             packing.write(value, bytes, KEY_START + key.length);
         }
         this.value = packing == null ? value : packing;
+    }
+
+    private Entry(byte[] key, int hash, ShortString string) {
+        super(key, hash);
+        bytes = new byte[KEY_START + key.length + string.length()];
+        bytes[0] = (byte) key.length;
+        System.arraycopy(key, 0, bytes, KEY_START, key.length);
+        System.arraycopy(string.array(), string.from(), bytes, KEY_START + key.length, string.length());
+        value = Packing.BYTES;
+    }
+
+    /** Creates an entry with a copy of the string. */
+    static Entry of(byte[] key, int hash, ShortString string) {
+        return key.length < LONG_KEY ? new Entry(key, hash, string) : new Entry(key, hash, string.toBytes());
     }
 
     // ---- key ----

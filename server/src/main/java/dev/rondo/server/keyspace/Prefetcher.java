@@ -2,6 +2,8 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.HashTable;
+import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +85,45 @@ public final class Prefetcher {
         loadSlots(keyspace);
         findEntries(keyspace);
         loadValues();
+    }
+
+    /** Calls a function that reads something else of the slot of each key. Its result has no meaning. */
+    public void fetchAlso(IntUnaryOperator loadOfSlot) {
+        int sum = 0;
+        for (int i = 0; i < size; i++) {
+            sum += loadOfSlot.applyAsInt(slots[i]);
+        }
+        seen += sum;
+    }
+
+    /** Loads the entries of a locked slot that the next {@link #MAX_KEYS} calls of {@link Slot#scan} visit. */
+    public void fetchScan(Slot slot, long cursor) {
+        slot.glanceAtScan(cursor, entries);
+        int left = withoutGaps(MAX_KEYS);
+        for (int step = 0; step < MAX_CHAIN && left > 0; step++) {
+            int sum = 0;
+            for (int i = 0; i < left; i++) {
+                sum += entries[i].load();
+            }
+            for (int i = 0; i < left; i++) {
+                sum += entries[i].loadParts();
+                entries[i] = HashTable.glanceAfter(entries[i]);
+            }
+            seen += sum;
+            left = withoutGaps(left);
+        }
+        Arrays.fill(entries, null);
+    }
+
+    /** Moves those of the first entries that are not null to the front, and returns their number. */
+    private int withoutGaps(int count) {
+        int left = 0;
+        for (int i = 0; i < count; i++) {
+            Entry entry = entries[i];
+            entries[left] = entry;
+            left += entry == null ? 0 : 1;
+        }
+        return left;
     }
 
     private void loadSlots(Keyspace keyspace) {

@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.ShortString;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -420,11 +421,19 @@ public final class Slot {
 
     /** As {@link #add(byte[], Object)}, if the {@link HashTable#hash} of the key is known. */
     public Entry add(byte[] key, int hash, Object value) {
+        return insert(key, new Entry(key, hash, value));
+    }
+
+    /** As {@link #add(byte[], int, Object)}, with a copy of a string. */
+    public Entry addCopy(byte[] key, int hash, ShortString string) {
+        return insert(key, Entry.of(key, hash, string));
+    }
+
+    private Entry insert(byte[] key, Entry entry) {
         assert isLockedByMe();
         for (Image image : images) {
             image.adding(key);
         }
-        Entry entry = new Entry(key, hash, value);
         entries.add(entry);
         contents.keys.add(index);
         noteValue(entry, 0);
@@ -839,6 +848,11 @@ public final class Slot {
     /** Visits entries from {@code cursor} on and returns the next cursor, 0 at the end. */
     public long scan(long cursor, Consumer<Entry> visitor) {
         return entries.scan(cursor, visitor);
+    }
+
+    /** See {@link HashTable#glanceAtScan}. */
+    void glanceAtScan(long cursor, @Nullable Entry[] firsts) {
+        entries.glanceAtScan(cursor, firsts);
     }
 
     public void forEach(Consumer<Entry> visitor) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.Tombstones;
 import dev.rondo.server.replication.stream.PeerStream;
@@ -41,6 +42,7 @@ final class Copies {
     private final Predicate<PeerStream> mustCatchUp;
     private final RecordWriter record = new RecordWriter();
     private final RecordWriter scratch = new RecordWriter();
+    private final Prefetcher prefetcher = new Prefetcher();
     private final Map<PeerStream, CopyQueue> byPeer = new LinkedHashMap<>();
     /** The slots with writes that wait for a copy. Any thread may add to this set. */
     private final Set<Slot> awaited = ConcurrentHashMap.newKeySet();
@@ -391,7 +393,11 @@ final class Copies {
     long sendChunk(Slot slot, PeerStream stream, long from, RecordKind kind) {
         record.begin(kind).number(slot.index());
         long cursor = from;
+        int steps = 0;
         do {
+            if (steps++ % Prefetcher.MAX_KEYS == 0) {
+                prefetcher.fetchScan(slot, cursor);
+            }
             cursor = slot.scan(cursor, entry -> KeyState.write(record, entry));
         } while (cursor != 0 && record.size() < settings.chunkBytes());
         append(stream, record);

@@ -1,7 +1,6 @@
 package dev.rondo.server.replication;
 
 import dev.rondo.server.commit.Effects;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordKind;
@@ -47,7 +46,7 @@ final class EffectsRecord {
      * Loads the first key of each record of effects into the processor's caches. Consumes the readers, and
      * ignores records of other kinds.
      */
-    static void prefetch(List<RecordReader> records, Prefetcher prefetcher, Keyspace keyspace) {
+    static void prefetch(List<RecordReader> records, Prefetcher prefetcher, SlotStates states) {
         if (records.size() < Prefetcher.MIN_KEYS) {
             return;
         }
@@ -61,7 +60,8 @@ final class EffectsRecord {
         } catch (IllegalArgumentException e) {
             return; // the damaged record is reported when its turn has come
         }
-        prefetcher.fetch(keyspace);
+        prefetcher.fetchAlso(slot -> states.of(slot).load());
+        prefetcher.fetch(states.keyspace());
     }
 
     private static void addFirstKey(RecordReader record, Prefetcher prefetcher) {

@@ -64,9 +64,11 @@ final class Feeds {
     private static final Feed[] NONE = {};
 
     private final SlotStates states;
-    /** Every write reads this. Unlike the states of all slots, it fits into the processor's cache. */
     private final AtomicReferenceArray<Feed[]> bySlot =
             new AtomicReferenceArray<>(Collections.nCopies(KeySlot.SLOTS, NONE).toArray(Feed[][]::new));
+
+    /** See {@link #onlyStream}. Unlike the feeds of all slots, this fits into the processor's cache. */
+    private final @Nullable PeerStream[] onlyStreams = new PeerStream[KeySlot.SLOTS];
 
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
@@ -126,6 +128,16 @@ final class Feeds {
         return bySlot.get(slot);
     }
 
+    /** The stream of a (locked) slot that has exactly one feed, which is not copying; otherwise null. */
+    @Nullable PeerStream onlyStream(int slot) {
+        return onlyStreams[slot];
+    }
+
+    private void set(int slot, Feed[] feeds) {
+        onlyStreams[slot] = feeds.length == 1 && !feeds[0].copying ? feeds[0].stream : null;
+        bySlot.set(slot, feeds);
+    }
+
     @Nullable Feed find(int slot, PeerStream stream) {
         for (Feed feed : of(slot)) {
             if (feed.stream == stream) {
@@ -146,7 +158,7 @@ final class Feeds {
         Feed[] grown = Arrays.copyOf(old, old.length + 1);
         Feed feed = new Feed(stream, copying, startedAt);
         grown[old.length] = feed;
-        bySlot.set(slot, grown);
+        set(slot, grown);
         if (!copying) {
             stream.await(feed.startedAt);
             if (feed.isComplete()) {
@@ -161,16 +173,18 @@ final class Feeds {
 
     /** Stops a feed without notifying the peer, because the stream is closed or the peer already knows. */
     void stop(int slot, PeerStream stream) {
-        Feed[] feeds = of(slot);
-        if (feeds.length > 0) {
+        Feed stopped = find(slot, stream);
+        if (stopped != null) {
+            stopped.ended = true;
+            Feed[] feeds = of(slot);
+            Feed[] rest = feeds.length == 1 ? NONE : new Feed[feeds.length - 1];
+            int count = 0;
             for (Feed feed : feeds) {
-                if (feed.stream == stream) {
-                    feed.ended = true;
+                if (feed != stopped) {
+                    rest[count++] = feed;
                 }
             }
-            Feed[] rest =
-                    Arrays.stream(feeds).filter(feed -> feed.stream != stream).toArray(Feed[]::new);
-            bySlot.set(slot, rest.length == 0 ? NONE : rest);
+            set(slot, rest);
         }
     }
 

@@ -108,7 +108,7 @@ final class Inbound {
 
     private StreamReader newReader() {
         Prefetcher prefetcher = new Prefetcher();
-        return new StreamReader(records -> EffectsRecord.prefetch(records, prefetcher, states.keyspace()));
+        return new StreamReader(records -> EffectsRecord.prefetch(records, prefetcher, states));
     }
 
     /** Notes that a part of a copy is arriving, if that is the kind of the incomplete record. */

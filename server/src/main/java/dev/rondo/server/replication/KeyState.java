@@ -5,6 +5,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.ShortString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>a flush: all keys are gone that were written before a version
  * </ul>
  *
- * <p>Immutable.
+ * <p>A state that was read is valid only as long as its record, because its value can be a {@link ShortString}.
  *
  * @param expireAtMs Unix time in milliseconds, or {@link Entry#NO_EXPIRY}
  * @param value null if the key does not exist
@@ -59,7 +60,7 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
             return new KeyState(key, version, Entry.NO_EXPIRY, null, false);
         }
         long expireAtMs = record.number() - 1;
-        return new KeyState(key, version, expireAtMs, record.value(), false);
+        return new KeyState(key, version, expireAtMs, record.valueOrShortString(), false);
     }
 
     /**
@@ -110,10 +111,12 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
         } else {
             int hash = HashTable.hash(key);
             Entry entry = slot.find(key, hash);
-            if (entry == null) {
-                entry = slot.add(key, hash, value);
+            if (entry != null) {
+                slot.setValue(entry, value instanceof ShortString string ? string.toBytes() : value);
+            } else if (value instanceof ShortString string) {
+                entry = slot.addCopy(key, hash, string);
             } else {
-                slot.setValue(entry, value);
+                entry = slot.add(key, hash, value);
             }
             slot.setExpiry(entry, expireAtMs);
             slot.setVersion(entry, version);

@@ -3,6 +3,7 @@ package dev.rondo.server.replication;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.List;
@@ -34,11 +35,10 @@ final class Replicator implements Journal {
     @Override
     public void applied(Effects effects, long nowMs) {
         Slot slot = effects.slot();
-        Feeds.Feed[] followers = feeds.of(slot.index());
         boolean complete = !effects.isIncomplete();
-        if (followers.length > 0 && !effects.isEmpty()) {
+        if (!effects.isEmpty()) {
             try {
-                append(slot, effects, nowMs, followers);
+                append(slot, effects, nowMs);
             } catch (RuntimeException | Error e) {
                 log.error("Slot {}: its replicas can't be told of a write", slot.index(), e);
                 complete = false;
@@ -80,6 +80,20 @@ final class Replicator implements Journal {
     @Override
     public void becameUncertain(Slot slot) {
         feeds.endAll(slot);
+    }
+
+    private void append(Slot slot, Effects effects, long nowMs) {
+        PeerStream only = feeds.onlyStream(slot.index());
+        if (only != null) {
+            RecordWriter record = writers.get();
+            EffectsRecord.write(record, effects, nowMs);
+            only.append(record);
+            return;
+        }
+        Feeds.Feed[] followers = feeds.of(slot.index());
+        if (followers.length > 0) {
+            append(slot, effects, nowMs, followers);
+        }
     }
 
     private void append(Slot slot, Effects effects, long nowMs, Feeds.Feed[] followers) {

@@ -277,6 +277,20 @@ public final class HashTable<N extends HashTable.Node<N>> {
         return next;
     }
 
+    /**
+     * Fills an array with the first nodes that the next calls of {@link #scan} probably visit, one for each call. Empty
+     * buckets, and those after the end of the scan, give null.
+     */
+    public void glanceAtScan(long cursor, @Nullable N[] firsts) {
+        long next = cursor;
+        boolean isOver = size == 0;
+        for (int i = 0; i < firsts.length; i++) {
+            firsts[i] = isOver ? null : glance((int) next);
+            next = nextCursor(next, buckets.length - 1);
+            isOver |= next == 0;
+        }
+    }
+
     private void visit(@Nullable N first, Consumer<N> visitor) {
         for (N node = first; node != null; ) {
             N next = node.next;

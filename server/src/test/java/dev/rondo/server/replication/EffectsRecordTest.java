@@ -33,10 +33,11 @@ final class EffectsRecordTest {
             record.begin(RecordKind.HELLO).end();
             stream.write(record.array(), 0, record.size());
         }
+        SlotStates states = new SlotStates(keyspace);
         Prefetcher prefetcher = new Prefetcher();
         List<RecordKind> applied = new ArrayList<>();
 
-        new StreamReader(records -> EffectsRecord.prefetch(records, prefetcher, keyspace))
+        new StreamReader(records -> EffectsRecord.prefetch(records, prefetcher, states))
                 .read(0, stream.toByteArray(), 0, stream.size(), each -> {
                     for (int place = 0; place < keys.size(); place++) {
                         assertEquals(KeySlot.of(keys.get(place)), prefetcher.slotAt(place));

@@ -37,8 +37,11 @@ public final class PeerStream implements AutoCloseable {
     /** The peer is asked for its position after this time without a message or an acknowledgement. */
     private static final long PROBE_NS = 1_000_000_000;
 
-    /** Maximum number of arrays that are kept for later messages. */
-    private static final int MAX_SPARE = 16;
+    /** Of full messages, at least every so many ask for an acknowledgement. */
+    private static final int ANSWERED_EACH = 4;
+
+    /** Maximum number of arrays that are kept for later messages. Copies fill about this many in one go. */
+    private static final int MAX_SPARE = 20;
 
     private final long id;
     private final long limitBytes;
@@ -92,7 +95,7 @@ public final class PeerStream implements AutoCloseable {
         this.settings = settings;
         this.acknowledgedAtNs = settings.nanoTime().getAsLong();
         this.peer = peer;
-        this.answers = new AnswerPolicy(settings.messageBytes() - HEADER_BYTES);
+        this.answers = new AnswerPolicy(ANSWERED_EACH * (settings.messageBytes() - HEADER_BYTES));
         this.tail = new byte[settings.messageBytes()];
         this.id = id;
         this.limitBytes = limitBytes;
@@ -284,7 +287,7 @@ public final class PeerStream implements AutoCloseable {
         long needed;
         urgent = false; // reset before the queue is read, so that no later hurry() is lost
         synchronized (this) {
-            needed = Math.max(lastAwaited, lastHurried);
+            needed = full.isEmpty() ? Math.max(lastAwaited, lastHurried) : lastHurried; // a copy can wait for the rest
             isTooSlow = overflowed;
             if (!overflowed && !full.isEmpty()) {
                 message = full.poll();

@@ -2,6 +2,7 @@ package dev.rondo.server.replication.stream;
 
 import dev.rondo.server.persistence.RdbFormatException;
 import dev.rondo.server.persistence.RdbReader;
+import dev.rondo.server.type.ShortString;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -101,7 +102,21 @@ public final class RecordReader {
 
     /** Reads a value that {@link RecordWriter#value} wrote. */
     public Object value() {
+        return value(length());
+    }
+
+    /** As {@link #value()}, but the result can be a {@link ShortString}, which is valid only as long as the record. */
+    public Object valueOrShortString() {
         int length = length();
+        ShortString string = RdbReader.shortString(bytes, position, position + length);
+        if (string == null) {
+            return value(length);
+        }
+        position += length;
+        return string;
+    }
+
+    private Object value(int length) {
         RdbReader reader = new RdbReader(bytes, position, position + length); // no copy: it may fill most of the heap
         position += length;
         try {

@@ -14,5 +14,5 @@ public record StreamSettings(
         Loops loops, LongSupplier nanoTime, int messageBytes, long unacknowledgedBytes, long lingerNs) {
     /** The settings of a real node. */
     public static final StreamSettings DEFAULT =
-            new StreamSettings(new LoopThreads(), System::nanoTime, 32 * 1024, 8L << 20, 3_000_000);
+            new StreamSettings(new LoopThreads(), System::nanoTime, 56 * 1024, 8L << 20, 3_000_000);
 }

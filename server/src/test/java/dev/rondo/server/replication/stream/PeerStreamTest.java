@@ -121,9 +121,16 @@ class PeerStreamTest {
         stream.await(stream.end() + 1);
         send.accept(10);
         assertEquals(0, stream.backlog(), "a copy waits");
-        send.accept(3000);
-        send.accept(3000);
-        assertEquals(0, stream.backlog(), "more bytes than a message can have");
+
+        int before = peer.acknowledgements;
+        stream.await(stream.append(record(new byte[6 * 4000])));
+        IntStream.range(0, 3).forEach(i -> sender.step());
+        assertEquals(before, peer.acknowledgements, "a copy waits, but more messages follow at once");
+        sender.step();
+        assertEquals(before + 1, peer.acknowledgements, "four full messages");
+        sender.step();
+        sender.step();
+        assertEquals(0, stream.backlog(), "the last message of the copy");
     }
 
     private static RecordWriter record(byte[] content) {

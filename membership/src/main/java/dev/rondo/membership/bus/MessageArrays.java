@@ -1,0 +1,59 @@
+package dev.rondo.membership.bus;
+
+import java.util.Arrays;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import org.jgroups.BytesMessage;
+import org.jgroups.Message;
+
+/**
+ * Arrays for the messages of replication, which are used again once the listener has read them. Otherwise a node that
+ * receives a gigabyte of keys would also make a gigabyte of garbage. Thread-safe.
+ */
+final class MessageArrays {
+    /** A shorter message gets an array of its own. */
+    static final int MIN_BYTES = 8 * 1024;
+    /** Room for a full message of a stream, with its kind. A longer message gets an array of its own. */
+    static final int MAX_BYTES = 57 * 1024;
+
+    private static final int MAX_SPARE = 32;
+
+    private final BlockingQueue<byte[]> spare = new ArrayBlockingQueue<>(MAX_SPARE);
+
+    /** A received message that may have one of these arrays. If it is lost, the garbage collector takes the array. */
+    final class Borrower extends BytesMessage {
+        private boolean hasBorrowed;
+
+        /** Returns an array for a payload of this length. The flags and the destination must be set. */
+        byte[] borrow(int bytes) {
+            hasBorrowed = bytes >= MIN_BYTES && bytes <= MAX_BYTES && Delivery.skipsQueue(this);
+            byte[] used = hasBorrowed ? spare.poll() : null;
+            return used != null ? used : new byte[hasBorrowed ? MAX_BYTES : bytes];
+        }
+
+        private void giveBack() {
+            if (hasBorrowed) {
+                hasBorrowed = false;
+                assert spoil(array);
+                spare.offer(array);
+            }
+        }
+    }
+
+    Borrower newMessage() {
+        return new Borrower();
+    }
+
+    /** Called when the listener has read a message. Nobody may use its payload afterwards. */
+    static void consumed(Message message) {
+        if (message instanceof Borrower borrower) {
+            borrower.giveBack();
+        }
+    }
+
+    /** With assertions, a listener that keeps the array fails at once. */
+    private static boolean spoil(byte[] array) {
+        Arrays.fill(array, (byte) -1);
+        return true;
+    }
+}

@@ -1,0 +1,54 @@
+package dev.rondo.membership.bus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import org.jgroups.Message;
+import org.jgroups.util.UUID;
+import org.junit.jupiter.api.Test;
+
+final class MessageArraysTest {
+    private final MessageArrays arrays = new MessageArrays();
+
+    private Message receive(Delivery delivery, int bytes) {
+        MessageArrays.Borrower message = arrays.newMessage();
+        message.setDest(UUID.randomUUID());
+        delivery.mark(message);
+        return message.setArray(message.borrow(bytes), 0, bytes);
+    }
+
+    @Test
+    void anArrayIsUsedAgainOnlyAfterItsMessageWasConsumed() {
+        Message first = receive(Delivery.STREAMED, MessageArrays.MIN_BYTES);
+        assertNotSame(
+                first.getArray(),
+                receive(Delivery.STREAMED, MessageArrays.MIN_BYTES).getArray());
+
+        MessageArrays.consumed(first);
+        MessageArrays.consumed(first);
+
+        assertSame(
+                first.getArray(),
+                receive(Delivery.STREAMED, MessageArrays.MAX_BYTES).getArray());
+        assertNotSame(
+                first.getArray(),
+                receive(Delivery.STREAMED, MessageArrays.MAX_BYTES).getArray());
+    }
+
+    @Test
+    void otherMessagesKeepArraysOfTheirOwn() {
+        for (Message other : new Message[] {
+            receive(Delivery.STREAMED, MessageArrays.MIN_BYTES - 1),
+            receive(Delivery.STREAMED, MessageArrays.MAX_BYTES + 1),
+            receive(Delivery.ORDERED, MessageArrays.MAX_BYTES)
+        }) {
+            MessageArrays.consumed(other);
+
+            assertEquals(other.getLength(), other.getArray().length);
+            assertNotSame(
+                    other.getArray(),
+                    receive(Delivery.STREAMED, MessageArrays.MIN_BYTES).getArray());
+        }
+    }
+}

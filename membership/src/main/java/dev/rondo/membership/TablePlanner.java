@@ -54,7 +54,7 @@ public final class TablePlanner {
     private final Config config;
     private final Succession succession;
     private final List<Member> members;
-    /** Slots for which all results so far are equal. Each step plans only the first slot of a run. */
+    /** Neighbouring slots with equal results so far. All steps but {@link #promote} plan only the first of them. */
     private final SlotRuns runs;
 
     private final int[] real = new int[SlotTable.SLOTS];
@@ -93,7 +93,7 @@ public final class TablePlanner {
         return plan(newEpoch, newest, reports, config, new SlotRuns());
     }
 
-    /** The same, for slots that are split already. That changes only the time that it takes. */
+    /** For tests: starts from the given runs. Shorter runs give the same table, only more slowly. */
     static SlotTable plan(
             long newEpoch, SlotTable newest, Collection<SlotReport> reports, Config config, SlotRuns runs) {
         TablePlanner planner = new TablePlanner(newest, reports, config, runs);

@@ -1,7 +1,6 @@
 package dev.rondo.compat.audit;
 
 import com.google.gson.Gson;
-import com.google.gson.JsonParseException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -29,13 +28,15 @@ public final class OfflineAudit {
 
     /** Returns 0 if no library has a known vulnerability, 1 if one has, and 2 if that can't be found out. */
     static int run(Path database, List<String> libraries, PrintStream out) {
-        List<Advisory> advisories;
         try {
-            advisories = read(database);
-        } catch (IOException | JsonParseException e) {
+            return report(read(database), libraries, out);
+        } catch (IOException | RuntimeException e) { // bad JSON, or an advisory without a required field
             out.println(database + " is no readable zip file of advisories: " + e);
             return 2;
         }
+    }
+
+    private static int report(List<Advisory> advisories, List<String> libraries, PrintStream out) {
         int found = 0;
         for (String library : libraries) {
             Matcher parts = PACKAGE_URL.matcher(library);
@@ -62,12 +63,14 @@ public final class OfflineAudit {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 if (entry.getName().endsWith(".json")) {
                     try (Reader text = new InputStreamReader(zip.getInputStream(entry), StandardCharsets.UTF_8)) {
-                        advisories.add(gson.fromJson(text, Advisory.class));
+                        Advisory advisory = gson.fromJson(text, Advisory.class);
+                        if (advisory != null && advisory.isAboutMaven()) {
+                            advisories.add(advisory);
+                        }
                     }
                 }
             }
         }
-        advisories.removeIf(advisory -> advisory == null || !advisory.isAboutMaven());
         if (advisories.isEmpty()) { // a clean result would be worthless
             throw new IOException("it has none for Maven");
         }

@@ -71,6 +71,7 @@ final class OfflineAuditTest {
     @Test
     void aUselessDatabaseIsNoCleanResult() throws IOException {
         assertEquals(2, audit(folder.resolve("missing.zip"), "lib@1.0"));
+        assertEquals(2, audit(database(ADVISORY.replace("events", "other")), "lib@1.0"));
         assertEquals(2, audit(database("{ torn"), "lib@1.0"));
         assertEquals(2, audit(database(ADVISORY.replace("Maven", "npm")), "lib@1.0"));
     }

@@ -19,7 +19,10 @@ import org.jgroups.Receiver;
 import org.jgroups.View;
 import org.jgroups.protocols.FD_SOCK2;
 import org.jgroups.protocols.MERGE3;
+import org.jgroups.protocols.ReliableUnicast;
 import org.jgroups.protocols.TP;
+import org.jgroups.protocols.UNICAST4;
+import org.jgroups.protocols.UnicastHeader;
 import org.jgroups.stack.ProtocolStack;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,12 +67,14 @@ final class Bus implements AutoCloseable {
 
     private static final class Link {
         final long createTimeMs;
+        final SentMessages streamed;
         final LongAdder sentMessages = new LongAdder();
         final LongAdder sentBytes = new LongAdder();
         final LongAdder receivedMessages = new LongAdder();
         final LongAdder receivedBytes = new LongAdder();
 
-        Link(long createTimeMs) {
+        Link(long createTimeMs, SentMessages streamed) {
+            this.streamed = streamed;
             this.createTimeMs = createTimeMs;
         }
     }
@@ -79,6 +84,8 @@ final class Bus implements AutoCloseable {
     private final JChannel channel;
     private final SeedDiscovery discovery;
     private final BrokenLinks brokenLinks;
+    private final MessageArrays arrays;
+    private final UNICAST4 unicast;
     private final Courier courier;
     private final Listener listener;
     private final Map<Identity, Link> links = new ConcurrentHashMap<>();
@@ -111,7 +118,10 @@ final class Bus implements AutoCloseable {
         } catch (Exception e) {
             throw new IOException("the cluster bus cannot be set up: " + e.getMessage(), e);
         }
-        brokenLinks = ((SealedTransport) channel.getProtocolStack().getTransport()).brokenLinks();
+        SealedTransport transport = (SealedTransport) channel.getProtocolStack().getTransport();
+        brokenLinks = transport.brokenLinks();
+        arrays = transport.arrays();
+        unicast = channel.getProtocolStack().findProtocol(UNICAST4.class);
         courier = new Courier(channel::send, "rondo-bus-" + config.busPort());
         channel.setName(self.id().hex());
         channel.addAddressGenerator(() -> BusAddress.create(self));
@@ -150,7 +160,9 @@ final class Bus implements AutoCloseable {
                     inView.add(identity);
                     newAddresses.put(identity, address);
                     lastLives.put(identity.id(), identity);
-                    links.computeIfAbsent(identity, key -> new Link(System.currentTimeMillis()));
+                    links.computeIfAbsent(
+                            identity,
+                            key -> new Link(System.currentTimeMillis(), new SentMessages(arrays, Bus.this::isKept)));
                 }
             }
             addresses.forEach(Bus.this::rememberOutsider);
@@ -279,14 +291,19 @@ final class Bus implements AutoCloseable {
         for (ByteBuffer part : parts) {
             length += part.remaining();
         }
-        byte[] bytes = new byte[1 + length];
+        // A message to this node itself leaves the window of JGroups before the listener has read it.
+        boolean reuses = delivery == Delivery.STREAMED && MessageArrays.fits(1 + length) && !identity.equals(self);
+        Link link = reuses ? links.get(identity) : null;
+        Message message = link == null
+                ? new BytesMessage(address, new byte[1 + length])
+                : link.streamed.create(address, 1 + length);
+        byte[] bytes = message.getArray();
         bytes[0] = MailKind.APPLICATION.code();
         int at = 1;
         for (ByteBuffer part : parts) {
             part.get(part.position(), bytes, at, part.remaining());
             at += part.remaining();
         }
-        Message message = new BytesMessage(address, bytes);
         delivery.mark(message);
         try {
             channel.send(message);
@@ -294,8 +311,21 @@ final class Bus implements AutoCloseable {
             LOG.debug("could not send {} bytes to node {}", length, identity.id(), e);
             return false;
         }
+        if (link != null) {
+            link.streamed.add((SentMessages.Outgoing) message);
+        }
         count(identity, length);
         return true;
+    }
+
+    /** Whether a message that was sent is still in the window of those that the receiver has not acknowledged. */
+    private boolean isKept(Message message) {
+        UnicastHeader header = message.getHeader(unicast.getId());
+        if (header == null) {
+            return true; // it took another way, so nothing is known
+        }
+        ReliableUnicast.SenderEntry connection = unicast._getSenderEntry(message.getDest());
+        return connection != null && connection.buf().get(header.seqno()) == message;
     }
 
     private void count(Identity to, int length) {

@@ -61,8 +61,7 @@ final class BusStack implements ProtocolStackConfigurator {
                 interval);
         add("VERIFY_SUSPECT2", "timeout", "200");
         add("NAKACK4", "use_mcast_xmit", "false", "capacity", "2048", "preview_warning", "false");
-        String expiry = Integer.toString(CONNECTION_EXPIRY_MS);
-        add("UNICAST4", "capacity", "2048", "preview_warning", "false", "conn_expiry_timeout", expiry);
+        add("UNICAST4", unicast());
         Map<String, String> gms = new LinkedHashMap<>();
         gms.put("print_local_addr", "false");
         gms.put("print_physical_addrs", "false");
@@ -72,6 +71,15 @@ final class BusStack implements ProtocolStackConfigurator {
         gms.put("log_view_warnings", "false");
         add("pbcast.GMS", gms);
         add("FRAG4", "frag_size", "60000");
+    }
+
+    private static Map<String, String> unicast() {
+        Map<String, String> unicast = new LinkedHashMap<>();
+        unicast.put("capacity", "2048");
+        unicast.put("ack_threshold", "32"); // SentMessages reuses an array only after its acknowledgement
+        unicast.put("preview_warning", "false");
+        unicast.put("conn_expiry_timeout", Integer.toString(CONNECTION_EXPIRY_MS));
+        return unicast;
     }
 
     private static Map<String, String> discovery(BusConfig config) {

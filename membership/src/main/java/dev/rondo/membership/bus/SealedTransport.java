@@ -42,6 +42,10 @@ public final class SealedTransport extends BasicTCP {
         silenceMs = ms;
     }
 
+    MessageArrays arrays() {
+        return arrays;
+    }
+
     BrokenLinks brokenLinks() {
         return broken;
     }

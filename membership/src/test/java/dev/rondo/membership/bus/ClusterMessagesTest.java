@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.LocalCluster.FakeServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +47,32 @@ class ClusterMessagesTest {
         for (FakeServer server : servers) {
             eventually(() ->
                     server.messages.stream().filter(text -> text.endsWith("?")).count() == count);
+        }
+    }
+
+    @Test
+    void messagesThatAreSentAgainHaveTheirOwnBytesThoughArraysAreReused() throws IOException {
+        List<FakeServer> servers = cluster.startNodes(2, NEVER_MS);
+        FakeServer one = servers.get(0);
+        FakeServer two = servers.get(1);
+        eventually(() -> cluster.isSettled(servers, 1));
+
+        List<String> texts = new ArrayList<>();
+        for (int i = 0; i < 3 * SentMessages.MAX_MESSAGES; i++) {
+            if (i == SentMessages.MAX_MESSAGES) {
+                one.cluster().breakLink(two.node.member, LinkCut.BOTH);
+            } else if (i == 2 * SentMessages.MAX_MESSAGES + 10) {
+                one.cluster().healLink(two.id());
+            }
+            texts.add((1000 + i + ",").repeat(MessageArrays.MIN_BYTES / 4));
+            byte[] bytes = texts.get(i).getBytes(StandardCharsets.US_ASCII);
+            assertTrue(one.cluster().send(two.id(), bytes, 0, bytes.length));
+        }
+
+        eventually(() -> two.messages.size() == texts.size());
+        List<String> arrived = List.copyOf(two.messages);
+        for (int i = 0; i < texts.size(); i++) {
+            assertTrue(arrived.get(i).endsWith(texts.get(i)), "message " + i);
         }
     }
 

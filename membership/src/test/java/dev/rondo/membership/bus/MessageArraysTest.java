@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.jgroups.Message;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -50,5 +52,25 @@ final class MessageArraysTest {
                     other.getArray(),
                     receive(Delivery.STREAMED, MessageArrays.MIN_BYTES).getArray());
         }
+    }
+
+    @Test
+    void aSentMessageGivesItsArrayToALaterOneOnceJGroupsHasDroppedIt() {
+        Set<Message> kept = new HashSet<>();
+        SentMessages sent = new SentMessages(arrays, kept::contains);
+        UUID to = UUID.randomUUID();
+        SentMessages.Outgoing first = sent.create(to, MessageArrays.MIN_BYTES);
+        byte[] array = first.getArray();
+        array[0] = 7;
+        kept.add(first);
+        sent.add(first);
+        Message copy = first.copy(true, true);
+        assertNotSame(array, sent.create(to, MessageArrays.MIN_BYTES).getArray());
+
+        kept.clear();
+
+        assertSame(array, sent.create(to, MessageArrays.MIN_BYTES).getArray());
+        assertEquals(0, first.getLength());
+        assertEquals(7, copy.getArray()[0]);
     }
 }

@@ -1,9 +1,9 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.type.BorrowedString;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.HashTable;
 import dev.rondo.server.type.Packing;
-import dev.rondo.server.type.ShortString;
 import dev.rondo.server.type.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public final class Entry extends HashTable.Node<Entry> {
         this.value = packing == null ? value : packing;
     }
 
-    private Entry(byte[] key, int hash, ShortString string) {
+    private Entry(byte[] key, int hash, BorrowedString string) {
         super(key, hash);
         bytes = new byte[KEY_START + key.length + string.length()];
         bytes[0] = (byte) key.length;
@@ -55,7 +55,7 @@ public final class Entry extends HashTable.Node<Entry> {
     }
 
     /** Creates an entry with a copy of the string. */
-    static Entry of(byte[] key, int hash, ShortString string) {
+    static Entry of(byte[] key, int hash, BorrowedString string) {
         return key.length < LONG_KEY ? new Entry(key, hash, string) : new Entry(key, hash, string.toBytes());
     }
 

@@ -87,7 +87,10 @@ public final class Prefetcher {
         loadValues();
     }
 
-    /** Calls a function that reads something else of the slot of each key. Its result has no meaning. */
+    /**
+     * Calls a function with the slot of each key, so that it loads the caller's own state of this slot. The results
+     * only keep the compiler from removing the reads.
+     */
     public void fetchAlso(IntUnaryOperator loadOfSlot) {
         int sum = 0;
         for (int i = 0; i < size; i++) {

@@ -1,8 +1,8 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.server.stats.Guard;
+import dev.rondo.server.type.BorrowedString;
 import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.ShortString;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -425,7 +425,7 @@ public final class Slot {
     }
 
     /** As {@link #add(byte[], int, Object)}, with a copy of a string. */
-    public Entry addCopy(byte[] key, int hash, ShortString string) {
+    public Entry addCopy(byte[] key, int hash, BorrowedString string) {
         return insert(key, Entry.of(key, hash, string));
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
  * too, so that the order stays. Confined to the connection's event loop.
  */
 public interface Hold {
-    /** Takes a copy of the first bytes of an array. */
+    /** Receives replies. It must copy {@code bytes[0..length)}, because the array is reused. */
     @FunctionalInterface
     interface Output {
         void write(byte[] bytes, int length);
@@ -25,7 +25,8 @@ public interface Hold {
     }
 
     /**
-     * Instead of {@link #pieces}: writes the replies without making arrays of them, if that is possible.
+     * Instead of {@link #pieces}: writes the replies without making arrays of them, if that is possible. After that,
+     * {@code pieces} must not be called.
      *
      * @return false if nothing was written, for instance because the replies have more than {@code roomBytes}
      */

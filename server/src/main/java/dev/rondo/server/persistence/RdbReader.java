@@ -1,8 +1,8 @@
 package dev.rondo.server.persistence;
 
+import dev.rondo.server.type.BorrowedString;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.Listpack;
-import dev.rondo.server.type.ShortString;
 import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.Value;
 import java.io.IOException;
@@ -133,15 +133,15 @@ public final class RdbReader {
         return (int) length;
     }
 
-    /** The value in {@code bytes[from..to)}, which begins with its type, if it is a short string; otherwise null. */
-    public static @Nullable ShortString shortString(byte[] bytes, int from, int to) {
+    /** The value in {@code bytes[from..to)}, which begins with its type; null if it can't be borrowed. */
+    public static @Nullable BorrowedString borrowString(byte[] bytes, int from, int to) {
         if (to - from < 3 || bytes[from] != TYPE_STRING || bytes[from + 1] < 0) { // a length of 6 or 14 bits
             return null;
         }
         int first = bytes[from + 1];
         int start = from + (first < LENGTH_14_BITS ? 2 : 3);
         int length = first < LENGTH_14_BITS ? first : (first - LENGTH_14_BITS) << 8 | bytes[from + 2] & 0xff;
-        return length == to - start && ShortString.allows(length) ? new ShortString(bytes, start, length) : null;
+        return length == to - start && BorrowedString.allows(length) ? new BorrowedString(bytes, start, length) : null;
     }
 
     /** Returns the index of the next byte in the array. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.replication;
 
+import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -394,11 +396,12 @@ final class Copies {
         record.begin(kind).number(slot.index());
         long cursor = from;
         int steps = 0;
+        Consumer<Entry> write = entry -> KeyState.write(record, entry);
         do {
             if (steps++ % Prefetcher.MAX_KEYS == 0) {
                 prefetcher.fetchScan(slot, cursor);
             }
-            cursor = slot.scan(cursor, entry -> KeyState.write(record, entry));
+            cursor = slot.scan(cursor, write);
         } while (cursor != 0 && record.size() < settings.chunkBytes());
         append(stream, record);
         bytesCopied.add(record.size());

@@ -4,8 +4,8 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.type.BorrowedString;
 import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.ShortString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>a flush: all keys are gone that were written before a version
  * </ul>
  *
- * <p>A state that was read is valid only as long as its record, because its value can be a {@link ShortString}.
+ * <p>A state that was read is valid only as long as its record, because its value can be a {@link BorrowedString}.
  *
  * @param expireAtMs Unix time in milliseconds, or {@link Entry#NO_EXPIRY}
  * @param value null if the key does not exist
@@ -60,7 +60,7 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
             return new KeyState(key, version, Entry.NO_EXPIRY, null, false);
         }
         long expireAtMs = record.number() - 1;
-        return new KeyState(key, version, expireAtMs, record.valueOrShortString(), false);
+        return new KeyState(key, version, expireAtMs, record.value(), false);
     }
 
     /**
@@ -112,8 +112,8 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
             int hash = HashTable.hash(key);
             Entry entry = slot.find(key, hash);
             if (entry != null) {
-                slot.setValue(entry, value instanceof ShortString string ? string.toBytes() : value);
-            } else if (value instanceof ShortString string) {
+                slot.setValue(entry, value instanceof BorrowedString string ? string.toBytes() : value);
+            } else if (value instanceof BorrowedString string) {
                 entry = slot.addCopy(key, hash, string);
             } else {
                 entry = slot.add(key, hash, value);

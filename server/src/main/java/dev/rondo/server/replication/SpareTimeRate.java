@@ -18,9 +18,9 @@ public final class SpareTimeRate implements CopyRate {
     /** The purpose of the copies. It sets how late the thread may wake up, and the minimum rate. */
     enum Purpose {
         /** Slots move only to balance the load. This is not urgent. */
-        BALANCE(300_000, 2e5),
+        BALANCE(300_000, 4e6),
         /** Slots lack copies, or a node waits to leave. The longer this lasts, the higher the minimum rate. */
-        SAFETY(500_000, 1e6);
+        SAFETY(500_000, 8e6);
 
         final long lateNs;
         final double minBytesPerSecond;
@@ -31,7 +31,7 @@ public final class SpareTimeRate implements CopyRate {
         }
     }
 
-    static final double FIRST = 2e5;
+    static final double FIRST = 4e6;
     static final double MOST = 4e9;
 
     /** While copies are urgent, the minimum rate doubles each time this period passes. */

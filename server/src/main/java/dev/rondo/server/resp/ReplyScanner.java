@@ -32,7 +32,7 @@ public final class ReplyScanner {
      */
     public boolean isComplete(byte[] input, int limit) throws ProtocolException {
         if (!isInside) {
-            if (skipsShortString(input, limit)) {
+            if (trySkipBulkString(input, limit)) {
                 return true;
             }
             isInside = true;
@@ -50,7 +50,7 @@ public final class ReplyScanner {
     }
 
     /** Skips a complete bulk string of 1 to 99,999 bytes in one pass. For any other reply, it changes nothing. */
-    private boolean skipsShortString(byte[] input, int limit) {
+    private boolean trySkipBulkString(byte[] input, int limit) {
         int at = position;
         if (limit - at < MAX_SHORT_DIGITS + CRLF_BYTES || input[at++] != '$' || input[at] == '0') {
             return false;

@@ -2,43 +2,39 @@ package dev.rondo.server.replication.stream;
 
 /**
  * Decides which messages of a stream ask for an acknowledgement. An acknowledgement wakes four threads, which costs
- * more than a small message. So a busy stream asks only every few messages, unless somebody waits. It always asks for
- * the first and the last message between two pauses. Confined to the stream's sender.
+ * more than a small message. So a stream asks only once in an interval, unless somebody waits or much has been sent. If
+ * no message follows, an empty one asks at the end of the interval. Confined to the stream's sender.
  */
 final class AnswerPolicy {
-    /** Maximum number of messages in a row that don't ask. */
-    private static final int MAX_UNANSWERED = 7;
+    static final long INTERVAL_NS = 20_000_000;
 
     private final int maxBytes;
-    private boolean isPaused = true;
-    private int unanswered;
     private long asked; // the offset after the last message that has asked
+    private long askedAtNs;
 
     /** {@code maxBytes} is the number of bytes after which a message asks in any case. */
-    AnswerPolicy(int maxBytes) {
+    AnswerPolicy(int maxBytes, long nowNs) {
         this.maxBytes = maxBytes;
+        this.askedAtNs = nowNs - INTERVAL_NS;
     }
 
     /**
-     * Whether the next message asks.
+     * Decides whether the next message asks, and remembers a yes. After a yes, the message must be sent even if empty.
      *
      * @param end the stream's offset after the message
      * @param needed a client or a copy needs the acknowledgement up to this offset
      */
-    boolean asksWith(long end, long needed) {
-        boolean asks = isPaused || needed > asked || unanswered == MAX_UNANSWERED || end - asked >= maxBytes;
-        isPaused = false;
-        unanswered = asks ? 0 : unanswered + 1;
-        asked = asks ? end : asked;
-        return asks;
+    boolean asks(long end, long needed, long nowNs) {
+        if (end == asked || needed <= asked && end - asked < maxBytes && nowNs - askedAtNs < INTERVAL_NS) {
+            return false;
+        }
+        asked = end;
+        askedAtNs = nowNs;
+        return true;
     }
 
-    /** Called when nothing can be sent after the offset {@code end}. Returns whether an empty message must ask. */
-    boolean asksAtPause(long end) {
-        boolean asks = unanswered > 0;
-        isPaused = true;
-        unanswered = 0;
-        asked = end;
-        return asks;
+    /** The time until an empty message at the offset {@code end} asks; {@link Long#MAX_VALUE} for never. */
+    long dueInNs(long end, long nowNs) {
+        return end == asked ? Long.MAX_VALUE : INTERVAL_NS - (nowNs - askedAtNs);
     }
 }

@@ -37,8 +37,8 @@ public final class PeerStream implements AutoCloseable {
     /** The peer is asked for its position after this time without a message or an acknowledgement. */
     private static final long PROBE_NS = 1_000_000_000;
 
-    /** Of full messages, at least every so many ask for an acknowledgement. */
-    private static final int ANSWERED_EACH = 4;
+    /** A stream asks for an acknowledgement after at most this many full messages. */
+    private static final int MESSAGES_PER_ANSWER = 4;
 
     /** Maximum number of arrays that are kept for later messages. Copies fill about this many in one go. */
     private static final int MAX_SPARE = 20;
@@ -95,7 +95,8 @@ public final class PeerStream implements AutoCloseable {
         this.settings = settings;
         this.acknowledgedAtNs = settings.nanoTime().getAsLong();
         this.peer = peer;
-        this.answers = new AnswerPolicy(ANSWERED_EACH * (settings.messageBytes() - HEADER_BYTES));
+        this.answers =
+                new AnswerPolicy(MESSAGES_PER_ANSWER * (settings.messageBytes() - HEADER_BYTES), acknowledgedAtNs);
         this.tail = new byte[settings.messageBytes()];
         this.id = id;
         this.limitBytes = limitBytes;
@@ -231,14 +232,16 @@ public final class PeerStream implements AutoCloseable {
 
     /** Handles an acknowledgement. Acknowledgements may arrive in any order, and on several threads at once. */
     public void acknowledge(long offset) {
+        boolean mayBeHeldUp;
         synchronized (this) {
             if (offset <= acknowledged) {
                 return;
             }
+            mayBeHeldUp = appended - acknowledged >= settings.unacknowledgedBytes();
             acknowledged = offset;
             acknowledgedAtNs = settings.nanoTime().getAsLong();
         }
-        if (senderIdle) {
+        if (mayBeHeldUp && senderIdle) {
             wake();
         }
     }
@@ -279,7 +282,7 @@ public final class PeerStream implements AutoCloseable {
             return true;
         }
         if (sent - acknowledged >= settings.unacknowledgedBytes()) {
-            return probe();
+            return probe(sent);
         }
         byte[] message = null;
         int size = 0;
@@ -287,7 +290,8 @@ public final class PeerStream implements AutoCloseable {
         long needed;
         urgent = false; // reset before the queue is read, so that no later hurry() is lost
         synchronized (this) {
-            needed = full.isEmpty() ? Math.max(lastAwaited, lastHurried) : lastHurried; // a copy can wait for the rest
+            // A client needs its answer at once. A copy needs it only after the last message in the queue.
+            needed = full.isEmpty() ? Math.max(lastAwaited, lastHurried) : lastHurried;
             isTooSlow = overflowed;
             if (!overflowed && !full.isEmpty()) {
                 message = full.poll();
@@ -301,9 +305,13 @@ public final class PeerStream implements AutoCloseable {
             breakOff("it did not keep up: more than " + limitBytes + " bytes waited");
             return true;
         } else if (message == null) {
-            return probe();
+            return probe(needed);
         }
-        send(message, size, answers.asksWith(sent + size - HEADER_BYTES, needed));
+        send(
+                message,
+                size,
+                answers.asks(
+                        sent + size - HEADER_BYTES, needed, settings.nanoTime().getAsLong()));
         giveBack(message);
         if (size < settings.messageBytes() && !urgent && settings.lingerNs() > 0) {
             LockSupport.parkNanos(settings.lingerNs());
@@ -323,15 +331,15 @@ public final class PeerStream implements AutoCloseable {
     }
 
     /**
-     * Sends an empty message if the last one has not asked for an acknowledgement, or if that is overdue. The peer then
+     * Sends an empty message if it is time to ask for an acknowledgement, or if that is overdue. The peer then
      * acknowledges. Or it refuses the stream, because it lacks a message, or because it refused the stream before and
      * that answer was lost.
      */
-    private boolean probe() {
+    private boolean probe(long needed) {
         long nowNs = settings.nanoTime().getAsLong();
         boolean isOverdue =
                 sent != acknowledged && nowNs - sentAtNs >= PROBE_NS && nowNs - acknowledgedAtNs >= PROBE_NS;
-        if (!answers.asksAtPause(sent) && !isOverdue) {
+        if (!answers.asks(sent, needed, nowNs) && !isOverdue) {
             return false;
         }
         send(new byte[HEADER_BYTES], HEADER_BYTES, true);
@@ -341,7 +349,8 @@ public final class PeerStream implements AutoCloseable {
     private void awaitWork() {
         senderIdle = true;
         if (!hasWork()) {
-            LockSupport.parkNanos(IDLE_PARK_NS);
+            LockSupport.parkNanos(Math.min(
+                    IDLE_PARK_NS, answers.dueInNs(sent, settings.nanoTime().getAsLong())));
         }
         senderIdle = false;
     }

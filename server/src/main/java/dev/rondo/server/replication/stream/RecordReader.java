@@ -2,7 +2,7 @@ package dev.rondo.server.replication.stream;
 
 import dev.rondo.server.persistence.RdbFormatException;
 import dev.rondo.server.persistence.RdbReader;
-import dev.rondo.server.type.ShortString;
+import dev.rondo.server.type.BorrowedString;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -100,15 +100,13 @@ public final class RecordReader {
         return (int) length;
     }
 
-    /** Reads a value that {@link RecordWriter#value} wrote. */
+    /**
+     * Reads a value that {@link RecordWriter#value} wrote. A short string can be a {@link BorrowedString}, which is
+     * valid only as long as the record.
+     */
     public Object value() {
-        return value(length());
-    }
-
-    /** As {@link #value()}, but the result can be a {@link ShortString}, which is valid only as long as the record. */
-    public Object valueOrShortString() {
         int length = length();
-        ShortString string = RdbReader.shortString(bytes, position, position + length);
+        BorrowedString string = RdbReader.borrowString(bytes, position, position + length);
         if (string == null) {
             return value(length);
         }

@@ -95,7 +95,8 @@ class PeerStreamTest {
             senders.add(loop);
             return () -> {};
         };
-        StreamSettings settings = new StreamSettings(byHand, () -> 1, 4096, 1 << 20, 0);
+        AtomicLong nowNs = new AtomicLong();
+        StreamSettings settings = new StreamSettings(byHand, nowNs::get, 4096, 1 << 20, 0);
         PeerStream stream = new PeerStream(settings, PEER, 7, LIMIT_BYTES, peer, (broken, reason) -> fail(reason));
         peer.stream.complete(stream);
         stream.start();
@@ -107,10 +108,19 @@ class PeerStreamTest {
 
         send.accept(10);
         assertEquals(0, stream.backlog(), "the first message after a pause");
-        IntStream.range(0, 17).forEach(i -> send.accept(10));
+        for (int i = 0; i < 17; i++) {
+            nowNs.addAndGet(AnswerPolicy.INTERVAL_NS / 8);
+            send.accept(10);
+            sender.step(); // finds nothing to send
+        }
         assertEquals(List.of(18, 3), List.of(peer.messages, peer.acknowledgements));
+        nowNs.addAndGet(AnswerPolicy.INTERVAL_NS);
         sender.step();
         assertEquals(0, stream.backlog(), "nothing more to send");
+        send.accept(10);
+        stream.hurry();
+        sender.step();
+        assertEquals(0, stream.backlog(), "a client waits for a message that has left");
 
         send.accept(10);
         stream.append(record(new byte[5000]));

@@ -157,6 +157,7 @@ final class Handovers {
                 progress |= handOverUnlessOccupied(each, next.getKey(), stream);
             }
         }
+        readyByPeer.keySet().forEach(PeerStream::wantAnswer); // only an answer shows that a peer has caught up
         askAgain();
         size = ready.size() + asked.size();
         return progress;

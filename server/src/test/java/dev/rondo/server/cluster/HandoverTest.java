@@ -129,8 +129,14 @@ class HandoverTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void aSlotWhoseNewOwnerIsKeptBehindByEffectsIsHandedOverAllTheSame(long seed) {
         begin(seed);
-        while (backlog() > 2 * SimulatedNode.MAX_HANDOVER_BACKLOG_BYTES) {
+        long missing = backlog(); // of the writes so far
+        while (missing > 0) {
+            long before = backlog();
             assertTrue(bus.deliverOne() || newOwner.stepAll() || oldOwner.stepAll());
+            missing -= before - backlog();
+            while (backlog() <= SimulatedNode.MAX_HANDOVER_BACKLOG_BYTES) {
+                write(1);
+            }
         }
         assertTrue(backlog() > SimulatedNode.MAX_HANDOVER_BACKLOG_BYTES);
         assertEquals(Slot.Role.PRIMARY, role());

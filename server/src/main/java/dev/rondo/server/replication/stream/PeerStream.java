@@ -69,6 +69,7 @@ public final class PeerStream implements AutoCloseable {
     private volatile long nextAwaited = Long.MAX_VALUE; // written under this
 
     private long lastAwaited; // guarded by this
+    private long lastWanted; // guarded by this
     private long lastHurried; // guarded by this
     private volatile boolean senderIdle;
     private volatile boolean urgent;
@@ -189,9 +190,22 @@ public final class PeerStream implements AutoCloseable {
         wake();
     }
 
+    /** Asks for the acknowledgement of everything appended so far, as soon as it has been sent in the usual way. */
+    public void wantAnswer() {
+        boolean isNew;
+        synchronized (this) {
+            isNew = appended > lastWanted;
+            lastWanted = Math.max(lastWanted, appended);
+        }
+        if (isNew && senderIdle) {
+            wake();
+        }
+    }
+
     /** Makes {@link #hasReachedAwaited} report when the offset is acknowledged. */
     public synchronized void await(long offset) {
         lastAwaited = Math.max(lastAwaited, offset);
+        lastWanted = Math.max(lastWanted, offset);
         nextAwaited = Math.min(nextAwaited, offset);
     }
 
@@ -291,7 +305,7 @@ public final class PeerStream implements AutoCloseable {
         urgent = false; // reset before the queue is read, so that no later hurry() is lost
         synchronized (this) {
             // A client needs its answer at once. A copy needs it only after the last message in the queue.
-            needed = full.isEmpty() ? Math.max(lastAwaited, lastHurried) : lastHurried;
+            needed = full.isEmpty() ? Math.max(lastWanted, lastHurried) : lastHurried;
             isTooSlow = overflowed;
             if (!overflowed && !full.isEmpty()) {
                 message = full.poll();

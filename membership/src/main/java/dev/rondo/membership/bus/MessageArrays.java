@@ -1,8 +1,10 @@
 package dev.rondo.membership.bus;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.stream.Stream;
 import org.jgroups.BytesMessage;
 import org.jgroups.Message;
 
@@ -11,14 +13,21 @@ import org.jgroups.Message;
  * keys would also make a gigabyte of garbage, and each collection takes time for all of its keys. Thread-safe.
  */
 final class MessageArrays {
-    /** A shorter message gets an array of its own. Otherwise many of them would hold far more memory than they need. */
-    static final int MIN_BYTES = 28 * 1024;
     /** Room for a full message of a stream, with its kind. A longer message gets an array of its own. */
     static final int MAX_BYTES = 57 * 1024;
+    /** Each size is half of the next one. So a message that waits holds at most twice the memory that it needs. */
+    private static final int SIZES = 4;
+    /** A shorter message gets an array of its own. */
+    static final int MIN_BYTES = MAX_BYTES >> SIZES;
 
-    private static final int MAX_SPARE = 64;
+    /** Maximum number of unused arrays of each size. */
+    private static final int MAX_SPARE = 48;
 
-    private final BlockingQueue<byte[]> spare = new ArrayBlockingQueue<>(MAX_SPARE);
+    /** By how often {@link #MAX_BYTES} is halved. */
+    private final List<BlockingQueue<byte[]>> spare = Stream.<BlockingQueue<byte[]>>generate(
+                    () -> new ArrayBlockingQueue<>(MAX_SPARE))
+            .limit(SIZES)
+            .toList();
 
     /** A received message that may have one of these arrays. If it is lost, the garbage collector takes the array. */
     final class Borrower extends BytesMessage {
@@ -27,7 +36,7 @@ final class MessageArrays {
         /** Returns an array for a payload of this length. The flags and the destination must be set. */
         byte[] borrow(int bytes) {
             hasBorrowed = fits(bytes) && Delivery.skipsQueue(this);
-            return hasBorrowed ? take() : new byte[bytes];
+            return hasBorrowed ? take(bytes) : new byte[bytes];
         }
 
         private void consumed() {
@@ -43,14 +52,24 @@ final class MessageArrays {
         return bytes >= MIN_BYTES && bytes <= MAX_BYTES;
     }
 
-    byte[] take() {
-        byte[] used = spare.poll();
-        return used == null ? new byte[MAX_BYTES] : used;
+    /** Returns an array of at least this length, which must {@linkplain #fits fit}. */
+    byte[] take(int bytes) {
+        int halvings = halvingsFor(bytes);
+        byte[] used = spare.get(halvings).poll();
+        return used == null ? new byte[MAX_BYTES >> halvings] : used;
+    }
+
+    private static int halvingsFor(int bytes) {
+        int halvings = 0;
+        while (halvings < SIZES - 1 && MAX_BYTES >> (halvings + 1) >= bytes) {
+            halvings++;
+        }
+        return halvings;
     }
 
     void giveBack(byte[] array) {
         assert spoil(array);
-        spare.offer(array);
+        spare.get(halvingsFor(array.length)).offer(array);
     }
 
     Borrower newMessage() {

@@ -63,7 +63,7 @@ final class SentMessages {
                 arrays.giveBack(sent.remove().takeArray());
             }
         }
-        return new Outgoing(to, arrays.take(), length);
+        return new Outgoing(to, arrays.take(length), length);
     }
 
     /** Called when JGroups has accepted a message. */

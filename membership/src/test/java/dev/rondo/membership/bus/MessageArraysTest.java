@@ -3,6 +3,7 @@ package dev.rondo.membership.bus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashSet;
 import java.util.Set;
@@ -32,10 +33,19 @@ final class MessageArraysTest {
 
         assertSame(
                 first.getArray(),
-                receive(Delivery.STREAMED, MessageArrays.MAX_BYTES).getArray());
+                receive(Delivery.STREAMED, MessageArrays.MIN_BYTES + 1).getArray());
         assertNotSame(
                 first.getArray(),
-                receive(Delivery.STREAMED, MessageArrays.MAX_BYTES).getArray());
+                receive(Delivery.STREAMED, MessageArrays.MIN_BYTES + 1).getArray());
+    }
+
+    @Test
+    void anArrayHasRoomForItsMessageAndAtMostTwiceAsMuch() {
+        for (int bytes = MessageArrays.MIN_BYTES; bytes <= MessageArrays.MAX_BYTES; bytes += 57) {
+            byte[] array = arrays.take(bytes);
+            assertTrue(array.length >= bytes && array.length <= 2 * bytes, array.length + " for " + bytes);
+            arrays.giveBack(array);
+        }
     }
 
     @Test
@@ -50,7 +60,7 @@ final class MessageArraysTest {
             assertEquals(other.getLength(), other.getArray().length);
             assertNotSame(
                     other.getArray(),
-                    receive(Delivery.STREAMED, MessageArrays.MIN_BYTES).getArray());
+                    receive(Delivery.STREAMED, MessageArrays.MAX_BYTES).getArray());
         }
     }
 

@@ -56,7 +56,7 @@ final class SentMessages {
         this.isKept = isKept;
     }
 
-    /** Creates a message whose payload is still to be written. Its length must {@linkplain MessageArrays#fits fit}. */
+    /** Creates a message. The caller writes its payload. The length must {@linkplain MessageArrays#fits fit}. */
     Outgoing create(Address to, int length) {
         synchronized (sent) {
             while (!sent.isEmpty() && !isKept.test(sent.element())) {

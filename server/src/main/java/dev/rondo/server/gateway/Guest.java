@@ -149,7 +149,7 @@ final class Guest {
         }
     }
 
-    /** As {@link #submit(Request)}, for a single command whose reply has a place in a batch. */
+    /** Sends a single command as soon as possible. Its reply goes to a place in a batch. */
     void submit(byte[][] arguments, int slot, boolean isRepeatable, Batch batch, int place) {
         Link link = peers.usualLink(slot);
         if (link != null && waiting.isEmpty() && mayUse(link)) {

@@ -53,7 +53,7 @@ final class LeaseRenewal implements AutoCloseable {
 
     /** Ends the lease, because other nodes say that they went on without this node. */
     void doubt() {
-        lease.end(System.nanoTime());
+        lease.end();
     }
 
     /** Restores the lease. It counts from {@code trueAtNs}, when this node's role was last confirmed. */

@@ -14,7 +14,6 @@ public final class ServingLease {
 
     private volatile long overAtNs = System.nanoTime() + ENDLESS_NS;
     private volatile long overAtMs = Long.MAX_VALUE;
-    private boolean becameUncertain; // guarded by this
     private final Waitlist waiting = new Waitlist();
 
     /** Creates a lease that is endless until its first renewal. */
@@ -48,18 +47,20 @@ public final class ServingLease {
 
     /** Extends the lease. Returns false if it has expired; then only {@link #restore} helps. */
     public synchronized boolean renew(long lengthNs, long nowNs, long nowMs) {
-        if (becameUncertain || isOver(nowNs, nowMs)) {
-            end(nowNs);
+        if (isOver(nowNs, nowMs)) {
+            end();
             return false;
         }
         last(lengthNs, nowNs, nowMs);
         return true;
     }
 
-    /** Ends the lease, because other nodes may have replaced this node. */
-    public synchronized void end(long nowNs) {
-        becameUncertain = true;
-        overAtNs = nowNs - 1;
+    /**
+     * Ends the lease, because other nodes may have replaced this node. It is then over even for a caller that has read
+     * the clocks earlier.
+     */
+    public synchronized void end() {
+        overAtMs = Long.MIN_VALUE;
     }
 
     /**
@@ -72,7 +73,6 @@ public final class ServingLease {
         if (nowNs - trueAtNs > lengthNs) {
             return;
         }
-        becameUncertain = false;
         last(lengthNs, trueAtNs, nowMs - (nowNs - trueAtNs) / NS_PER_MS);
         waiting.release();
     }

@@ -96,7 +96,7 @@ class RemovalTest {
     @Test
     void aNodeThatMayHaveBeenReplacedRemovesNothing() {
         long nowNs = System.nanoTime();
-        lease.end(nowNs);
+        lease.end();
         remove();
         assertEquals(2, keys());
         lease.restore(100 * SECOND_NS, nowNs, nowNs, nodes.nowMs);

@@ -23,6 +23,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A full group leaves at once. So the server works on it while this loop reads from further clients.
- *   <li>A smaller group leaves at the end of the loop's round, if at most one other group is under way. Otherwise it
- *       waits for replies. The server could not begin with it earlier anyway.
+ *   <li>A smaller group waits for replies while two other groups are under way. The server could not begin with it
+ *       earlier anyway.
+ *   <li>Otherwise a single request leaves at the end of the loop's round. Several requests stay for one more round, in
+ *       which the loop reads what has arrived meanwhile, but does not sleep. They stay again as long as each round
+ *       adds several more, up to {@link #MOST_ROUNDS} times.
  * </ul>
  *
  * <p>Confined to its event loop.
@@ -64,6 +68,9 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     /** Measured with the gateway: smaller groups cost too many system calls, and larger ones leave cores idle. */
     static final int GROUP_REQUESTS = 128;
 
+    /** Maximum number of further rounds for which a group stays. */
+    static final int MOST_ROUNDS = 6;
+
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final byte[] NOTHING = {};
 
@@ -78,6 +85,10 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private int leftoverBytes;
     private boolean flushIsDue;
     private boolean isInSend;
+    private final Runnable endOfRound = this::endRound;
+    private boolean awaitsEndOfRound;
+    private int rounds; // for which the present group has stayed
+    private long writtenBeforeRound;
     private long written; // requests
     private long answered;
     private long firstGroupEnd; // the number of requests up to the end of the older group that is under way
@@ -179,7 +190,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         written++;
         if (!flushIsDue) {
             flushIsDue = true;
-            loop.execute(this::flush);
+            flushSoon();
         } else if (isGroupFull()) {
             isInSend = true;
             try {
@@ -193,6 +204,26 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     /** Whether the server takes requests fast enough. Otherwise no more should be sent for now. */
     public boolean isWritable() {
         return channel != null && channel.isWritable() && requests.size() < WATER_MARK.high();
+    }
+
+    private void flushSoon() {
+        if (flushIsDue && !awaitsEndOfRound) {
+            awaitsEndOfRound = true;
+            rounds = 0;
+            writtenBeforeRound = secondGroupEnd;
+            loop.execute(endOfRound);
+        }
+    }
+
+    private void endRound() {
+        if (flushIsDue && written - writtenBeforeRound > 1 && rounds < MOST_ROUNDS) {
+            rounds++;
+            writtenBeforeRound = written;
+            loop.schedule(endOfRound, 0, TimeUnit.NANOSECONDS); // unlike execute, this lets the loop read first
+        } else {
+            awaitsEndOfRound = false;
+            flush();
+        }
     }
 
     private boolean isGroupFull() {
@@ -270,7 +301,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             return;
         }
         if (from > 0) {
-            flush();
+            flushSoon();
         }
         scanner.moveBy(-from);
         leftoverBytes = limit - from;

@@ -2,6 +2,7 @@ package dev.rondo.server.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.resp.Ascii;
 import io.netty.channel.EventLoop;
@@ -92,5 +93,46 @@ class UpstreamTest implements Upstream.Events {
                 .get();
         assertFalse(wasReportedAtOnce);
         unsent.get();
+    }
+
+    @Test
+    void aSingleRequestLeavesInItsOwnRound() throws Exception {
+        pingAndCloseAfterTheRound(1);
+        assertEquals(0, unsent.get());
+    }
+
+    @Test
+    void aGroupThatHasGrownStaysForAnotherRound() throws Exception {
+        pingAndCloseAfterTheRound(2);
+        assertEquals(2, unsent.get());
+    }
+
+    private void pingAndCloseAfterTheRound(int times) {
+        loop.execute(() -> {
+            ping(times);
+            loop.execute(() -> upstream.close("enough"));
+        });
+    }
+
+    @Test
+    void aGroupThatStopsGrowingLeavesWithoutAnyOtherEvent() throws Exception {
+        loop.execute(() -> ping(2));
+        assertEquals(2 * PING_BYTES, server.getInputStream().readNBytes(2 * PING_BYTES).length);
+    }
+
+    @Test
+    void aGroupThatGrowsInEachRoundLeavesBeforeItIsFull() throws Exception {
+        int rounds = Upstream.MOST_ROUNDS + 3;
+        loop.execute(() -> pingInEachRound(rounds));
+        assertTrue(unsent.get() < 2 * rounds);
+    }
+
+    private void pingInEachRound(int rounds) {
+        if (rounds == 0) {
+            upstream.close("enough");
+        } else {
+            loop.schedule(() -> pingInEachRound(rounds - 1), 0, TimeUnit.NANOSECONDS);
+            ping(2);
+        }
     }
 }

@@ -60,7 +60,7 @@ public final class Client implements Receiver {
     private Replies replies = Replies.ON;
     private volatile @Nullable Blocked blocked;
     private @Nullable Object unfinished; // state of a suspended command that will run again
-    private @Nullable BitSet writtenSlots;
+    private @Nullable WrittenSlots writtenSlots;
     private @Nullable ClientHome home;
     private @Nullable Object onLane; // the request; this field and the next are confined to the event loop
     private boolean isGone;
@@ -500,13 +500,13 @@ public final class Client implements Receiver {
     /** Records for WAIT that the client has written to a slot. */
     void wrote(int slot) {
         if (writtenSlots == null) {
-            writtenSlots = new BitSet();
+            writtenSlots = new WrittenSlots();
         }
-        writtenSlots.set(slot);
+        writtenSlots.add(slot);
     }
 
     /** The slots that the client has written to; null if there are none. */
     public @Nullable BitSet writtenSlots() {
-        return writtenSlots;
+        return writtenSlots == null ? null : writtenSlots.all();
     }
 }

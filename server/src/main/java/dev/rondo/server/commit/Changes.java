@@ -82,7 +82,9 @@ public final class Changes {
     }
 
     public void clear() {
-        first.clear();
-        others.clear();
+        if (!isEmpty()) {
+            first.clear();
+            others.clear();
+        }
     }
 }

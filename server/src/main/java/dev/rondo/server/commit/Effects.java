@@ -141,8 +141,9 @@ public final class Effects {
 
     /** Releases the commands. */
     public void clear() {
-        Arrays.fill(commands, 0, size, null);
-        size = 0;
+        while (size > 0) {
+            commands[--size] = null;
+        }
         slot = null;
         stamp = 0;
         incomplete = false;

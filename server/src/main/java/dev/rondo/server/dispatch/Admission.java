@@ -63,9 +63,15 @@ final class Admission {
         this.evictor = new Evictor(node);
     }
 
-    /** Evicts keys if necessary. Called before each request, with no slot locked. */
-    void makeRoom() {
-        outOfMemory = !evictor.makeRoom();
+    /**
+     * Evicts keys if necessary. Called before each request, with no slot locked.
+     *
+     * @return whether it was necessary, which takes time
+     */
+    boolean makeRoom() {
+        boolean isNecessary = evictor.isNecessary();
+        outOfMemory = isNecessary && !evictor.makeRoom();
+        return isNecessary;
     }
 
     /** Whether memory was exhausted at the last call of {@link #makeRoom}. */
@@ -136,8 +142,13 @@ final class Admission {
 
     // ---- all gates together ----
 
-    /** Checks whether a command with one key may run now. The slot of the key is locked. */
-    Verdict admit(Client client, CommandSpec spec, Slot slot, byte[][] arguments, ReplyWriter reply) {
+    /**
+     * Checks whether a command with one key may run now. The slot of the key is locked.
+     *
+     * @param nowNs {@link System#nanoTime}, read after the request was received and after any wait for the lock
+     */
+    Verdict admit(Client client, CommandSpec spec, Slot slot, byte[][] arguments, ReplyWriter reply, long nowNs) {
+        admittedAtNs = nowNs;
         Verdict vacant = admitVacant(client, spec, slot, arguments, reply);
         return vacant == Verdict.RUNS ? admitOwned(client, spec, spec.slotUse(), slot, arguments, reply) : vacant;
     }
@@ -162,9 +173,11 @@ final class Admission {
                 return vacant;
             }
         }
-        return home == null
-                ? admitGrowth(client, spec, use.grows(), reply)
-                : admitOwned(client, spec, use, home, arguments, reply);
+        if (home == null) {
+            return admitGrowth(client, spec, use.grows(), reply);
+        }
+        admittedAtNs = System.nanoTime();
+        return admitOwned(client, spec, use, home, arguments, reply);
     }
 
     /** Checks whether a request without a slot may run now. If it writes, the lease of this node must be valid. */
@@ -205,7 +218,6 @@ final class Admission {
     private Verdict admitOwned(
             Client client, CommandSpec spec, SlotUse use, Slot slot, byte[][] arguments, ReplyWriter reply) {
         boolean isPrimary = slot.isPrimary() && !client.isAtReplicaPort();
-        admittedAtNs = System.nanoTime();
         if (!isPrimary && !mayUseCopy(client, use, slot)) {
             return redirect(client, slot, arguments, reply);
         }

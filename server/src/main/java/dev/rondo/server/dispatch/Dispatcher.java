@@ -66,6 +66,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     private final KeyWaits waits;
     private final SlotLocks locks = new SlotLocks();
     private final Prefetcher prefetcher = new Prefetcher();
+    private final LapClock laps = new LapClock(System::nanoTime);
     private final Execution execution;
     private final Admission admission;
     private final TransactionRunner transactions;
@@ -117,6 +118,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     @Override
     public void beginBatch() {
+        laps.interrupt();
         execution.beginBatch(node.clock().nowMs());
         if (databases.tracking().isOverfull()) {
             databases.tracking().shrink(databases);
@@ -128,10 +130,16 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     @Override
     public void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {
+        laps.interrupt();
         if (count >= Prefetcher.MIN_KEYS) {
             int database = ((Client) connection.session()).database();
             prefetcher.fetch(databases.get(database), requests, count);
         }
+    }
+
+    /** Must be called when the caller does other work between two requests, so that no command is charged with it. */
+    public void otherWork() {
+        laps.interrupt();
     }
 
     /** Instead of {@link #upcoming}, for a caller that chooses the keys and knows their slots. */
@@ -143,6 +151,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     @Override
     public @Nullable Hold hold(Connection connection, ReplyWriter reply) {
+        laps.interrupt(); // the replies are sent next
         return held == null ? null : held.hold(connection, reply);
     }
 
@@ -186,6 +195,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         int firstCommit = held == null ? 0 : held.ledger().size();
         reply.resp3(client.protocol() == 3);
         reply.clearError();
+        laps.nextRequest();
         try {
             dispatch(client, arguments, reply);
         } catch (CommandException e) {
@@ -310,7 +320,9 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             execution.reject(client, spec, reply, tooLarge);
             return;
         }
-        admission.makeRoom();
+        if (admission.makeRoom()) {
+            laps.interrupt();
+        }
         if (client.isInTransaction() && !spec.isNotQueued()) {
             transactions.enqueue(client, spec, arguments, reply);
             return;
@@ -408,13 +420,19 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         boolean isKnown = place != Prefetcher.NOWHERE;
         Slot slot = call.keyspace().slot(isKnown ? prefetcher.slotAt(place) : KeySlot.of(key));
         call.hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
-        slot.lock();
+        if (!slot.tryLock()) {
+            slot.lock();
+            laps.interrupt();
+        }
         try {
-            if (admission.admit(client, spec, slot, arguments, reply) == Verdict.RUNS) {
+            long beginNs = laps.beginNs();
+            if (admission.admit(client, spec, slot, arguments, reply, beginNs) == Verdict.RUNS) {
                 call.locked(slot, slot);
-                execution.run(spec, arguments, admission.admittedAtNs());
-                call.commit();
-                waits.serve(slot, execution.nowMs());
+                laps.ended(execution.runAndCommit(spec, arguments, beginNs));
+                if (slot.hasTouchedQueues()) {
+                    laps.interrupt();
+                    waits.serve(slot, execution.nowMs());
+                }
             }
         } finally {
             slot.unlock();
@@ -436,8 +454,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
                     admission.admit(client, spec, spec.slotUse(), locks.all(), locks.first(), arguments, reply);
             if (verdict == Verdict.RUNS) {
                 call.locked(locks.only(), locks.first());
-                execution.run(spec, arguments, admission.admittedAtNs());
-                call.commit();
+                execution.runAndCommit(spec, arguments, admission.admittedAtNs());
                 waits.serve(locks.all(), execution.nowMs());
             }
         } finally {
@@ -454,8 +471,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
                 return;
             }
             try {
-                execution.run(spec, arguments, admission.admittedAtNs());
-                call.commit();
+                execution.runAndCommit(spec, arguments, admission.admittedAtNs());
                 return;
             } catch (SlotParkedException e) {
                 reply.truncate(start);

@@ -69,9 +69,14 @@ public final class Evictor {
         sampler = new SlotSampler(databases);
     }
 
-    /** Makes room before a request if necessary. Returns false if memory is exhausted and no key may be evicted. */
+    /** Whether room must be made before a request. */
+    boolean isNecessary() {
+        return memory.isOver();
+    }
+
+    /** Makes room before a request. Returns false if memory is exhausted and no key may be evicted. */
     boolean makeRoom() {
-        return !memory.isOver() || makeRoom(budgetNs(memory.rules().tenacity()));
+        return makeRoom(budgetNs(memory.rules().tenacity()));
     }
 
     /**

@@ -57,10 +57,28 @@ final class Execution {
      * except {@link RetryCommandException}.
      */
     void run(CommandSpec spec, byte[][] arguments, long startNs) {
-        if (spec.is(Flag.SKIP_MONITOR)) { // MONITOR shows a script before its commands
+        showEarly(spec, arguments);
+        run(spec, spec.body(), arguments, startNs, false);
+    }
+
+    /**
+     * As {@link #run(CommandSpec, byte[][], long)}, for the only command of a call. Commits its effects too.
+     *
+     * @return {@link System#nanoTime} after the commit
+     */
+    long runAndCommit(CommandSpec spec, byte[][] arguments, long startNs) {
+        int start = call.reply().size();
+        showEarly(spec, arguments);
+        perform(spec, spec.body(), arguments, start, false);
+        call.commit();
+        return finish(spec, arguments, start, startNs);
+    }
+
+    /** MONITOR shows a script before its commands. */
+    private void showEarly(CommandSpec spec, byte[][] arguments) {
+        if (spec.is(Flag.SKIP_MONITOR)) {
             observers.show(call, spec, arguments, false);
         }
-        run(spec, spec.body(), arguments, startNs, false);
     }
 
     /** Continues a command that has begun in another thread. {@code rest} is the remaining part. */
@@ -74,8 +92,14 @@ final class Execution {
     }
 
     private void run(CommandSpec spec, CommandSpec.Body body, byte[][] arguments, long startNs, boolean inScript) {
+        int start = call.reply().size();
+        perform(spec, body, arguments, start, inScript);
+        finish(spec, arguments, start, startNs);
+    }
+
+    /** Runs a command whose reply begins at {@code start}, and collects its effects. */
+    private void perform(CommandSpec spec, CommandSpec.Body body, byte[][] arguments, int start, boolean inScript) {
         ReplyWriter reply = call.reply();
-        int start = reply.size();
         call.command(spec, arguments);
         try {
             runBody(body, start);
@@ -93,8 +117,14 @@ final class Execution {
         if (!spec.is(Flag.SKIP_MONITOR)) {
             observers.show(call, spec, arguments, inScript);
         }
+    }
+
+    /** Counts the command that was performed last, unless it replies later. Returns {@link System#nanoTime}. */
+    private long finish(CommandSpec spec, byte[][] arguments, int start, long startNs) {
+        ReplyWriter reply = call.reply();
         DeferredCommand late = call.late();
-        long tookNs = System.nanoTime() - startNs;
+        long endNs = System.nanoTime();
+        long tookNs = endNs - startNs;
         if (late == null) {
             Client client = call.clientOrNull();
             count(client, spec, arguments, tookNs, reply);
@@ -104,6 +134,7 @@ final class Execution {
         } else {
             late.took(tookNs);
         }
+        return endNs;
     }
 
     /** Runs the command. After a client's mistake, an error reply replaces what was written so far. */

@@ -116,6 +116,7 @@ final class GatewayHandler implements RequestHandler {
 
     @Override
     public void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {
+        local.otherWork();
         upcoming.set(requests, count);
         if (count >= Prefetcher.MIN_KEYS) {
             local.prefetch(connection, addLocalKeys);
@@ -154,6 +155,7 @@ final class GatewayHandler implements RequestHandler {
 
     /** Returns the batch for a reply that will come. All earlier replies are in it. */
     private Batch batchOf(Client client, ReplyWriter reply) {
+        local.otherWork();
         Batch present = batch;
         if (present == null) {
             present = batches.take(guest(client));

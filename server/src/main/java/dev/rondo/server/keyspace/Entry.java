@@ -27,6 +27,11 @@ public final class Entry extends HashTable.Node<Entry> {
     public static final int KEY_START = 1;
 
     private static final int CACHE_LINE_BYTES = 64;
+    /** The index in an array that is one cache line behind the array's header of 16 bytes. */
+    private static final int SECOND_LINE = CACHE_LINE_BYTES - 16;
+
+    private static final int THIRD_LINE = SECOND_LINE + CACHE_LINE_BYTES;
+    private static final int FOURTH_LINE = THIRD_LINE + CACHE_LINE_BYTES;
 
     private Object value; // the Packing of a value in the array, or the value itself
     long expireAtMs = NO_EXPIRY;
@@ -172,17 +177,17 @@ public final class Entry extends HashTable.Node<Entry> {
     }
 
     /**
-     * Reads four cache lines, without a branch that depends on their bytes. The processor detects a longer read itself.
+     * Reads the first four cache lines and the last one. The processor detects a longer read itself. It also guesses
+     * the branches, so the reads at constant indexes need not wait for the length of the array.
      */
     private static int load(byte @Nullable [] array) {
         if (array == null || array.length == 0) { // without the lock, a new entry can look unfinished
             return 0;
         }
-        int last = array.length - 1;
-        return array[Math.min(last, CACHE_LINE_BYTES)]
-                + array[Math.min(last, 2 * CACHE_LINE_BYTES)]
-                + array[Math.min(last, 3 * CACHE_LINE_BYTES)]
-                + array[0];
+        int sum = array[array.length - 1];
+        sum += array.length > SECOND_LINE ? array[SECOND_LINE] : 0;
+        sum += array.length > THIRD_LINE ? array[THIRD_LINE] : 0;
+        return sum + (array.length > FOURTH_LINE ? array[FOURTH_LINE] : 0);
     }
 
     // ---- the rest ----

@@ -33,6 +33,7 @@ public final class Prefetcher {
 
     private final byte[] @Nullable [] keys = new byte[MAX_KEYS][];
     private final int[] slots = new int[MAX_KEYS];
+    private final Slot[] homes = new Slot[MAX_KEYS]; // the slots themselves
     private final int[] hashes = new int[MAX_KEYS];
     private final @Nullable Entry[] entries = new Entry[MAX_KEYS];
     private final int[] searching = new int[MAX_KEYS]; // places of keys that still need their entries
@@ -83,7 +84,7 @@ public final class Prefetcher {
     /** Loads the data of the keys that were added. */
     public void fetch(Keyspace keyspace) {
         loadSlots(keyspace);
-        findEntries(keyspace);
+        findEntries();
         loadValues();
     }
 
@@ -132,20 +133,19 @@ public final class Prefetcher {
     private void loadSlots(Keyspace keyspace) {
         int sum = 0;
         for (int i = 0; i < size; i++) {
-            sum += keyspace.slot(slots[i]).load();
+            Slot home = keyspace.slot(slots[i]);
+            homes[i] = home;
+            sum += home.load();
         }
         for (int i = 0; i < size; i++) {
-            sum += keyspace.slot(slots[i]).loadParts();
-        }
-        for (int i = 0; i < size; i++) {
-            sum += keyspace.slot(slots[i]).loadBucket(hashes[i]);
+            sum += homes[i].loadBucket(hashes[i]);
         }
         seen += sum;
     }
 
-    private void findEntries(Keyspace keyspace) {
+    private void findEntries() {
         for (int i = 0; i < size; i++) {
-            entries[i] = keyspace.slot(slots[i]).glance(hashes[i]);
+            entries[i] = homes[i].glance(hashes[i]);
             searching[i] = i;
         }
         int left = size;

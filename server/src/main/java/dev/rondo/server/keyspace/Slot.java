@@ -388,14 +388,13 @@ public final class Slot {
         return entries.isResizing();
     }
 
-    /** Reads the first, a middle and the last field of this object, for {@link Prefetcher}. Requires no lock. */
+    /**
+     * Reads the first, a middle and the last field of this object, its lock and its table, for {@link Prefetcher}.
+     * Requires no lock.
+     */
     int load() {
-        return (int) sequence + (role == null ? 1 : 0) + (notes == null ? 1 : 0);
-    }
-
-    /** The same for the lock and the table. */
-    int loadParts() {
-        return (lock.isLocked() ? 1 : 0) + entries.size();
+        int fields = (int) sequence + (role == null ? 1 : 0) + (notes == null ? 1 : 0);
+        return fields + (lock.isLocked() ? 1 : 0) + entries.size();
     }
 
     /** The same for the bucket of a key. */

@@ -101,12 +101,14 @@ final class ReplicaMode implements CommitMode {
 
         @Override
         public void commit(Effects effects, long nowMs) {
-            Slot slot = effects.slot();
-            Feeds.Feed[] followedBy = feeds.of(effects.slot().index());
-            async.commit(effects, nowMs);
-            if (rules.waitsForReplicas()) {
-                add(slot, followedBy, feeds.writeGeneration(slot.index()));
+            if (!rules.waitsForReplicas()) {
+                async.commit(effects, nowMs);
+                return;
             }
+            Slot slot = effects.slot();
+            Feeds.Feed[] followedBy = feeds.of(slot.index());
+            async.commit(effects, nowMs);
+            add(slot, followedBy, feeds.writeGeneration(slot.index()));
         }
 
         @Override

@@ -23,8 +23,9 @@ public final class RequestDecoder {
     private static final int FIRST_BULK_BYTES = 32 * 1024;
     private static final int ARRAY_OVERHEAD_BYTES = 24;
     private static final int MAX_USUAL_ARGUMENTS = 64;
-    private static final int MAX_USUAL_DIGITS = 5;
-    private static final int MAX_NAME_BYTES = 32;
+    private static final int MAX_USUAL_NUMBER = 99_999;
+    private static final int SHORTEST_LINE_BYTES = 4;
+    private static final int MAX_HEAD_BYTES = 40;
     private static final int NONE = -1;
     private static final byte[] EMPTY = {};
 
@@ -34,7 +35,15 @@ public final class RequestDecoder {
 
     private int position;
     private int scanned; // how far usualRequest has come
-    private byte[] lastName = EMPTY;
+    /**
+     * The head of the last usual request: all bytes up to the end of the command's name. Requests of a pipeline often
+     * have the same head. It is then not decoded again, and they share the array of the name.
+     */
+    private final byte[] head = new byte[MAX_HEAD_BYTES];
+
+    private int headBytes; // 0 until there is one
+    private int headArguments;
+    private byte[] headName = EMPTY;
     private byte[] @Nullable [] arguments;
     private int expectedArguments;
     private int argumentCount;
@@ -139,68 +148,83 @@ public final class RequestDecoder {
      * consumes nothing and returns null.
      */
     private byte @Nullable [][] usualRequest(byte[] input, int limit) {
-        int count = usualNumber(input, position + 1, limit);
-        if (count <= 0 || count > MAX_USUAL_ARGUMENTS) {
+        if (!repeatsHead(input, limit) && !readHead(input, limit)) {
             return null;
         }
-        byte[][] request = new byte[count][];
-        long bytes = 0;
-        for (int i = 0; i < count; i++) {
-            int at = scanned;
-            int length = at < limit && input[at] == '$' ? usualNumber(input, at + 1, limit) : NONE;
-            bytes += length + ARRAY_OVERHEAD_BYTES;
-            if (length == NONE || length > limit - scanned - 2 || length > maxBulkBytes || bytes > maxRequestBytes) {
+        byte[][] request = new byte[headArguments][];
+        request[0] = headName;
+        for (int i = 1; i < request.length; i++) {
+            int length = usualBulkLength(input, limit);
+            if (length == NONE) {
                 return null;
             }
-            request[i] = i == 0 ? name(input, scanned, length) : copy(input, scanned, length);
+            request[i] = copy(input, scanned, length);
             scanned += length + 2;
+        }
+        int mostBytes = scanned - position + request.length * ARRAY_OVERHEAD_BYTES;
+        if (mostBytes > maxBulkBytes || mostBytes > maxRequestBytes) { // the other way applies the limits exactly
+            return null;
         }
         position = scanned;
         return request;
     }
 
+    /** Whether the request has the same head as the last one. If so, sets {@link #scanned} to the end of the head. */
+    private boolean repeatsHead(byte[] input, int limit) {
+        scanned = position + headBytes;
+        return headBytes > 0
+                && headBytes <= limit - position
+                && Arrays.equals(head, 0, headBytes, input, position, scanned);
+    }
+
+    /** Reads the head of a request, and sets {@link #scanned} to its end. Returns false if it is not a usual one. */
+    private boolean readHead(byte[] input, int limit) {
+        scanned = position;
+        int count = usualNumber(input, limit, '*');
+        int length = count > 0 && count <= MAX_USUAL_ARGUMENTS ? usualBulkLength(input, limit) : NONE;
+        if (length == NONE || scanned + length + 2 - position > head.length) {
+            return false;
+        }
+        headArguments = count;
+        headName = copy(input, scanned, length);
+        scanned += length + 2;
+        headBytes = scanned - position;
+        System.arraycopy(input, position, head, 0, headBytes);
+        return true;
+    }
+
+    /** Reads the length of a bulk string like {@link #usualNumber}. Returns {@link #NONE} unless all of it is there. */
+    private int usualBulkLength(byte[] input, int limit) {
+        int length = usualNumber(input, limit, '$');
+        return length <= limit - scanned - 2 ? length : NONE;
+    }
+
     /**
-     * Reads a line with a canonical number of few digits, and sets {@link #scanned} to the end of the line. Returns
-     * {@link #NONE} for anything else.
+     * Reads the line at {@link #scanned} if it has the type and a canonical number of few digits, and moves to its end.
+     * Returns {@link #NONE} for anything else.
      */
-    private int usualNumber(byte[] input, int from, int limit) {
-        int number = 0;
-        int at = from;
-        for (int end = Math.min(limit - 2, from + MAX_USUAL_DIGITS); at < end; ) {
+    private int usualNumber(byte[] input, int limit, char type) {
+        int at = scanned;
+        if (limit - at < SHORTEST_LINE_BYTES || input[at++] != type) {
+            return NONE;
+        }
+        int number = input[at++] - '0';
+        if (number < 0 || number > 9) {
+            return NONE;
+        }
+        while (input[at] != '\r') {
             int digit = input[at++] - '0';
-            if (digit < 0 || digit > 9) {
-                break;
+            if (number == 0 || number > MAX_USUAL_NUMBER / 10 || digit < 0 || digit > 9 || limit - at < 2) {
+                return NONE;
             }
             number = 10 * number + digit;
-            if (input[at] == '\r') {
-                scanned = at + 2;
-                return number;
-            } else if (number == 0) { // a leading zero
-                break;
-            }
         }
-        return NONE;
+        scanned = at + 2;
+        return number;
     }
 
     private static byte[] copy(byte[] input, int from, int length) {
         return length == 0 ? EMPTY : Arrays.copyOfRange(input, from, from + length);
-    }
-
-    /** Returns the same array as for the last request, if the command has the same name. */
-    private byte[] name(byte[] input, int from, int length) {
-        byte[] last = lastName;
-        int same = 0;
-        if (last.length == length) {
-            while (same < length && last[same] == input[from + same]) { // for so few bytes, Arrays.equals is slower
-                same++;
-            }
-            if (same == length) {
-                return last;
-            }
-        }
-        byte[] name = copy(input, from, length);
-        lastName = length <= MAX_NAME_BYTES ? name : EMPTY;
-        return name;
     }
 
     private byte[][] take() {

@@ -53,6 +53,12 @@ public final class HashTable<N extends HashTable.Node<N>> {
     }
 
     private static final int FIRST_BUCKETS = 4;
+    /**
+     * A table of up to this many buckets grows when it is half full. That costs it at most one more cache line, and
+     * each node that a search passes costs as much. Most slots have such tables while a node has few keys.
+     */
+    private static final int MAX_HALF_FILLED_BUCKETS = 16;
+
     private static final int BUCKETS_MOVED_PER_STEP = 4;
     /**
      * A table of up to this many buckets is resized at once. Otherwise it could keep two arrays for ever, and search
@@ -152,11 +158,16 @@ public final class HashTable<N extends HashTable.Node<N>> {
     public void add(N node) {
         if (old.length != 0) {
             moveSome();
-        } else if (size >= buckets.length) {
+        } else if (size >= capacity()) {
             startResize(buckets.length == 0 ? FIRST_BUCKETS : 2 * buckets.length);
         }
         link(node);
         size++;
+    }
+
+    /** The number of nodes at which the table grows. */
+    private int capacity() {
+        return buckets.length <= MAX_HALF_FILLED_BUCKETS ? buckets.length / 2 : buckets.length;
     }
 
     private void link(N node) {

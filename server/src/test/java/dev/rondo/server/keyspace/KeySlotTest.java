@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,5 +46,32 @@ class KeySlotTest {
     @Test
     void anUnclosedTagIsNoTag() {
         assertEquals(slot("foo{bar"), KeySlot.crc16("foo{bar".getBytes(StandardCharsets.UTF_8), 0, 7) & 16383);
+    }
+
+    @Test
+    void keysOfAnyLengthHaveTheSlotsOfTheDefinition() {
+        Random random = new Random(1);
+        for (int round = 0; round < 50_000; round++) {
+            byte[] key = new byte[random.nextInt(40)];
+            random.nextBytes(key);
+            for (int braces = key.length == 0 ? 0 : random.nextInt(4); braces > 0; braces--) {
+                key[random.nextInt(key.length)] = (byte) (random.nextBoolean() ? '{' : '}');
+            }
+            assertEquals(slotByDefinition(new String(key, StandardCharsets.ISO_8859_1)), KeySlot.of(key));
+        }
+    }
+
+    private static int slotByDefinition(String key) {
+        int open = key.indexOf('{');
+        int close = key.indexOf('}', open + 1);
+        String hashed = open >= 0 && close > open + 1 ? key.substring(open + 1, close) : key;
+        int crc = 0;
+        for (int i = 0; i < hashed.length(); i++) {
+            crc ^= hashed.charAt(i) << 8;
+            for (int bit = 0; bit < 8; bit++) {
+                crc = (crc & 0x8000) != 0 ? crc << 1 ^ 0x1021 : crc << 1;
+            }
+        }
+        return crc & (KeySlot.SLOTS - 1);
     }
 }

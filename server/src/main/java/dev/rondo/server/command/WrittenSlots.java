@@ -1,0 +1,35 @@
+package dev.rondo.server.command;
+
+import java.util.BitSet;
+
+/**
+ * The slots that one client has written to. The set is too large to stay in the processor's cache, so new slots are
+ * collected first and added together. Then their waits for memory overlap. Used by one thread at a time.
+ */
+final class WrittenSlots {
+    private static final int MAX_RECENT = 64;
+
+    private final BitSet earlier = new BitSet();
+    private final char[] recent = new char[MAX_RECENT];
+    private int recentCount;
+
+    void add(int slot) {
+        if (recentCount == recent.length) {
+            addRecent();
+        }
+        recent[recentCount++] = (char) slot;
+    }
+
+    /** Returns the set itself, not a copy. It lacks the slots that are added later. */
+    BitSet all() {
+        addRecent();
+        return earlier;
+    }
+
+    private void addRecent() {
+        for (int i = 0; i < recentCount; i++) {
+            earlier.set(recent[i]);
+        }
+        recentCount = 0;
+    }
+}

@@ -162,6 +162,7 @@ final class Copies {
                 each.remove();
             } else if (stream.backlog() < settings.backlogBytes() && !mustCatchUp.test(stream)) {
                 progress |= step(peer.getValue());
+                stream.wakeIfMessageIsFull();
             }
         }
         owedBytes += bytesCopied.sum() - before;

@@ -72,6 +72,7 @@ public final class PeerStream implements AutoCloseable {
     private long lastWanted; // guarded by this
     private long lastHurried; // guarded by this
     private volatile boolean senderIdle;
+    private volatile boolean isLingering;
     private volatile boolean urgent;
     private volatile boolean refused;
     private volatile boolean closed;
@@ -188,6 +189,17 @@ public final class PeerStream implements AutoCloseable {
         }
         urgent = true;
         wake();
+    }
+
+    /** Wakes a lingering sender if a full message waits. For callers that append much, such as copies. */
+    public void wakeIfMessageIsFull() {
+        if (isLingering && hasFullMessage()) {
+            wake();
+        }
+    }
+
+    private synchronized boolean hasFullMessage() {
+        return !full.isEmpty();
     }
 
     /** Asks for the acknowledgement of everything appended so far, as soon as it has been sent in the usual way. */
@@ -328,7 +340,9 @@ public final class PeerStream implements AutoCloseable {
                         sent + size - HEADER_BYTES, needed, settings.nanoTime().getAsLong()));
         giveBack(message);
         if (size < settings.messageBytes() && !urgent && settings.lingerNs() > 0) {
+            isLingering = true;
             LockSupport.parkNanos(settings.lingerNs());
+            isLingering = false;
         }
         return true;
     }

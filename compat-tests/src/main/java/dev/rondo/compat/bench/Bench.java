@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
             GatewayBench.class,
             MemoryBench.class,
             FillBench.class,
-            TailBench.class
+            TailBench.class,
+            LoopsBench.class
         },
         description = "Runs redis-benchmark against Redis and Rondo side by side.")
 public final class Bench implements Callable<Integer> {

@@ -50,7 +50,8 @@ public final class RondoCluster implements AutoCloseable {
         all.addAll(List.of(directives));
         this.directives = TestedCommitMode.addTo(all);
         boolean isRaft = List.of(this.directives).contains("raft");
-        this.copies = isRaft ? 3 : 2;
+        int replicasAt = all.indexOf("--replicas");
+        this.copies = isRaft ? 3 : 1 + (replicasAt < 0 ? 1 : Integer.parseInt(all.get(replicasAt + 1)));
         this.unit = isRaft ? 256 : 1;
     }
 

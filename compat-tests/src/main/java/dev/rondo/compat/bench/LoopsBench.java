@@ -1,0 +1,270 @@
+package dev.rondo.compat.bench;
+
+import dev.rondo.compat.process.RondoCluster;
+import dev.rondo.compat.process.ServerProcess;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code rondo bench loops}: measures on two cores how much the event loops of a node hinder each other, and gives the
+ * result to a {@link ContentionModel}.
+ *
+ * <p>A cluster has two nodes with two loops each. Two loops are busy at any time, so the machine is equally busy. Each
+ * round has three turns, in a changing order:
+ *
+ * <ol>
+ *   <li>The loops belong to different nodes. They share nothing, unless these nodes replicate to each other.
+ *   <li>They belong to one node, but use different slots. Any extra time comes from what the whole node shares, such
+ *       as a lock or a counter. It counts as serial.
+ *   <li>They use the same slots. The extra time comes from slots that move between the caches of the cores. There are
+ *       thousands of slots, so many loops can spend this time at once.
+ * </ol>
+ *
+ * <p>Only processor time counts, so the model does not see how long a loop sleeps at a lock. The measured throughput of
+ * two loops shows that. With one key, the second and the third turn are the same.
+ */
+@Command(
+        name = "loops",
+        mixinStandardHelpOptions = true,
+        description = "Measures how much two event loops hinder each other, and predicts the throughput of many.")
+final class LoopsBench implements Callable<Integer> {
+    private static final int KEYS = 200_000;
+    private static final Duration TURN = Duration.ofMillis(40);
+    /** Many loops take cache lines from each other more often than two. So the model doubles the extra times. */
+    private static final int SAFETY_FACTOR = 2;
+
+    private static final String LOOPS = "client-";
+    /** The threads through which all writes of a node pass. Those of JGroups take turns for the messages of a peer. */
+    private static final List<String> SINGLE_THREADS =
+            List.of("append-only-log", "stream-to-", "NioServer", "jgroups-");
+
+    /** The kinds of load. */
+    enum Load {
+        GET("GET", "0", "no"),
+        SET("SET", "0", "no"),
+        LOG("SET with the append-only log", "0", "yes"),
+        REPLICA("SET with a replica", "1", "no"),
+        ONE_KEY("SET of one key", "0", "no");
+
+        final String title;
+        private final String replicas;
+        private final String appendOnly;
+
+        Load(String title, String replicas, String appendOnly) {
+            this.title = title;
+            this.replicas = replicas;
+            this.appendOnly = appendOnly;
+        }
+
+        String[] directives() {
+            return new String[] {"--io-threads", "2", "--save", "", "--replicas", replicas, "--appendonly", appendOnly};
+        }
+    }
+
+    /**
+     * One round. Times are for one request. The extra times are scaled up, as if the other loop always ran.
+     *
+     * @param throughput that of the third turn, divided by that of the first
+     */
+    private record Round(double aloneNs, double serialNs, double parallelNs, double threadNs, double throughput) {
+        static Round of(Turn twoNodes, Turn ownSlots, Turn sameSlots) {
+            double aloneNs = (double) twoNodes.loopsNs().getSum() / twoNodes.firstRequests;
+            return new Round(
+                    aloneNs,
+                    (ownSlots.loopNs() - aloneNs) / ownSlots.running(),
+                    (sameSlots.loopNs() - ownSlots.loopNs()) / sameSlots.running(),
+                    sameSlots.busiestThreadNs(),
+                    sameSlots.requestsPerNs() / twoNodes.requestsPerNs());
+        }
+    }
+
+    /** The requests of two floods in one turn, and what the threads of both nodes have taken meanwhile. */
+    private record Turn(long firstRequests, long secondRequests, long wallNs, List<ThreadTimes> nodes) {
+        double requestsPerNs() {
+            return (double) (firstRequests + secondRequests) / wallNs;
+        }
+
+        LongSummaryStatistics loopsNs() {
+            return nodes.get(0).named(LOOPS).summaryStatistics();
+        }
+
+        /** The time of the first node's loops for one request, if both floods use that node. */
+        double loopNs() {
+            return (double) loopsNs().getSum() / (firstRequests + secondRequests);
+        }
+
+        /** The share of the turn in which a loop of the first node has run. */
+        double running() {
+            LongSummaryStatistics loopsNs = loopsNs();
+            if (loopsNs.getCount() != 2 || loopsNs.getMin() < loopsNs.getMax() / 100) {
+                throw new IllegalStateException("the connections do not use two event loops: " + loopsNs);
+            }
+            return loopsNs.getAverage() / wallNs;
+        }
+
+        double busiestThreadNs() {
+            long totalNs = SINGLE_THREADS.stream()
+                    .flatMap(name -> nodes.stream().map(node -> node.named(name).sum()))
+                    .reduce(0L, Math::max);
+            return (double) totalNs / (firstRequests + secondRequests);
+        }
+    }
+
+    @Option(names = "--rounds", description = "rounds for each load, about seven a second (default: ${DEFAULT-VALUE})")
+    private int rounds = 200;
+
+    @Option(names = "--warm-up", description = "warm-up rounds, not counted (default: ${DEFAULT-VALUE})")
+    private int warmUpRounds = 100;
+
+    @Option(names = "--loads", split = ",", description = "among ${COMPLETION-CANDIDATES} (default: all)")
+    private List<Load> loads = List.of(Load.values());
+
+    private final Random random = new Random(1);
+    private final PrintStream out;
+
+    LoopsBench() {
+        this(System.out);
+    }
+
+    LoopsBench(PrintStream out) {
+        this.out = out;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        out.printf(
+                "%d cores, Java %s; %d keys, %d rounds, medians in ns for each request; serial and parallel times are"
+                        + " doubled for the model%n%n",
+                Runtime.getRuntime().availableProcessors(), System.getProperty("java.version"), KEYS, rounds);
+        out.println(
+                "| load | alone | serial | parallel | other thread | throughput of two loops | 16 loops | 64 loops |");
+        out.println("|---|---|---|---|---|---|---|---|");
+        for (Load load : loads) {
+            try (RondoCluster cluster = RondoCluster.startAsUsersDo(2, load.directives())) {
+                print(load, measure(cluster, load));
+            }
+        }
+        return 0;
+    }
+
+    private void print(Load load, List<Round> measured) {
+        ContentionModel model = new ContentionModel(
+                Measurement.median(measured, Round::aloneNs),
+                SAFETY_FACTOR * Math.max(0, Measurement.median(measured, Round::serialNs)),
+                SAFETY_FACTOR * Math.max(0, Measurement.median(measured, Round::parallelNs)),
+                Measurement.median(measured, Round::threadNs));
+        out.printf(
+                Locale.ROOT,
+                "| %s | %,.0f | %,.0f +/- %,.0f | %,.0f | %,.0f | %.2f | **%.1f** | %.1f |%n",
+                load.title,
+                model.aloneNs(),
+                model.serialNs(),
+                SAFETY_FACTOR * uncertaintyNs(measured),
+                model.parallelNs(),
+                model.threadNs(),
+                Measurement.median(measured, Round::throughput),
+                model.speedUp(16),
+                model.speedUp(64));
+    }
+
+    /** Half the width of the 95 % confidence interval of the median serial time, from the order of the rounds. */
+    private static double uncertaintyNs(List<Round> measured) {
+        double[] sorted =
+                measured.stream().mapToDouble(Round::serialNs).sorted().toArray();
+        int lower = (int) Math.max(0, sorted.length / 2.0 - Math.sqrt(sorted.length));
+        return (sorted[sorted.length - 1 - lower] - sorted[lower]) / 2;
+    }
+
+    private List<Round> measure(RondoCluster cluster, Load load) throws IOException {
+        List<String> own = keysOf(cluster, 0, load);
+        List<String> others = keysOf(cluster, 1, load);
+        int port = cluster.node(0).port();
+        int otherPort = cluster.node(1).port();
+        fill(port, own);
+        fill(otherPort, others);
+        boolean isSet = load != Load.GET;
+        // A node gives new connections to its loops in turns.
+        try (Flood low = new Flood(port, isSet, half(bySlot(own), 0));
+                Flood high = new Flood(port, isSet, half(bySlot(own), 1));
+                Flood first = new Flood(port, isSet, half(own, 0));
+                Flood second = new Flood(port, isSet, half(own, 1));
+                Flood elsewhere = new Flood(otherPort, isSet, half(bySlot(others), 0))) {
+            List<Round> measured = new ArrayList<>();
+            for (int i = 0; i < warmUpRounds + rounds; i++) {
+                measured.add(
+                        round(cluster, List.of(List.of(low, elsewhere), List.of(low, high), List.of(first, second))));
+            }
+            return measured.subList(warmUpRounds, measured.size());
+        }
+    }
+
+    private static List<String> keysOf(RondoCluster cluster, int node, Load load) {
+        List<List<ServerProcess>> owners = cluster.owners();
+        List<String> keys = IntStream.range(0, KEYS)
+                .mapToObj(PipelinedLoad::key)
+                .filter(key -> owners.get(slotOf(key)).get(0).equals(cluster.node(node)))
+                .toList();
+        return load == Load.ONE_KEY ? Collections.nCopies(2, keys.get(0)) : keys;
+    }
+
+    private static List<String> bySlot(List<String> keys) {
+        return keys.stream().sorted(Comparator.comparingInt(LoopsBench::slotOf)).toList();
+    }
+
+    private static int slotOf(String key) {
+        return KeySlot.of(Ascii.bytes(key));
+    }
+
+    /** The first (0) or second (1) half of the keys, in a random order. */
+    private static List<String> half(List<String> keys, int which) {
+        List<String> half = new ArrayList<>(keys.subList(which * keys.size() / 2, (which + 1) * keys.size() / 2));
+        Collections.shuffle(half, new Random(1));
+        return half;
+    }
+
+    private static void fill(int port, List<String> keys) throws IOException {
+        try (Flood flood = new Flood(port, true, keys)) {
+            flood.useEachKey();
+        }
+    }
+
+    /** Runs the pairs of floods of the three turns. The order is random, because a turn can leave work for the next. */
+    private Round round(RondoCluster cluster, List<List<Flood>> pairs) {
+        List<Integer> order = new ArrayList<>(List.of(0, 1, 2));
+        Collections.shuffle(order, random);
+        Turn[] turns = new Turn[order.size()];
+        for (int i : order) {
+            turns[i] = turn(cluster, pairs.get(i).get(0), pairs.get(i).get(1));
+        }
+        return Round.of(turns[0], turns[1], turns[2]);
+    }
+
+    private static Turn turn(RondoCluster cluster, Flood first, Flood second) {
+        List<ThreadTimes> before = cluster.nodes().stream().map(ThreadTimes::of).toList();
+        long beginNs = System.nanoTime();
+        CompletableFuture<Long> ofSecond = CompletableFuture.supplyAsync(() -> second.run(TURN));
+        long ofFirst = first.run(TURN);
+        return new Turn(
+                ofFirst,
+                ofSecond.join(),
+                System.nanoTime() - beginNs,
+                IntStream.range(0, before.size())
+                        .mapToObj(i -> ThreadTimes.of(cluster.node(i)).since(before.get(i)))
+                        .toList());
+    }
+}

@@ -15,19 +15,24 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plain clients of a gateway in front of two nodes, each with half of the slots. */
 class GatewayRequestsTest {
@@ -176,11 +181,34 @@ class GatewayRequestsTest {
             ByteArrayOutputStream together = new ByteArrayOutputStream();
             IntStream.range(0, 300).forEach(i -> together.writeBytes(WireClient.request("GET", large)));
             greedy.sendRaw(together.toByteArray());
-            WireClient direct = node.connect();
-            await().atMost(PATIENCE).until(() -> String.valueOf(direct.call("INFO", "stats"))
-                    .contains("client_output_buffer_limit_disconnections:1"));
+            awaitOneClientOverTheLimit();
         }
         assertNull(client.call("GET", small));
+    }
+
+    private static void awaitOneClientOverTheLimit() {
+        try (WireClient direct = node.connect()) {
+            await().atMost(PATIENCE).until(() -> String.valueOf(direct.call("INFO", "stats"))
+                    .contains("client_output_buffer_limit_disconnections:1\r"));
+            assertEquals("OK", direct.call("CONFIG", "RESETSTAT"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void anMgetThatWouldFillTheHeapEndsOnlyItsClient(int slots) {
+        int valueBytes = (int) (Runtime.getRuntime().maxMemory() / 1000);
+        List<String> words = new ArrayList<>(List.of("MGET"));
+        for (int i = 0; i < slots; i++) {
+            String key = keyOfOtherNode("large" + i + ":");
+            assertEquals((long) valueBytes, client.call("SETRANGE", key, Integer.toString(valueBytes - 1), "x"));
+            words.addAll(Collections.nCopies(slots == 1 ? 130 : 65, key));
+        }
+        try (WireClient greedy = WireClient.to(port)) {
+            greedy.send(words.toArray(String[]::new));
+            awaitOneClientOverTheLimit();
+        }
+        assertEquals((long) valueBytes, client.call("STRLEN", words.get(1)));
     }
 
     private static String keyOfOtherNode(String prefix) {
@@ -395,5 +423,65 @@ class GatewayRequestsTest {
         String info = String.valueOf(client.call("INFO"));
         assertTrue(info.contains("redis_mode:standalone") && info.contains("cluster_enabled:0"), info);
         assertTrue(String.valueOf(client.call("HELLO")).contains("standalone"));
+    }
+
+    @Test
+    void anMsetWithoutItsLastValueIsAnError() {
+        assertEquals("ERR wrong number of arguments for 'mset' command", text(client.call("MSET", "a", "1", "b")));
+        assertEquals(0L, client.call("DBSIZE"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MULTI UNWATCH", "DISCARD MULTI", "EXEC MULTI"})
+    void aCommandThatIsQueuedOrFailsDoesNotEndTheWatch(String commands) {
+        try (WireClient second = WireClient.to(port)) {
+            client.call("WATCH", "a");
+            Stream.of(commands.split(" ", -1)).forEach(client::call);
+            assertEquals("QUEUED", client.call("SET", "a", "lost update"));
+            second.call("SET", "a", "1");
+            assertNull(client.call("EXEC"));
+        }
+    }
+
+    @Test
+    void anElementIsNotLostWhenItsClientClosesItsSide() {
+        String key = keyOfOtherNode("queue");
+        for (int i = 0; i < 50; i++) {
+            client.call("RPUSH", key, "x", "x");
+            client.call("BLPOP", key, "0"); // leaves a spare link, so that the next request can leave at once
+            try (WireClient once = WireClient.to(port)) {
+                once.send("BLPOP", key, "0");
+                LockSupport.parkNanos(i * 10_000L); // the end of its input meets the request at different stages
+                once.shutdownOutput();
+                assertEquals(hasReply(once) ? 0L : 1L, client.call("DEL", key));
+            }
+        }
+    }
+
+    private static boolean hasReply(WireClient of) {
+        try {
+            return of.read() != null;
+        } catch (UncheckedIOException closed) {
+            return false;
+        }
+    }
+
+    @Test
+    void aUserWhoIsDeletedAndCreatedAgainKeepsTheSharedConnection() {
+        String key = keyOfOtherNode("key");
+        try (WireClient direct = other.connect();
+                WireClient guest = WireClient.to(port)) {
+            String[] create = {"ACL", "SETUSER", "guest", "on", ">secret", "~*", "+get"};
+            assertEquals("OK", client.call(create));
+            assertEquals("OK", guest.call("AUTH", "guest", "secret"));
+            assertNull(guest.call("GET", key));
+            assertEquals(0L, direct.call("CLIENT", "KILL", "USER", "guest"));
+            assertEquals(1L, direct.call("ACL", "DELUSER", "guest"));
+            assertTrue(String.valueOf(direct.call("CLIENT", "LIST")).contains("user=guest"));
+            assertTrue(text(guest.call("GET", key)).startsWith("NOPERM"));
+            assertEquals("OK", direct.call(create));
+            assertNull(guest.call("GET", key));
+        }
+        assertEquals(1L, client.call("ACL", "DELUSER", "guest"));
     }
 }

@@ -102,12 +102,11 @@ class TlsBetweenNodesTest {
                 WireClient client = connect(port)) {
             await().atMost(PATIENCE)
                     .until(() -> ((String) own.call("INFO", "cluster")).contains("cluster_slots_primary:8192"));
-            String key = IntStream.range(0, 100)
+            Stream<String> keys = IntStream.range(0, 100)
                     .mapToObj(i -> "key" + i)
-                    .filter(each -> own.call("GET", each) instanceof Err)
-                    .findFirst()
-                    .orElseThrow();
-            client.send("GET", key); // the gateway tries for longer than the client waits at a time
+                    .filter(each -> own.call("GET", each) instanceof Err);
+            // The gateway tries for longer than the client waits at a time, but not that long for each slot.
+            client.send(Stream.concat(Stream.of("MGET"), keys).toArray(String[]::new));
             Object reply = await().atMost(PATIENCE)
                     .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                     .until(client::read, Objects::nonNull);

@@ -48,10 +48,13 @@ public final class Clients {
         byId.remove(client.id());
     }
 
-    /** Closes the connections of all clients that are logged in to one of the accounts, except for {@code caller}. */
+    /**
+     * Closes the connections of all clients that are logged in to one of the accounts, except for {@code caller}. The
+     * shared connections of gateways stay, because other users need them.
+     */
     public void disconnect(Collection<Account> accounts, Client caller) {
         for (Client client : byId.values()) {
-            if (client != caller && accounts.contains(client.account())) {
+            if (client != caller && !client.isShared() && accounts.contains(client.account())) {
                 client.connection().close();
             }
         }
@@ -62,7 +65,7 @@ public final class Clients {
      * event loop.
      */
     public static void closeIfDeleted(Client client) {
-        if (client.account().isDeleted()) {
+        if (client.account().isDeleted() && !client.isShared()) {
             client.connection().closeAfterReply();
         }
     }

@@ -4,7 +4,7 @@ import java.util.BitSet;
 
 /**
  * The slots that one client has written to. The set is too large to stay in the processor's cache, so new slots are
- * collected first and added together. Then their waits for memory overlap. Used by one thread at a time.
+ * collected first and added together. Then the cache misses overlap. Used by one thread at a time.
  */
 final class WrittenSlots {
     private static final int MAX_RECENT = 64;
@@ -20,7 +20,7 @@ final class WrittenSlots {
         recent[recentCount++] = (char) slot;
     }
 
-    /** Returns the set itself, not a copy. It lacks the slots that are added later. */
+    /** Returns the set itself, not a copy. It is complete only until the next {@link #add}. */
     BitSet all() {
         addRecent();
         return earlier;

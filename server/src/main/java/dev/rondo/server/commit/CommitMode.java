@@ -59,6 +59,11 @@ public interface CommitMode {
         return true;
     }
 
+    /** Whether a reply that waits can become a redirection, such as MOVED. */
+    default boolean redirectsLate() {
+        return false;
+    }
+
     /** Whether the (locked) slot may be written to. */
     default boolean mayWrite(Slot slot) {
         int least = rules().minReplicas();

@@ -138,6 +138,11 @@ final class RaftCommits implements CommitMode {
     }
 
     @Override
+    public boolean redirectsLate() {
+        return true;
+    }
+
+    @Override
     public boolean allowsStrayWrites() {
         return false;
     }

@@ -121,6 +121,11 @@ final class Exchange implements Upstream.Events {
     }
 
     @Override
+    public void replyIsTooLarge() {
+        upstream.close("a reply is larger than " + MAX_REPLY_BYTES + " bytes");
+    }
+
+    @Override
     public void closed(String reason, long unsent) {
         end(new Failure("No answer from " + node.name() + ": " + reason + "."));
     }

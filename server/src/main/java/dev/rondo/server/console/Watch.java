@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -154,6 +155,11 @@ final class Watch implements Upstream.Events {
     private static boolean isFinal(byte[] reply) {
         String start = new String(reply, 0, Math.min(reply.length, LONGEST_CODE), StandardCharsets.US_ASCII);
         return start.startsWith("-NOAUTH") || start.startsWith("-NOPERM") || start.startsWith("-ERR");
+    }
+
+    @Override
+    public void replyIsTooLarge() {
+        Objects.requireNonNull(upstream).close("a reply is larger than " + MAX_REPLY_BYTES + " bytes");
     }
 
     @Override

@@ -111,6 +111,9 @@ public final class AccessControl implements Invocation.KeyReadRule {
 
     /** Returns the error if the client may not run its request, and logs the denial; null if the client may. */
     @Nullable String refusal(Client client, CommandSpec spec, byte[][] arguments, long nowMs) {
+        if (client.isShared() && client.account().isDeleted()) {
+            findAgain(client);
+        }
         User user = client.user();
         boolean forbiddenAnyway = client.isInTransaction() && spec.is(Flag.NO_MULTI);
         Denial denial = forbiddenAnyway ? null : denial(user, spec, arguments);
@@ -120,6 +123,14 @@ public final class AccessControl implements Invocation.KeyReadRule {
         client.requested(spec, nowMs);
         note(client, user, denial, context(client), spec, arguments, nowMs);
         return "NOPERM " + denial.sentence(user, facts(spec));
+    }
+
+    /** The shared connection of a gateway outlives a deleted user, and that user may have been created again. */
+    private void findAgain(Client client) {
+        Account successor = users().find(client.account().name());
+        if (successor != null) {
+            client.account(successor);
+        }
     }
 
     /** As {@link #refusal}, for a command that was queued in MULTI. Called when EXEC runs it. */

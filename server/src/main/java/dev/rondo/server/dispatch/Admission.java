@@ -66,20 +66,20 @@ final class Admission {
     /**
      * Evicts keys if necessary. Called before each request, with no slot locked.
      *
-     * @return whether it was necessary, which takes time
+     * @return whether it has tried to evict, which takes time
      */
-    boolean makeRoom() {
+    boolean evictIfNeeded() {
         boolean isNecessary = evictor.isNecessary();
         outOfMemory = isNecessary && !evictor.makeRoom();
         return isNecessary;
     }
 
-    /** Whether memory was exhausted at the last call of {@link #makeRoom}. */
+    /** Whether memory was exhausted at the last call of {@link #evictIfNeeded}. */
     boolean isOutOfMemory() {
         return outOfMemory;
     }
 
-    /** {@link System#nanoTime} of the last decision. */
+    /** The {@link System#nanoTime} on which the last decision was based. */
     long admittedAtNs() {
         return admittedAtNs;
     }

@@ -116,9 +116,14 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         return admission.mayCrossSlots();
     }
 
+    /** Whether a reply that waits can still become a redirection, such as MOVED. */
+    public boolean redirectsLate() {
+        return node.commitMode().redirectsLate();
+    }
+
     @Override
     public void beginBatch() {
-        laps.interrupt();
+        laps.otherWork();
         execution.beginBatch(node.clock().nowMs());
         if (databases.tracking().isOverfull()) {
             databases.tracking().shrink(databases);
@@ -130,7 +135,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     @Override
     public void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {
-        laps.interrupt();
+        laps.otherWork();
         if (count >= Prefetcher.MIN_KEYS) {
             int database = ((Client) connection.session()).database();
             prefetcher.fetch(databases.get(database), requests, count);
@@ -139,7 +144,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     /** Must be called when the caller does other work between two requests, so that no command is charged with it. */
     public void otherWork() {
-        laps.interrupt();
+        laps.otherWork();
     }
 
     /** Instead of {@link #upcoming}, for a caller that chooses the keys and knows their slots. */
@@ -151,7 +156,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     @Override
     public @Nullable Hold hold(Connection connection, ReplyWriter reply) {
-        laps.interrupt(); // the replies are sent next
+        laps.otherWork(); // the replies are sent next
         return held == null ? null : held.hold(connection, reply);
     }
 
@@ -320,8 +325,8 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             execution.reject(client, spec, reply, tooLarge);
             return;
         }
-        if (admission.makeRoom()) {
-            laps.interrupt();
+        if (admission.evictIfNeeded()) {
+            laps.otherWork();
         }
         if (client.isInTransaction() && !spec.isNotQueued()) {
             transactions.enqueue(client, spec, arguments, reply);
@@ -422,7 +427,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         call.hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
         if (!slot.tryLock()) {
             slot.lock();
-            laps.interrupt();
+            laps.otherWork();
         }
         try {
             long beginNs = laps.beginNs();
@@ -430,7 +435,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
                 call.locked(slot, slot);
                 laps.ended(execution.runAndCommit(spec, arguments, beginNs));
                 if (slot.hasTouchedQueues()) {
-                    laps.interrupt();
+                    laps.otherWork();
                     waits.serve(slot, execution.nowMs());
                 }
             }

@@ -62,16 +62,17 @@ final class Execution {
     }
 
     /**
-     * As {@link #run(CommandSpec, byte[][], long)}, for the only command of a call. Commits its effects too.
+     * As {@link #run(CommandSpec, byte[][], long)}, for the only command of a call. Commits its effects too, and
+     * the time for that counts as a part of the command.
      *
      * @return {@link System#nanoTime} after the commit
      */
     long runAndCommit(CommandSpec spec, byte[][] arguments, long startNs) {
-        int start = call.reply().size();
+        int replyStart = call.reply().size();
         showEarly(spec, arguments);
-        perform(spec, spec.body(), arguments, start, false);
+        perform(spec, spec.body(), arguments, replyStart, false);
         call.commit();
-        return finish(spec, arguments, start, startNs);
+        return finish(spec, arguments, replyStart, startNs);
     }
 
     /** MONITOR shows a script before its commands. */
@@ -92,23 +93,24 @@ final class Execution {
     }
 
     private void run(CommandSpec spec, CommandSpec.Body body, byte[][] arguments, long startNs, boolean inScript) {
-        int start = call.reply().size();
-        perform(spec, body, arguments, start, inScript);
-        finish(spec, arguments, start, startNs);
+        int replyStart = call.reply().size();
+        perform(spec, body, arguments, replyStart, inScript);
+        finish(spec, arguments, replyStart, startNs);
     }
 
-    /** Runs a command whose reply begins at {@code start}, and collects its effects. */
-    private void perform(CommandSpec spec, CommandSpec.Body body, byte[][] arguments, int start, boolean inScript) {
+    /** Runs a command whose reply begins at {@code replyStart}, and collects its effects. */
+    private void perform(
+            CommandSpec spec, CommandSpec.Body body, byte[][] arguments, int replyStart, boolean inScript) {
         ReplyWriter reply = call.reply();
         call.command(spec, arguments);
         try {
-            runBody(body, start);
+            runBody(body, replyStart);
             call.collectEffects();
         } catch (RetryCommandException e) {
             throw e;
         } catch (RuntimeException | Error e) {
             call.abortChanges();
-            reply.truncate(start);
+            reply.truncate(replyStart);
             reply.error(Faults.report(arguments, e));
         }
         if (spec.is(Flag.READONLY)) {
@@ -120,7 +122,7 @@ final class Execution {
     }
 
     /** Counts the command that was performed last, unless it replies later. Returns {@link System#nanoTime}. */
-    private long finish(CommandSpec spec, byte[][] arguments, int start, long startNs) {
+    private long finish(CommandSpec spec, byte[][] arguments, int replyStart, long startNs) {
         ReplyWriter reply = call.reply();
         DeferredCommand late = call.late();
         long endNs = System.nanoTime();
@@ -129,7 +131,7 @@ final class Execution {
             Client client = call.clientOrNull();
             count(client, spec, arguments, tookNs, reply);
             if (client != null && !call.isInScript()) {
-                observers.served(client, call.keyspace(), spec, arguments, tookNs, reply.size() - start);
+                observers.served(client, call.keyspace(), spec, arguments, tookNs, reply.size() - replyStart);
             }
         } else {
             late.took(tookNs);
@@ -138,11 +140,11 @@ final class Execution {
     }
 
     /** Runs the command. After a client's mistake, an error reply replaces what was written so far. */
-    private void runBody(CommandSpec.Body body, int start) {
+    private void runBody(CommandSpec.Body body, int replyStart) {
         try {
             body.run(call);
         } catch (CommandException e) {
-            call.reply().truncate(start);
+            call.reply().truncate(replyStart);
             call.reply().error(e.getMessage());
         }
     }
@@ -163,8 +165,8 @@ final class Execution {
         observers.took(client, spec, arguments, tookNs);
     }
 
-    /** Counts a command that is answered later than it ran. Its reply is what {@code reply} has from {@code start}. */
-    void finished(DeferredCommand late, ReplyWriter reply, int start) {
+    /** Counts a command that is answered later than it ran. Its reply begins at {@code replyStart}. */
+    void finished(DeferredCommand late, ReplyWriter reply, int replyStart) {
         if (late.isRefused()) {
             stats.rejected[late.spec().id()]++;
         } else {
@@ -176,7 +178,7 @@ final class Execution {
                     late.spec(),
                     late.arguments(),
                     late.tookNs(),
-                    reply.size() - start);
+                    reply.size() - replyStart);
         }
     }
 

@@ -5,6 +5,9 @@ import java.util.function.LongSupplier;
 /**
  * Tells when a command begins. Reading the clock takes as long as a simple command. So if a request directly follows
  * one that has reported its end, it begins at that time. Confined to one event loop.
+ *
+ * <p>The check of the {@link ServingLease} uses this time too. So {@link #otherWork} must follow every wait. Otherwise
+ * the node could serve with a lease that has expired meanwhile.
  */
 final class LapClock {
     private final LongSupplier nanoTime;
@@ -23,7 +26,7 @@ final class LapClock {
     }
 
     /** Must be called when the loop waits or does other work, which no command should be charged with. */
-    void interrupt() {
+    void otherWork() {
         follows = false;
         hasEnded = false;
     }

@@ -122,7 +122,7 @@ public final class ScriptRunner {
             return;
         }
         execution.beginBatch(node.clock().nowMs());
-        admission.makeRoom();
+        admission.evictIfNeeded();
         prepareReply(request.client());
         ScriptRun run = begin(request, reply);
         finish(run, () -> execution.isExec(request.spec()) ? transactions.run(run, request) : runOne(run, request));
@@ -268,7 +268,7 @@ public final class ScriptRunner {
             return Outcome.NOT_BEGUN;
         }
         execution.beginBatch(nowMs);
-        admission.makeRoom();
+        admission.evictIfNeeded();
         if (admission.isOutOfMemory() || !chooseSlots(request)) {
             return Outcome.NOT_BEGUN;
         }

@@ -83,19 +83,26 @@ final class EventFeed {
     // ---- the event loop of the feed ----
 
     private void tick() {
-        Connection home = home();
-        if (home == null) {
+        // Close the sources before the feed ends. Afterwards, another event loop may restart it.
+        if (!hasListeners()) {
             sources.values().forEach(source -> source.link.close("nobody listens"));
             sources.clear();
+        }
+        Connection home = home();
+        if (home == null) {
             return;
         }
         Guard.run(log, "The keyspace events of other nodes can't be followed", () -> follow(home));
         home.loop().schedule(this::tick, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** The connection whose event loop runs the feed. If nobody listens, the feed ends, and this is null. */
+    private synchronized boolean hasListeners() {
+        return !listeners.isEmpty();
+    }
+
+    /** The connection whose event loop runs the feed. With no listeners and no sources, it ends and this is null. */
     private synchronized @Nullable Connection home() {
-        if (listeners.isEmpty()) {
+        if (listeners.isEmpty() && sources.isEmpty()) {
             near = null;
             waiting.clear();
         }
@@ -164,6 +171,9 @@ final class EventFeed {
                 broker.deliverEventOfOtherNode(Replies.text(parts.get(2)), Replies.text(parts.get(3)));
             }
         }
+
+        @Override
+        public void replyIsTooLarge() {} // only this event is lost
 
         @Override
         public void lost(String reason, boolean wasSent) {

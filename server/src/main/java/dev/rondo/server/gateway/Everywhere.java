@@ -33,7 +33,7 @@ final class Everywhere {
         List<Member> members = new ArrayList<>(peers.members());
         members.removeIf(peers::isSelf);
         members.add(0, peers.self());
-        Gathered replies = new Gathered(members.size(), this::take);
+        Gathered replies = new Gathered(guest, members.size(), this::take);
         for (int i = 0; i < members.size(); i++) {
             guest.submit(Request.to(members.get(i), guest, arguments, replies.answerOf(i))
                     .alone());

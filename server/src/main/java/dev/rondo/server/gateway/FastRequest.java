@@ -10,6 +10,7 @@ final class FastRequest implements Link.Answer {
     private final boolean isRepeatable;
     private final long number;
     private final Link link;
+    private final Guest guest;
     private final Batch batch;
     private final int place;
 
@@ -24,6 +25,7 @@ final class FastRequest implements Link.Answer {
         this.isRepeatable = isRepeatable;
         this.number = number;
         this.link = link;
+        this.guest = batch.guest();
         this.batch = batch;
         this.place = place;
     }
@@ -34,7 +36,6 @@ final class FastRequest implements Link.Answer {
             asRequest().replied(bytes, from, to);
             return;
         }
-        Guest guest = batch.guest();
         guest.fastRequestFinished();
         batch.fill(place, bytes, from, to);
         guest.goOn();
@@ -45,8 +46,18 @@ final class FastRequest implements Link.Answer {
         asRequest().lost(reason, wasSent);
     }
 
+    @Override
+    public void replyIsTooLarge() {
+        asRequest().replyIsTooLarge();
+    }
+
+    @Override
+    public void deliveryFailed() {
+        guest.cutOff();
+    }
+
     private Request asRequest() {
-        Request request = new Request(batch.guest(), arguments, slot, isRepeatable, batch.filler(place));
+        Request request = new Request(guest, arguments, slot, isRepeatable, batch.filler(place));
         request.number(number);
         request.markSent(link);
         return request;

@@ -60,6 +60,7 @@ final class GatewayHandler implements RequestHandler {
     private final Peers peers;
     private final Transactions transactions;
     private final EventFeed events;
+    private final boolean redirectsLate;
     private final Batch.Pool batches = new Batch.Pool();
     private final UpcomingKeys upcoming = new UpcomingKeys();
     private final Consumer<Prefetcher> addLocalKeys;
@@ -74,6 +75,7 @@ final class GatewayHandler implements RequestHandler {
         this.peers = peers;
         this.transactions = new Transactions(peers, local::mayCrossSlots);
         this.events = events;
+        this.redirectsLate = local.redirectsLate();
         this.addLocalKeys = prefetcher -> upcoming.addLocalTo(prefetcher, peers);
     }
 
@@ -247,12 +249,20 @@ final class GatewayHandler implements RequestHandler {
             if (isFirst(guest, arguments)) {
                 alone(guest, spec, arguments, reply);
             }
-        } else if (isHere && !guest.waitsForThisNode()) {
+        } else if (isHere && mayRunHere(guest)) {
             here(guest, spec, slot, arguments, reply);
         } else {
             guest.client().requested(spec, nowMs);
             forward(guest, spec, slot, arguments, reply);
         }
+    }
+
+    /**
+     * Whether a command for this node may run at once. Otherwise it goes over a link, as to any other node. That is
+     * necessary if {@link #here} would not see a redirection: the reply is dropped, or can still change.
+     */
+    private boolean mayRunHere(Guest guest) {
+        return !guest.waitsForThisNode() && guest.client().replies() == Client.Replies.ON && !redirectsLate;
     }
 
     /** The slot of all keys, {@link #NO_KEYS} or {@link #SEVERAL_SLOTS}. */
@@ -285,13 +295,18 @@ final class GatewayHandler implements RequestHandler {
     }
 
     private void split(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        Split split = Split.of(Route.SPLITS.get(spec.name()), arguments);
+        Split.Kind kind = Route.SPLITS.get(spec.name());
         Consumer<byte[]> place = place(guest.client(), reply);
-        Gathered gathered = new Gathered(split.parts().size(), replies -> place.accept(split.merge(replies)));
+        if ((arguments.length - 1) % kind.step != 0) {
+            place.accept(Request.error("ERR wrong number of arguments for '" + spec.fullName() + "' command"));
+            return;
+        }
+        Split split = Split.of(kind, arguments);
+        Gathered gathered = new Gathered(guest, split.parts().size(), replies -> place.accept(split.merge(replies)));
         for (int i = 0; i < split.parts().size(); i++) {
             Split.Part part = split.parts().get(i);
-            guest.submit(
-                    new Request(guest, part.arguments(), part.slot(), spec.is(Flag.READONLY), gathered.answerOf(i)));
+            guest.submit(new Request(guest, part.arguments(), part.slot(), spec.is(Flag.READONLY), gathered.answerOf(i))
+                    .partOf(gathered));
         }
     }
 
@@ -309,19 +324,32 @@ final class GatewayHandler implements RequestHandler {
             case SUBSCRIBE -> subscribe(client, spec, arguments, reply);
             case WATCH -> transactions.watch(guest, arguments, place(client, reply));
             case UNWATCH -> {
-                transactions.unwatch(guest);
+                if (endsWatch(client, spec)) {
+                    transactions.unwatch(guest);
+                }
                 local.request(client.connection(), arguments, reply);
             }
             case EXEC -> {
                 if (transactions.isForOtherNodes(guest)) {
                     transactions.exec(guest, arguments, place(client, reply));
                 } else {
-                    transactions.unwatch(guest);
+                    if (endsWatch(client, spec)) {
+                        transactions.unwatch(guest);
+                    }
                     local.request(client.connection(), arguments, reply);
                 }
             }
             case HERE, BY_KEYS, SPLIT -> local.request(client.connection(), arguments, reply);
         }
+    }
+
+    /** In a transaction, UNWATCH is only queued. Outside of one, DISCARD and EXEC fail. */
+    private static boolean endsWatch(Client client, CommandSpec spec) {
+        return switch (spec.name()) {
+            case "unwatch" -> !client.isInTransaction();
+            case "discard", "exec" -> client.isInTransaction();
+            default -> true; // RESET
+        };
     }
 
     private static void refuse(Client client, CommandSpec spec, ReplyWriter reply) {

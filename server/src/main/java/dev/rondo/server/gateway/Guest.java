@@ -23,8 +23,8 @@ final class Guest {
     /** Maximum for the replies that are probably under way to one client. */
     private static final int MOST_REPLY_BYTES = 4 * 1024 * 1024;
 
-    /** A client is closed if its replies take more memory than this, while others are still to come. */
-    private static final long MOST_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    /** A client is closed if its replies take more memory than this. */
+    static final long MOST_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private final Client client;
     private final Peers peers;
@@ -97,12 +97,19 @@ final class Guest {
      */
     boolean holds(int replyBytes) {
         expectedBytes = Math.max(replyBytes, expectedBytes - expectedBytes / 16);
-        if (heldBytes > MOST_HELD_BYTES && !isCutOff) {
-            isCutOff = true;
-            client.connection().closeOverLimit(heldBytes);
+        if (heldBytes > MOST_HELD_BYTES) {
+            closeOverLimit(heldBytes);
         }
         heldBytes += replyBytes;
         return !isCutOff;
+    }
+
+    /** Closes the client, because its replies take at least so much memory. */
+    void closeOverLimit(long bytes) {
+        if (!isCutOff) {
+            isCutOff = true;
+            client.connection().closeOverLimit(bytes);
+        }
     }
 
     /** Called when replies go to the client's connection, which counts them from now on. */
@@ -235,6 +242,8 @@ final class Guest {
             if (client.isGone()) {
                 close();
             }
+        } else if (request.isAbandoned()) {
+            closeLinkOf(request);
         } else if (own != null) {
             request.ownLink(null);
             peers.giveBack(own);
@@ -320,6 +329,7 @@ final class Guest {
     /** Called when the client is gone. */
     void close() {
         whenIdle = null;
+        waiting.forEach(Guest::closeLinkOf);
         Link link = watching;
         if (link != null) {
             watching = null;

@@ -6,10 +6,13 @@ import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.net.Upstream;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.stats.Guard;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection of the gateway to one node. It logs in with a pass, and then speaks for any client: before a request, it
@@ -23,6 +26,14 @@ final class Link implements Upstream.Events {
 
         /** Called for each reply that will not come, because the connection has ended. */
         void lost(String reason, boolean wasSent);
+
+        /** Called instead of {@link #replied} if the reply would take too much memory. */
+        default void replyIsTooLarge() {
+            replied(TOO_LARGE, 0, TOO_LARGE.length);
+        }
+
+        /** Called when one of the other methods has thrown, for instance because the heap is full. */
+        default void deliveryFailed() {}
     }
 
     private enum State {
@@ -39,6 +50,9 @@ final class Link implements Upstream.Events {
         @Override
         public void lost(String reason, boolean wasSent) {}
     };
+
+    private static final Logger log = LoggerFactory.getLogger(Link.class);
+    private static final byte[] TOO_LARGE = Request.error("ERR The reply is too large for the gateway");
 
     static final byte[] RONDO = Ascii.bytes("RONDO");
     private static final byte[] ACT = Ascii.bytes("ACT");
@@ -74,7 +88,7 @@ final class Link implements Upstream.Events {
     }
 
     void connect(Connection near, Endpoint node) {
-        upstream = Upstream.open(near, node, this);
+        upstream = Upstream.open(near, node, (int) Math.min(Integer.MAX_VALUE, Guest.MOST_HELD_BYTES), this);
     }
 
     // ---- state ----
@@ -111,6 +125,12 @@ final class Link implements Upstream.Events {
     void close(String why) {
         isGivenUp = true;
         upstream.close(why);
+    }
+
+    /** Ends the link as soon as the node has sent the replies that it has. The node gives up a blocked request. */
+    void closeAfterReplies(String why) {
+        isGivenUp = true;
+        upstream.shutdownOutput(why);
     }
 
     // ---- requests ----
@@ -177,8 +197,12 @@ final class Link implements Upstream.Events {
     @Override
     public void replied(byte[] bytes, int from, int to) {
         if (state != State.CONNECTING) {
-            Answer next = due.poll();
-            (next == null ? pushes : next).replied(bytes, from, to);
+            Answer next = nextAnswer();
+            try {
+                next.replied(bytes, from, to);
+            } catch (RuntimeException | Error e) {
+                fail(next, e);
+            }
         } else if (bytes[from] == '+') {
             state = State.READY;
             dialer.admitted(this);
@@ -188,13 +212,38 @@ final class Link implements Upstream.Events {
     }
 
     @Override
+    public void replyIsTooLarge() {
+        Answer next = nextAnswer();
+        try {
+            next.replyIsTooLarge();
+        } catch (RuntimeException | Error e) {
+            fail(next, e);
+        }
+    }
+
+    private Answer nextAnswer() {
+        Answer next = due.poll();
+        return next == null ? pushes : next;
+    }
+
+    /** A fault concerns only one client. The link goes on for the others. */
+    private static void fail(Answer answer, Throwable cause) {
+        answer.deliveryFailed();
+        Guard.tell(log, "The gateway can't pass a reply on", cause);
+    }
+
+    @Override
     public void closed(String why, long unsent) {
         boolean hasFailed = state == State.CONNECTING && !isGivenUp;
         state = State.CLOSED;
         reason = why;
         dialer.closed(this, hasFailed);
         for (@Nullable Answer next = due.poll(); next != null; next = due.poll()) {
-            next.lost(why, due.size() >= unsent);
+            try {
+                next.lost(why, due.size() >= unsent);
+            } catch (RuntimeException | Error e) {
+                fail(next, e);
+            }
         }
     }
 }

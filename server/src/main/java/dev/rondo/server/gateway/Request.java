@@ -40,6 +40,7 @@ final class Request implements Link.Answer {
     /** Commands that must run directly before this one on the same connection. Their replies do not matter. */
     private List<byte[][]> before = List.of();
 
+    private @Nullable Gathered whole; // null unless this is a part of a command
     private @Nullable Member node;
     private boolean needsOwnLink;
     private boolean isScript;
@@ -72,6 +73,12 @@ final class Request implements Link.Answer {
         Request request = new Request(guest, arguments, -1, true, answer);
         request.node = node;
         return request;
+    }
+
+    /** Makes this a part of a command. If one part is given up, those that wait behind it are given up at once. */
+    Request partOf(Gathered command) {
+        whole = command;
+        return this;
     }
 
     /** Adds commands that run directly before this one. */
@@ -210,6 +217,20 @@ final class Request implements Link.Answer {
         }
     }
 
+    @Override
+    public void replyIsTooLarge() {
+        guest.closeOverLimit(Guest.MOST_HELD_BYTES);
+        Link.Answer.super.replyIsTooLarge();
+    }
+
+    @Override
+    public void deliveryFailed() {
+        guest.cutOff();
+        if (link != null) {
+            link.close("its request has failed");
+        }
+    }
+
     private void finish(byte[] reply) {
         guest.finished(this);
         answer.accept(reply);
@@ -221,17 +242,33 @@ final class Request implements Link.Answer {
         return guest.client().isResp3() ? NULL_RESP3 : NULL_ARRAY;
     }
 
-    /** Ends the request, because its client is gone. The reply is empty. */
+    /**
+     * Ends the request, because its client is gone or has closed its side. If the node has already run it, the client
+     * still gets the reply, so that a popped element is not lost. Otherwise the reply is empty.
+     */
     void abandon() {
         isAbandoned = true;
-        if (link != null) {
+        if (link != null && repliesDue > 0) {
+            link.closeAfterReplies("its client is gone");
+        } else if (link != null) {
             link.close("its client is gone");
         }
     }
 
     /** Answers the request, which is not under way, with an error. */
     void giveUp() {
-        answer.accept(error(Objects.requireNonNull(delay).problem()));
+        String problem = wholeProblem();
+        if (problem == null) {
+            problem = Objects.requireNonNull(delay).problem();
+        }
+        if (whole != null) {
+            whole.giveUp(problem);
+        }
+        answer.accept(error(problem));
+    }
+
+    private @Nullable String wholeProblem() {
+        return whole == null ? null : whole.problem();
     }
 
     /** Whether the connection that watches keys has ended. Then the request must not run on another one. */
@@ -272,9 +309,9 @@ final class Request implements Link.Answer {
         }
     }
 
-    /** Whether its attempts have failed for so long that its client gets an error. */
+    /** Whether it has failed for so long that its client gets an error, or another part was given up. */
     boolean isOutOfPatience() {
-        return delay != null && delay.lastedNs() >= Guest.PATIENCE_NS;
+        return wholeProblem() != null || delay != null && delay.lastedNs() >= Guest.PATIENCE_NS;
     }
 
     // ---- replies ----

@@ -27,7 +27,7 @@ public final class Entry extends HashTable.Node<Entry> {
     public static final int KEY_START = 1;
 
     private static final int CACHE_LINE_BYTES = 64;
-    /** The index in an array that is one cache line behind the array's header of 16 bytes. */
+    /** The index in an array that is one cache line after the array's header of 16 bytes. */
     private static final int SECOND_LINE = CACHE_LINE_BYTES - 16;
 
     private static final int THIRD_LINE = SECOND_LINE + CACHE_LINE_BYTES;
@@ -177,8 +177,8 @@ public final class Entry extends HashTable.Node<Entry> {
     }
 
     /**
-     * Reads the first four cache lines and the last one. The processor detects a longer read itself. It also guesses
-     * the branches, so the reads at constant indexes need not wait for the length of the array.
+     * Reads the first four cache lines and the last one. The processor detects a longer read itself. Reading the
+     * length loads the first line. The next indexes are constants, so those reads need not wait for the length.
      */
     private static int load(byte @Nullable [] array) {
         if (array == null || array.length == 0) { // without the lock, a new entry can look unfinished

@@ -7,6 +7,7 @@ import dev.rondo.server.resp.ReplyWriter;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -18,6 +19,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
@@ -38,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A full group leaves at once. So the server works on it while this loop reads from further clients.
  *   <li>A smaller group waits for replies while two other groups are under way. The server could not begin with it
  *       earlier anyway.
- *   <li>Otherwise a single request leaves at the end of the loop's round. Several requests stay for one more round, in
- *       which the loop reads what has arrived meanwhile, but does not sleep. They stay again as long as each round
- *       adds several more, up to {@link #MOST_ROUNDS} times.
+ *   <li>Otherwise a single request leaves at the end of the loop's round. Several requests are delayed by one round, in
+ *       which the loop reads what has arrived meanwhile. The delay goes on while each round adds at least two
+ *       requests, for at most {@link #MAX_DELAY_ROUNDS} rounds. The loop never sleeps during a delay.
  * </ul>
  *
  * <p>Confined to its event loop.
@@ -53,6 +55,12 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
         /** Called for each complete reply. The array is reused after the call. */
         void replied(byte[] bytes, int from, int to);
+
+        /**
+         * Called instead of {@link #replied} as soon as a reply is known to be larger than the maximum. The reply is
+         * skipped, unless this call closes the connection.
+         */
+        void replyIsTooLarge();
 
         /**
          * Called once, when the connection has ended, or could not be established.
@@ -68,8 +76,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     /** Measured with the gateway: smaller groups cost too many system calls, and larger ones leave cores idle. */
     static final int GROUP_REQUESTS = 128;
 
-    /** Maximum number of further rounds for which a group stays. */
-    static final int MOST_ROUNDS = 6;
+    static final int MAX_DELAY_ROUNDS = 6;
 
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final byte[] NOTHING = {};
@@ -87,7 +94,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private boolean isInSend;
     private final Runnable endOfRound = this::endRound;
     private boolean awaitsEndOfRound;
-    private int rounds; // for which the present group has stayed
+    private int rounds; // since the delay began
     private long writtenBeforeRound;
     private long written; // requests
     private long answered;
@@ -96,7 +103,8 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private boolean chunkUnderWay;
     private boolean closed;
     private @Nullable Channel channel;
-    private int maxReplyBytes = Integer.MAX_VALUE;
+    private int maxReplyBytes;
+    private boolean isSkipping; // the rest of a reply that is too large
 
     /** {@code scratch} returns an array of at least a given size, which is used only during a read. */
     Upstream(
@@ -113,20 +121,17 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     }
 
     /** Begins to connect to a server. {@code near} is any client of the event loop that shall own the connection. */
-    public static Upstream open(Connection near, Endpoint server, Events events) {
-        return near.newUpstream(events).open(server);
+    public static Upstream open(Connection near, Endpoint server, int maxReplyBytes, Events events) {
+        return near.newUpstream(events).open(server, maxReplyBytes);
     }
 
-    /**
-     * Begins to connect to a server without being near a client. A larger reply than the maximum ends the connection.
-     */
+    /** Begins to connect to a server without being near a client. */
     public static Upstream open(EventLoop loop, Endpoint server, int maxReplyBytes, Events events) {
-        Upstream upstream = new Upstream(byte[]::new, null, loop, new SharedBytes(), events);
-        upstream.maxReplyBytes = maxReplyBytes;
-        return upstream.open(server);
+        return new Upstream(byte[]::new, null, loop, new SharedBytes(), events).open(server, maxReplyBytes);
     }
 
-    private Upstream open(Endpoint server) {
+    private Upstream open(Endpoint server, int newMaxReplyBytes) {
+        maxReplyBytes = newMaxReplyBytes;
         // The look-up of a name can take long, so no event loop may do it.
         CompletableFuture.supplyAsync(() -> new InetSocketAddress(server.host(), server.port()))
                 .whenCompleteAsync((address, failure) -> connect(server, address, failure), loop);
@@ -216,7 +221,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     }
 
     private void endRound() {
-        if (flushIsDue && written - writtenBeforeRound > 1 && rounds < MOST_ROUNDS) {
+        if (flushIsDue && written - writtenBeforeRound > 1 && rounds < MAX_DELAY_ROUNDS) {
             rounds++;
             writtenBeforeRound = written;
             loop.schedule(endOfRound, 0, TimeUnit.NANOSECONDS); // unlike execute, this lets the loop read first
@@ -269,6 +274,18 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         held.limit(open);
     }
 
+    /**
+     * Tells the server that no further request comes. It still sends the replies that it has, and then closes the
+     * connection. If requests have not left yet, the connection ends at once.
+     */
+    public void shutdownOutput(String reason) {
+        if (flushIsDue || !held.isEmpty() || !(channel instanceof DuplexChannel open)) {
+            end(reason);
+        } else {
+            open.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> open.shutdownOutput());
+        }
+    }
+
     // ---- replies ----
 
     @Override
@@ -286,20 +303,11 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         if (isScratch) {
             input = scratch.apply(received);
         } else if (input.length < limit) {
-            input = Arrays.copyOf(input, roomFor(limit));
+            input = Arrays.copyOf(input, roomFor(input[0], limit));
         }
         bytes.readBytes(input, leftoverBytes, received);
         bytes.release();
-        int from = 0;
-        while (from < limit && !closed && scanner.isComplete(input, limit)) {
-            answered++;
-            events.replied(input, from, scanner.position());
-            from = scanner.position();
-        }
-        if (Math.max(limit, scanner.position()) - from > maxReplyBytes) {
-            end("a reply is larger than " + maxReplyBytes + " bytes");
-            return;
-        }
+        int from = passOn(input, limit);
         if (from > 0) {
             flushSoon();
         }
@@ -309,10 +317,34 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                 leftoverBytes == 0 ? NOTHING : isScratch || from > 0 ? Arrays.copyOfRange(input, from, limit) : input;
     }
 
-    /** The size of the array for an incomplete reply: enough for all of it, or twice as much as has arrived. */
-    private int roomFor(int limit) {
+    /** Passes on the complete replies in {@code input[0..limit)}. Returns the index of the first byte to keep. */
+    private int passOn(byte[] input, int limit) throws ProtocolException {
+        int from = 0;
+        while (from < limit && !closed && scanner.isComplete(input, limit)) {
+            if (isSkipping) {
+                isSkipping = false;
+            } else {
+                answered++;
+                events.replied(input, from, scanner.position());
+            }
+            from = scanner.position();
+        }
+        if (!isSkipping && !closed && Math.max(limit, scanner.position()) - from > maxReplyBytes) {
+            isSkipping = true;
+            answered++;
+            events.replyIsTooLarge();
+        }
+        return isSkipping ? Math.min(limit, scanner.position()) : from;
+    }
+
+    /**
+     * The size of the array for an incomplete reply: twice as much as has arrived. A bulk string needs no more than its
+     * size. For other types, that size is not known yet.
+     */
+    private int roomFor(byte type, int limit) {
         long doubled = Math.min(2L * limit, Integer.MAX_VALUE - 16);
-        return Math.max(limit, (int) Math.min(doubled, Math.max(limit, scanner.position())));
+        long wanted = type == '$' ? Math.min(doubled, scanner.position()) : doubled;
+        return (int) Math.max(limit, wanted);
     }
 
     // ---- the end ----

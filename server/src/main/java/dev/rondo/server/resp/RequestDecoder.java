@@ -37,7 +37,7 @@ public final class RequestDecoder {
     private int scanned; // how far usualRequest has come
     /**
      * The head of the last usual request: all bytes up to the end of the command's name. Requests of a pipeline often
-     * have the same head. It is then not decoded again, and they share the array of the name.
+     * have the same head. The decoder skips a repeated head. Such requests share one array for the name.
      */
     private final byte[] head = new byte[MAX_HEAD_BYTES];
 
@@ -162,14 +162,14 @@ public final class RequestDecoder {
             scanned += length + 2;
         }
         int mostBytes = scanned - position + request.length * ARRAY_OVERHEAD_BYTES;
-        if (mostBytes > maxBulkBytes || mostBytes > maxRequestBytes) { // the other way applies the limits exactly
+        if (mostBytes > maxBulkBytes || mostBytes > maxRequestBytes) { // the general code checks the exact limits
             return null;
         }
         position = scanned;
         return request;
     }
 
-    /** Whether the request has the same head as the last one. If so, sets {@link #scanned} to the end of the head. */
+    /** Whether the request has the same head as the last one. Sets {@link #scanned} to where that head would end. */
     private boolean repeatsHead(byte[] input, int limit) {
         scanned = position + headBytes;
         return headBytes > 0
@@ -200,8 +200,8 @@ public final class RequestDecoder {
     }
 
     /**
-     * Reads the line at {@link #scanned} if it has the type and a canonical number of few digits, and moves to its end.
-     * Returns {@link #NONE} for anything else.
+     * Reads the line at {@link #scanned} if it is {@code type} and a canonical number of few digits, and moves to its
+     * end. Returns {@link #NONE} for anything else.
      */
     private int usualNumber(byte[] input, int limit, char type) {
         int at = scanned;

@@ -54,8 +54,8 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
     private static final int FIRST_BUCKETS = 4;
     /**
-     * A table of up to this many buckets grows when it is half full. That costs it at most one more cache line, and
-     * each node that a search passes costs as much. Most slots have such tables while a node has few keys.
+     * A table of up to this many buckets grows when it is half full. The larger array takes at most one more cache
+     * line, and each collision that it avoids saves a cache miss.
      */
     private static final int MAX_HALF_FILLED_BUCKETS = 16;
 

@@ -32,7 +32,7 @@ class LapClockTest {
 
     @Test
     void theClockIsReadAfterOtherWorkBetweenTwoRequests() {
-        laps.interrupt();
+        laps.otherWork();
         laps.nextRequest();
         assertEquals(NOW_NS, laps.beginNs());
     }
@@ -40,7 +40,7 @@ class LapClockTest {
     @Test
     void theClockIsReadAfterAWaitOfTheRequestItself() {
         laps.nextRequest();
-        laps.interrupt();
+        laps.otherWork();
         assertEquals(NOW_NS, laps.beginNs());
     }
 }

@@ -12,16 +12,21 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When requests leave, seen from a server that never answers. */
+/** When requests leave, and how replies are passed on. */
 @Timeout(60)
 class UpstreamTest implements Upstream.Events {
+    private static final String TOO_LARGE = "too large";
     private static final int MANY = 1000;
     private static final int PING_BYTES = "*1\r\n$4\r\nPING\r\n".length();
 
@@ -29,6 +34,7 @@ class UpstreamTest implements Upstream.Events {
     private final EventLoop loop = loops.next();
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
     private final CompletableFuture<Long> unsent = new CompletableFuture<>();
+    private final BlockingQueue<String> replies = new LinkedBlockingQueue<>();
     private Upstream upstream;
     private Socket server;
 
@@ -55,7 +61,12 @@ class UpstreamTest implements Upstream.Events {
 
     @Override
     public void replied(byte[] bytes, int from, int to) {
-        unsent.completeExceptionally(new AssertionError("the server has sent nothing"));
+        replies.add(Ascii.string(Arrays.copyOfRange(bytes, from, to)));
+    }
+
+    @Override
+    public void replyIsTooLarge() {
+        replies.add(TOO_LARGE);
     }
 
     @Override
@@ -122,9 +133,9 @@ class UpstreamTest implements Upstream.Events {
 
     @Test
     void aGroupThatGrowsInEachRoundLeavesBeforeItIsFull() throws Exception {
-        int rounds = Upstream.MOST_ROUNDS + 3;
+        int rounds = Upstream.MAX_DELAY_ROUNDS + 3;
         loop.execute(() -> pingInEachRound(rounds));
-        assertTrue(unsent.get() < 2 * rounds);
+        assertTrue(unsent.get() < 2L * rounds);
     }
 
     private void pingInEachRound(int rounds) {
@@ -133,6 +144,16 @@ class UpstreamTest implements Upstream.Events {
         } else {
             loop.schedule(() -> pingInEachRound(rounds - 1), 0, TimeUnit.NANOSECONDS);
             ping(2);
+        }
+    }
+
+    @Test
+    void aReplyThatIsTooLargeIsSkipped() throws Exception {
+        String element = "$1000\r\n" + "x".repeat(1000) + "\r\n";
+        for (String large : List.of("*300\r\n" + element.repeat(300), "$300000\r\n" + "x".repeat(300_000) + "\r\n")) {
+            server.getOutputStream().write(Ascii.bytes(":1\r\n" + large + ":2\r\n"));
+            assertEquals(
+                    List.of(":1\r\n", TOO_LARGE, ":2\r\n"), List.of(replies.take(), replies.take(), replies.take()));
         }
     }
 }

@@ -98,7 +98,7 @@ final class ClientFilter {
                 && (address == null || address.equals(client.connection().remoteAddress()))
                 && (localAddress == null
                         || localAddress.equals(client.connection().localAddress()))
-                && (user == null || user == client.account())
+                && (user == null || user == client.account() && !client.isShared())
                 && !(skipsCaller && client == caller);
     }
 }

@@ -53,7 +53,7 @@ final class ThreadTimes {
         return new ThreadTimes(times);
     }
 
-    /** The nanoseconds of each thread whose name begins like this. */
+    /** Returns the time of each thread with this prefix in its name, in nanoseconds. */
     LongStream named(String prefix) {
         return nanoseconds.entrySet().stream()
                 .filter(each -> each.getKey().name.startsWith(prefix))

@@ -98,7 +98,7 @@ final class Execution {
         finish(spec, arguments, replyStart, startNs);
     }
 
-    /** Runs a command whose reply begins at {@code replyStart}, and collects its effects. */
+    /** Runs a command and collects its effects. Its reply begins at {@code replyStart}. */
     private void perform(
             CommandSpec spec, CommandSpec.Body body, byte[][] arguments, int replyStart, boolean inScript) {
         ReplyWriter reply = call.reply();

@@ -100,7 +100,7 @@ final class EventFeed {
         return !listeners.isEmpty();
     }
 
-    /** The connection whose event loop runs the feed. With no listeners and no sources, it ends and this is null. */
+    /** Returns {@link #near}. Ends the feed first if it has no listeners and no sources, and then returns null. */
     private synchronized @Nullable Connection home() {
         if (listeners.isEmpty() && sources.isEmpty()) {
             near = null;

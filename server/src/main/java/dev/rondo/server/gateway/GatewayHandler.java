@@ -298,7 +298,8 @@ final class GatewayHandler implements RequestHandler {
         Split.Kind kind = Route.SPLITS.get(spec.name());
         Consumer<byte[]> place = place(guest.client(), reply);
         if ((arguments.length - 1) % kind.step != 0) {
-            place.accept(Request.error("ERR wrong number of arguments for '" + spec.fullName() + "' command"));
+            place.accept(
+                    Request.error(CommandException.wrongArity(spec.fullName()).getMessage()));
             return;
         }
         Split split = Split.of(kind, arguments);
@@ -323,14 +324,8 @@ final class GatewayHandler implements RequestHandler {
             case SCAN -> scan(guest, arguments, reply);
             case SUBSCRIBE -> subscribe(client, spec, arguments, reply);
             case WATCH -> transactions.watch(guest, arguments, place(client, reply));
-            case UNWATCH -> {
-                if (endsWatch(client, spec)) {
-                    transactions.unwatch(guest);
-                }
-                local.request(client.connection(), arguments, reply);
-            }
-            case EXEC -> {
-                if (transactions.isForOtherNodes(guest)) {
+            case UNWATCH, EXEC -> {
+                if (route == Route.EXEC && transactions.isForOtherNodes(guest)) {
                     transactions.exec(guest, arguments, place(client, reply));
                 } else {
                     if (endsWatch(client, spec)) {

@@ -37,12 +37,14 @@ final class Peers {
     private static final class Owner {
         final Member member;
         final boolean isSelf;
+        final int selfCount; // isSelf as 1 or 0, so that counting needs no branch
 
         @Nullable Link common; // a cache of the map; null or retired if it must be looked up again
 
         Owner(Member member, boolean isSelf) {
             this.member = member;
             this.isSelf = isSelf;
+            this.selfCount = isSelf ? 1 : 0;
         }
     }
 
@@ -119,14 +121,27 @@ final class Peers {
 
     /** Whether this node serves a slot. The answer "no" can be outdated. */
     boolean isHere(int index) {
+        Owner known = owners[index];
+        if (known != null && !known.isSelf) {
+            return false;
+        }
         Owner owner = probableOwnerOf(index);
         return owner != null && owner.isSelf;
     }
 
-    /** Whether this node served a slot when it was last looked up. */
-    boolean wasHere(int index) {
-        Owner known = owners[index];
-        return known != null && known.isSelf;
+    /**
+     * Finds those of the first {@code count} slots that this node served when they were last looked up. Writes their
+     * places into {@code places}, and returns their number.
+     */
+    int selectLocal(int[] slots, int count, int[] places) {
+        @Nullable Owner[] known = owners;
+        int found = 0;
+        for (int i = 0; i < count; i++) { // no branch depends on the owner, so the waits for memory overlap
+            Owner owner = known[slots[i]];
+            places[found] = i;
+            found += owner == null ? 0 : owner.selfCount;
+        }
+        return found;
     }
 
     private @Nullable Member elsewhere(int index) {
@@ -223,6 +238,12 @@ final class Peers {
 
     /** The open common link to the probable owner of a slot. Null if there is none, or if that node has restarted. */
     @Nullable Link usualLink(int slot) {
+        Owner known = slot < 0 ? null : owners[slot];
+        Link cached = known == null || known.isSelf ? null : known.common;
+        return cached != null && !cached.isRetired() ? cached : lookUpUsualLink(slot);
+    }
+
+    private @Nullable Link lookUpUsualLink(int slot) {
         Owner owner = slot < 0 ? null : probableOwnerOf(slot);
         if (owner == null) {
             return null;

@@ -30,11 +30,7 @@ final class UpcomingKeys {
 
     /** Gives the keys that this node probably serves to a prefetcher. The data of the others is not needed here. */
     void addLocalTo(Prefetcher prefetcher, Peers peers) {
-        int count = 0;
-        for (int i = 0; i < size; i++) { // no branch depends on the owner, so the waits for memory overlap
-            local[count] = i;
-            count += peers.wasHere(slots[i]) ? 1 : 0;
-        }
+        int count = peers.selectLocal(slots, size, local);
         for (int i = 0; i < count; i++) {
             prefetcher.add(keys[local[i]], slots[local[i]]);
         }

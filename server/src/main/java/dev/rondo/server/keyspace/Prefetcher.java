@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * for memory. If many keys are followed side by side, these waits overlap, and the commands find their data in the
  * cache (group prefetching: Chen et al., "Improving Hash Join Performance through Prefetching", ICDE 2004).
  *
- * <p>Each loop does one step for all keys. Loading and comparing are separate loops. Otherwise the processor would
- * often guess a branch wrong, and then wait for one key after the other.
+ * <p>Each loop does one step for all keys. It only compares what an earlier loop has loaded. Otherwise the processor
+ * would often guess a branch wrong, and then wait for one key after the other. The loops keep the arrays in local
+ * variables, because a concurrent collector adds a check to each read of a reference field.
  *
  * <p>It reads without any lock, so what it reads may be outdated. No decision depends on it. Confined to one thread.
  */
@@ -84,8 +85,12 @@ public final class Prefetcher {
     /** Loads the data of the keys that were added. */
     public void fetch(Keyspace keyspace) {
         loadSlots(keyspace);
-        findEntries();
-        loadValues();
+        loadFirstEntries();
+        int left = size;
+        for (int step = 0; step < MAX_CHAIN && left > 0; step++) {
+            left = followChains(left);
+        }
+        Arrays.fill(entries, 0, size, null);
     }
 
     /**
@@ -131,59 +136,62 @@ public final class Prefetcher {
     }
 
     private void loadSlots(Keyspace keyspace) {
+        Slot[] found = homes;
+        int[] indexes = slots;
+        int count = size;
         int sum = 0;
-        for (int i = 0; i < size; i++) {
-            Slot home = keyspace.slot(slots[i]);
-            homes[i] = home;
+        for (int i = 0; i < count; i++) {
+            Slot home = keyspace.slot(indexes[i]);
+            found[i] = home;
             sum += home.load();
         }
-        for (int i = 0; i < size; i++) {
-            sum += homes[i].loadBucket(hashes[i]);
-        }
-        seen += sum;
-    }
-
-    private void findEntries() {
-        for (int i = 0; i < size; i++) {
-            entries[i] = homes[i].glance(hashes[i]);
-            searching[i] = i;
-        }
-        int left = size;
-        for (int step = 0; step < MAX_CHAIN && left > 0; step++) {
-            int sum = 0;
-            for (int i = 0; i < left; i++) {
-                Entry entry = entries[searching[i]];
-                sum += entry == null ? 0 : entry.load();
-            }
-            seen += sum;
-            left = followChains(left);
-        }
-    }
-
-    /** Moves on from the loaded entries that have other keys. Returns the number of keys for which it did. */
-    private int followChains(int count) {
-        int left = 0;
+        int[] keyHashes = hashes;
         for (int i = 0; i < count; i++) {
-            int place = searching[i];
-            Entry entry = entries[place];
-            if (entry != null && entry.hash() != hashes[place]) {
-                entries[place] = HashTable.glanceAfter(entry);
-                searching[left++] = place;
-            }
+            sum += found[i].loadBucket(keyHashes[i]);
         }
-        return left;
+        seen += sum;
     }
 
-    private void loadValues() {
+    private void loadFirstEntries() {
+        @Nullable Entry[] found = entries;
+        Slot[] inSlots = homes;
+        int[] keyHashes = hashes;
+        int[] places = searching;
+        int count = size;
         int sum = 0;
-        for (int i = 0; i < size; i++) {
-            Entry entry = entries[i];
-            if (entry != null) {
+        for (int i = 0; i < count; i++) {
+            Entry entry = inSlots[i].glance(keyHashes[i]);
+            found[i] = entry;
+            places[i] = i;
+            sum += entry == null ? 0 : entry.load();
+        }
+        seen += sum;
+    }
+
+    /**
+     * Loads the value of each entry that has the wanted key, and the successor of each other entry. Returns the number
+     * of keys that are still searched.
+     */
+    private int followChains(int count) {
+        @Nullable Entry[] found = entries;
+        int[] keyHashes = hashes;
+        int[] places = searching;
+        int left = 0;
+        int sum = 0;
+        for (int i = 0; i < count; i++) {
+            int place = places[i];
+            Entry entry = found[place];
+            if (entry != null && entry.hash() == keyHashes[place]) {
                 sum += entry.loadParts();
-                entries[i] = null;
+            } else if (entry != null) {
+                Entry after = HashTable.glanceAfter(entry);
+                found[place] = after;
+                places[left++] = place;
+                sum += after == null ? 0 : after.load();
             }
         }
         seen += sum;
+        return left;
     }
 
     /**

@@ -69,6 +69,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private final PushQueue pushes = new PushQueue();
     private final HeldOutput held;
     private boolean chunkUnderWay;
+    private boolean needsFlush; // after write; all other output is flushed at once
     private volatile OutputLimit outputLimit = OutputLimit.NONE;
     private long overSoftLimitSinceNs;
     private boolean usesTls;
@@ -268,13 +269,16 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Answers requests one after the other. Returns false if no further request can be answered now. */
     private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
+        RequestHandler handler = worker.handler;
+        boolean isWritable = context.channel().isWritable(); // only sending changes it
         for (int i = 0; i < batch.size(); i++) {
-            worker.handler.request(this, batch.take(i), reply);
+            handler.request(this, batch.take(i), reply);
             if (reply.size() >= SPILL_BYTES) {
                 send(reply);
                 context.flush();
+                isWritable = context.channel().isWritable();
             }
-            if (suspended || closing || !context.channel().isWritable()) {
+            if (suspended || closing || !isWritable) {
                 batch.stopBehind(i, decoder);
                 return false;
             }
@@ -319,6 +323,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         listener.stats().sent(size);
         ByteBuf out = context.alloc().ioBuffer(size);
         out.writeBytes(bytes, 0, size);
+        needsFlush = true;
         context.write(out, context.voidPromise());
     }
 
@@ -400,7 +405,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void flush() {
-        context.flush();
+        if (needsFlush) {
+            needsFlush = false;
+            context.flush();
+        }
         enforceOutputLimit();
     }
 

@@ -101,6 +101,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private long firstGroupEnd; // the number of requests up to the end of the older group that is under way
     private long secondGroupEnd;
     private boolean chunkUnderWay;
+    private boolean hasRoom; // a copy of Channel.isWritable, which is too slow for each request
     private boolean closed;
     private @Nullable Channel channel;
     private int maxReplyBytes;
@@ -188,10 +189,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     /** Sends a request soon. The arguments must not change. No event is reported during this call. */
     public void send(byte[]... arguments) {
-        requests.array(arguments.length);
-        for (byte[] argument : arguments) {
-            requests.bulk(argument);
-        }
+        requests.bulks(arguments);
         written++;
         if (!flushIsDue) {
             flushIsDue = true;
@@ -208,7 +206,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     /** Whether the server takes requests fast enough. Otherwise no more should be sent for now. */
     public boolean isWritable() {
-        return channel != null && channel.isWritable() && requests.size() < WATER_MARK.high();
+        return hasRoom && requests.size() < WATER_MARK.high();
     }
 
     private void flushSoon() {
@@ -248,6 +246,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             ByteBuf out = buffers == null ? open.alloc().ioBuffer(requests.size()) : buffers.forWrite(requests.size());
             out.writeBytes(requests.array(), 0, requests.size());
             open.writeAndFlush(out, open.voidPromise());
+            hasRoom = open.isWritable(); // with TLS, the event comes only in a later task
         } else {
             requests.pieces().forEach(held::add);
             sendHeld(open);
@@ -272,6 +271,12 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             }
         }
         held.limit(open);
+        hasRoom = open.isWritable(); // the event about this limit comes only in a later task
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        hasRoom = context.channel().isWritable();
     }
 
     /**
@@ -290,6 +295,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        hasRoom = context.channel().isWritable();
         events.connected();
     }
 
@@ -376,6 +382,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             loop.execute(() -> end(reason));
         } else if (!closed) {
             closed = true;
+            hasRoom = false;
             held.clear();
             if (channel != null) {
                 channel.close();

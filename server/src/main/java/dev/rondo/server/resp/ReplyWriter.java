@@ -29,6 +29,9 @@ public final class ReplyWriter {
     }
 
     private static final int MAX_BYTES = Integer.MAX_VALUE - 16;
+    /** Room for a header and the line end after a bulk string. */
+    private static final int MAX_FRAME_BYTES = 32;
+
     private static final String TOO_LARGE = "reply larger than 2 GB";
     private static final byte[] NOTHING = {};
     private static final byte[] OK = Ascii.bytes("+OK\r\n");
@@ -227,6 +230,28 @@ public final class ReplyWriter {
         }
     }
 
+    /** An array of bulk strings. This is also the form of a request. */
+    public void bulks(byte[][] strings) {
+        long mostBytes = MAX_FRAME_BYTES;
+        for (byte[] string : strings) {
+            mostBytes += (long) MAX_FRAME_BYTES + string.length;
+        }
+        if (mostBytes >= LARGE_BYTES) {
+            array(strings.length);
+            for (byte[] string : strings) {
+                bulk(string);
+            }
+            return;
+        }
+        ensure((int) mostBytes);
+        byte[] out = buffer;
+        int at = header(out, size, '*', strings.length);
+        for (byte[] string : strings) {
+            at = bulk(out, at, string, 0, string.length);
+        }
+        size = at;
+    }
+
     private void refer(byte[] bytes) {
         if ((long) buffer.length + referredBytes + bytes.length > MAX_BYTES) {
             throw new OutOfMemoryError(TOO_LARGE);
@@ -236,11 +261,15 @@ public final class ReplyWriter {
     }
 
     public void bulk(byte[] bytes, int offset, int length) {
-        ensure(length + 32);
-        byte[] out = buffer;
-        int at = header(out, size, '$', length);
+        ensure(length + MAX_FRAME_BYTES);
+        size = bulk(buffer, size, bytes, offset, length);
+    }
+
+    /** Writes a bulk string where there is room for it, and returns the index after it. */
+    private static int bulk(byte[] out, int from, byte[] bytes, int offset, int length) {
+        int at = header(out, from, '$', length);
         System.arraycopy(bytes, offset, out, at, length);
-        size = crlf(out, at + length);
+        return crlf(out, at + length);
     }
 
     /** A bulk string of one byte for each char of {@code text}. */

@@ -77,6 +77,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
     private @Nullable N[] buckets = noBuckets();
     private @Nullable N[] old = buckets; // while resizing: the table that is being emptied into buckets
+    private int mask; // buckets.length - 1, so that a glance need not wait for the array's header
     private int oldNext; // the first bucket of old that may hold nodes
     private int size;
 
@@ -119,7 +120,8 @@ public final class HashTable<N extends HashTable.Node<N>> {
      */
     public @Nullable N glance(int hash) {
         @Nullable N[] present = buckets;
-        return present == null || present.length == 0 ? null : present[hash & present.length - 1];
+        int index = hash & mask;
+        return present == null || index >= present.length ? null : present[index];
     }
 
     /** Reads the bucket of a key, but not its first node. The result has no meaning. Requires no lock. */
@@ -225,6 +227,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
     public void clear() {
         buckets = noBuckets();
         old = buckets;
+        mask = 0;
         oldNext = 0;
         size = 0;
     }
@@ -233,6 +236,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
         old = buckets;
         oldNext = 0;
         buckets = newBuckets(newLength);
+        mask = newLength - 1;
         while (old.length != 0 && old.length <= BUCKETS_MOVED_AT_ONCE) {
             moveSome();
         }
@@ -311,8 +315,8 @@ public final class HashTable<N extends HashTable.Node<N>> {
     }
 
     /** Increments the masked bits of the cursor from the highest bit down. */
-    private static long nextCursor(long cursor, int mask) {
-        long reversed = Long.reverse(cursor | ~(long) mask) + 1;
+    private static long nextCursor(long cursor, int bits) {
+        long reversed = Long.reverse(cursor | ~(long) bits) + 1;
         return Long.reverse(reversed);
     }
 
@@ -337,11 +341,11 @@ public final class HashTable<N extends HashTable.Node<N>> {
             return null;
         }
         int lengths = buckets.length + old.length;
-        int mask = old.length == 0 ? lengths - 1 : Integer.highestOneBit(lengths) * 2 - 1;
+        int indexMask = old.length == 0 ? lengths - 1 : Integer.highestOneBit(lengths) * 2 - 1;
         int lastPlace = size <= lengths / SPARSE ? SPARSE_PLACES - 1 : PLACES - 1;
         while (true) {
             long drawn = random.nextLong();
-            int index = (int) drawn & mask;
+            int index = (int) drawn & indexMask;
             int place = (int) (drawn >>> Integer.SIZE) & lastPlace;
             if (index < lengths) {
                 N found = in(index < buckets.length ? buckets[index] : old[index - buckets.length], place);

@@ -156,4 +156,22 @@ class UpstreamTest implements Upstream.Events {
                     List.of(":1\r\n", TOO_LARGE, ":2\r\n"), List.of(replies.take(), replies.take(), replies.take()));
         }
     }
+
+    @Test
+    void itIsNotWritableWhileTheServerDoesNotRead() throws Exception {
+        byte[] request = new byte[100];
+        int requestBytes = "*1\r\n$100\r\n\r\n".length() + request.length;
+        int mostRequests = 1_000_000;
+        int sent = loop.submit(() -> {
+                    int count = 0;
+                    for (; upstream.isWritable() && count < mostRequests; count++) {
+                        upstream.send(request);
+                    }
+                    return count;
+                })
+                .get();
+        assertTrue(sent > 0 && sent < mostRequests, sent + " requests");
+        server.getInputStream().skipNBytes((long) (sent - Upstream.GROUP_REQUESTS) * requestBytes);
+        assertTrue(loop.submit(upstream::isWritable).get());
+    }
 }

@@ -159,4 +159,18 @@ class ReplyWriterTest {
         referring.pieces().forEach(joined::writeBytes);
         assertArrayEquals(copying.toByteArray(), joined.toByteArray());
     }
+
+    @Property(tries = 300)
+    void bulksAreAnArrayOfBulkStrings(@ForAll long seed) {
+        Random random = new Random(seed);
+        byte[][] strings = new byte[random.nextInt(12)][];
+        Arrays.setAll(strings, i -> new byte[random.nextInt(2 << random.nextInt(18))]);
+        ReplyWriter together = ReplyWriter.referring(1);
+        ReplyWriter singly = ReplyWriter.referring(1);
+        together.bulks(strings);
+        singly.array(strings.length);
+        Arrays.stream(strings).forEach(singly::bulk);
+        assertArrayEquals(singly.toByteArray(), together.toByteArray());
+        assertEquals(singly.copiedBytes(), together.copiedBytes());
+    }
 }

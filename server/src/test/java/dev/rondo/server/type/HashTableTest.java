@@ -172,4 +172,16 @@ class HashTableTest {
         }
         assertTrue(rare < size / 10, rare + " come too seldom");
     }
+
+    @Test
+    void aGlanceFindsTheNewestNodeWhileTheTableGrowsAndAfterItWasCleared() {
+        for (int round = 0; round < 2; round++) {
+            assertNull(table.glance(-1));
+            for (int key = 0; key < 1000; key++) {
+                Entry entry = add(key);
+                assertSame(entry, table.glance(entry.hash()));
+            }
+            table.clear();
+        }
+    }
 }

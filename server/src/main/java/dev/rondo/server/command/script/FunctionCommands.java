@@ -288,10 +288,7 @@ public final class FunctionCommands {
             reply.bulk("name");
             reply.bulk(run.name());
             reply.bulk("command");
-            reply.array(run.request().arguments().length);
-            for (byte[] argument : run.request().arguments()) {
-                reply.bulk(argument);
-            }
+            reply.bulks(run.request().arguments());
             reply.bulk("duration_ms");
             reply.integer(run.elapsedMs());
         }

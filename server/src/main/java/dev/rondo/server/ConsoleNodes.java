@@ -26,6 +26,7 @@ final class ConsoleNodes implements Nodes {
     private final @Nullable ClusterService cluster;
     private final @Nullable Gateway gateway;
     private final ConfiguredTls tls;
+    private final Config config;
     private final String host;
     private final int port;
     /** The other members and the former ones, by address. The one that was seen last is at the end. */
@@ -34,7 +35,7 @@ final class ConsoleNodes implements Nodes {
     /**
      * Without a cluster, {@code cluster} and {@code gateway} are null.
      *
-     * @param host the address at which this node listens
+     * @param host the address at which the console reaches this node
      */
     ConsoleNodes(
             @Nullable ClusterService cluster,
@@ -45,13 +46,9 @@ final class ConsoleNodes implements Nodes {
         this.cluster = cluster;
         this.gateway = gateway;
         this.tls = tls;
+        this.config = config;
         this.port = config.get(config.get(Config.TLS_CLUSTER) ? Config.TLS_PORT : Config.PORT);
-        // Two addresses stand for all others.
-        this.host = switch (host) {
-            case "0.0.0.0" -> "127.0.0.1";
-            case "::" -> "::1";
-            default -> host;
-        };
+        this.host = host;
     }
 
     @Override
@@ -79,6 +76,12 @@ final class ConsoleNodes implements Nodes {
     @Override
     public void lost(NodeAddress node) {
         others.remove(node.name()); // a member comes back with the next list
+    }
+
+    @Override
+    public boolean demandCertificates() {
+        return config.get(Config.TLS_CLUSTER)
+                && config.get(Config.TLS_AUTH_CLIENTS).equals("yes");
     }
 
     @Override

@@ -84,7 +84,9 @@ public final class Rondo {
         try {
             Config config = ConfigReader.read(arguments.subList(1, arguments.size()), System.getenv());
             Systemd systemd = Systemd.of(config.get(Config.SUPERVISED));
-            if (config.get(Config.DAEMONIZE) && systemd == null && !Background.isHere()) {
+            if (systemd != null) {
+                systemd.checkReachable();
+            } else if (config.get(Config.DAEMONIZE) && !Background.isHere()) {
                 return Background.start(Rondo.class, arguments);
             }
             long upMs = ManagementFactory.getRuntimeMXBean().getUptime();

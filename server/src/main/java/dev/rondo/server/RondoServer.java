@@ -235,7 +235,7 @@ public final class RondoServer implements AutoCloseable {
         this.console = config.get(Config.CONSOLE_PORT) == 0
                 ? null
                 : new Console(
-                        new ConsoleNodes(cluster, gateway, tls, addresses.all().get(0), config), users, table);
+                        new ConsoleNodes(cluster, gateway, tls, addresses.forLocalClients(), config), users, table);
         this.monitoring = config.get(Config.METRICS_PORT) == 0
                 ? null
                 : new Monitoring(metrics(), this::stalledLoops, this::obstacle);

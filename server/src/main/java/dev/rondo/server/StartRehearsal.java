@@ -4,6 +4,7 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.process.LogSetup;
 import java.io.IOException;
+import java.util.UUID;
 
 /**
  * Starts a cluster of two nodes and one with Raft on loopback, uses them and stops them, so that a JVM run with {@code
@@ -20,19 +21,23 @@ final class StartRehearsal {
     /** Takes no arguments. */
     public static void main(String[] args) throws IOException, StartException {
         LogSetup.install();
-        try (LocalCluster cluster = LocalCluster.start(2)) {
+        // The installation of a package runs this as root. So other users of the machine must not get in.
+        String secret = UUID.randomUUID().toString();
+        String forClients = "requirepass " + secret;
+        String forNodes = "cluster-secret " + secret;
+        try (LocalCluster cluster = LocalCluster.start(2, forClients, forNodes)) {
             for (RondoServer node : cluster.nodes()) {
-                use(node, ATTEMPTS);
+                use(node, secret, ATTEMPTS);
             }
         }
-        try (LocalCluster cluster = LocalCluster.start(1, "commit-mode raft")) {
-            use(cluster.nodes().get(0), 0);
+        try (LocalCluster cluster = LocalCluster.start(1, forClients, forNodes, "commit-mode raft")) {
+            use(cluster.nodes().get(0), secret, 0);
         }
     }
 
-    private static void use(RondoServer server, int attempts) throws IOException {
+    private static void use(RondoServer server, String password, int attempts) throws IOException {
         try (RespClient client = RespClient.connect("127.0.0.1", server.port(), TIMEOUT_MS)) {
-            client.command("HELLO", "2");
+            client.command("HELLO", "2", "AUTH", "default", password);
             client.command("CLUSTER", "SLOTS");
             client.command("INFO");
             for (int i = 0; i < attempts && !isCopied(client, "key" + i); i++) {

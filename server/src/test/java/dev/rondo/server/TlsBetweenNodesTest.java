@@ -154,7 +154,8 @@ class TlsBetweenNodesTest {
         int port = PlainNode.freePort();
         try (PlainNode node = new PlainNode(directives("console-port", Integer.toString(port)));
                 WireClient client = connect(node.port())) {
-            String answer = ping(port, node);
+            String session = logIn(port, client);
+            String answer = ping(port, node, session);
             assertTrue(answer.endsWith("+PONG\r\n"), answer);
 
             assertEquals(
@@ -164,18 +165,53 @@ class TlsBetweenNodesTest {
                             "SET",
                             "tls-ca-cert-file",
                             stranger.file("ca.crt").toString()));
-            answer = ping(port, node);
+            answer = ping(port, node, session);
             assertTrue(answer.contains("the TLS handshake has failed"), answer);
         }
     }
 
-    private static String ping(int consolePort, PlainNode node) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), consolePort)) {
-            String host = "127.0.0.1:" + consolePort;
-            String request = "POST /commands?node=127.0.0.1:" + node.port() + " HTTP/1.1\r\nHost: " + host
-                    + "\r\nOrigin: http://" + host + "\r\nContent-Length: 6\r\n\r\nPING\r\n";
+    @Test
+    void theConsolePresentsTheCertificateOfItsNodeOnlyForThoseWhoKnowAPassword() throws IOException {
+        int port = PlainNode.freePort();
+        try (PlainNode node = new PlainNode(directives("console-port", Integer.toString(port)));
+                WireClient client = connect(node.port())) {
+            assertUnauthorized(ping(port, node, ""));
+            assertUnauthorized(askConsole(port, "GET /events", "", ""));
+            assertUnauthorized(askConsole(port, "POST /login", "", "default anything\r\n"));
+
+            String session = logIn(port, client);
+            assertEquals("OK", client.call("ACL", "SETUSER", "admin", "nopass"));
+            assertUnauthorized(ping(port, node, session));
+
+            assertEquals("OK", client.call("CONFIG", "SET", "tls-auth-clients", "no"));
+            assertTrue(ping(port, node, "").endsWith("+PONG\r\n"));
+        }
+    }
+
+    private static void assertUnauthorized(String answer) {
+        assertTrue(answer.startsWith("HTTP/1.1 401 ") && answer.contains("need a certificate"), answer);
+    }
+
+    /** Creates the user "admin" with a password, and returns a session of this user. */
+    private static String logIn(int consolePort, WireClient client) throws IOException {
+        assertEquals("OK", client.call("ACL", "SETUSER", "admin", "on", ">secret", "+@all"));
+        String answer = askConsole(consolePort, "POST /login", "", "admin secret\r\n");
+        assertTrue(answer.startsWith("HTTP/1.1 200 "), answer);
+        return answer.substring(answer.indexOf("\r\n\r\n") + 4);
+    }
+
+    private static String ping(int consolePort, PlainNode node, String session) throws IOException {
+        return askConsole(consolePort, "POST /commands?node=127.0.0.1:" + node.port(), session, "PING\r\n");
+    }
+
+    private static String askConsole(int port, String methodAndPath, String session, String body) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            String host = "127.0.0.1:" + port;
+            String request = methodAndPath + " HTTP/1.1\r\nHost: " + host + "\r\nOrigin: http://" + host
+                    + "\r\nAuthorization: Bearer " + session + "\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                    + body;
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            return new String(socket.getInputStream().readNBytes(64 * 1024), StandardCharsets.US_ASCII);
         }
     }
 

@@ -40,6 +40,16 @@ final class Logins {
         return account != null && account.user().admits(login.password());
     }
 
+    /**
+     * Whether somebody may use the console at all. If nodes demand certificates, the console presents the one of its
+     * node. It does so only for those who know a password. Otherwise every user of this machine would get in.
+     *
+     * @param login null for somebody who has not logged in
+     */
+    boolean admits(@Nullable Login login) {
+        return !nodes.demandCertificates() || login != null && isProven(login);
+    }
+
     private boolean isProven(Login login) {
         Account account = users.find(Ascii.string(login.user()));
         return account != null && !account.user().needsNoPassword() && isValid(login);

@@ -10,6 +10,9 @@ public interface Nodes {
     /** Called when the console has failed to connect to a node, or has lost the connection. */
     void lost(NodeAddress node);
 
+    /** Whether the nodes demand certificates from clients. The console then presents the certificate of its node. */
+    boolean demandCertificates();
+
     /** Announces a pass to another node over the cluster bus, and returns it. It is good for one RONDO PASS. */
     byte[] passFor(NodeAddress node);
 }

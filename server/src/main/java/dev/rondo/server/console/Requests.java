@@ -65,6 +65,8 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Pattern LOOPBACK = Pattern.compile("(127\\.0\\.0\\.1|localhost|\\[::1])(:[0-9]{1,5})?");
     private static final String BEARER = "Bearer ";
     private static final String TEXT = "text/plain; charset=utf-8";
+    private static final String NEEDS_PASSWORD =
+            "Clients need a certificate here. So log in as a user that has a password; see ACL SETUSER.";
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -154,6 +156,14 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         return login;
     }
 
+    /** Returns the login, which may be null, if it is enough to use the console. */
+    private @Nullable Login admitted(@Nullable Login login) throws RefusedException {
+        if (!console.logins().admits(login)) {
+            throw new RefusedException(HttpResponseStatus.UNAUTHORIZED, NEEDS_PASSWORD);
+        }
+        return login;
+    }
+
     // ---- routes ----
 
     private void answer(ChannelHandlerContext context, FullHttpRequest request) throws RefusedException {
@@ -221,7 +231,9 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         Login login = new Login(words[0], words[1]);
         exchange(context, console.nodes().all().get(0), login, List.of(), outcome -> {
-            if (outcome instanceof Exchange.Replies) {
+            if (outcome instanceof Exchange.Replies && !console.logins().admits(login)) {
+                refuse(context, HttpResponseStatus.UNAUTHORIZED, NEEDS_PASSWORD);
+            } else if (outcome instanceof Exchange.Replies) {
                 String session = console.sessions().begin(login);
                 send(context, HttpResponseStatus.OK, TEXT, session.getBytes(StandardCharsets.US_ASCII));
             } else {
@@ -239,7 +251,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
                 throw new RefusedException(HttpResponseStatus.UNPROCESSABLE_ENTITY, refusal);
             }
         }
-        exchange(context, node, login(session(request)), requests, outcome -> {
+        exchange(context, node, admitted(login(session(request))), requests, outcome -> {
             if (outcome instanceof Exchange.Replies replies) {
                 send(context, HttpResponseStatus.OK, "application/octet-stream", replies.bytes());
             } else {
@@ -259,11 +271,11 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     private void follow(ChannelHandlerContext context, @Nullable String session) throws RefusedException {
+        Login login = admitted(login(session));
         if (!console.becomesFeed(context.channel())) {
             throw new RefusedException(
                     HttpResponseStatus.SERVICE_UNAVAILABLE, "Too many pages are open. Close one of them.");
         }
-        Login login = login(session);
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         addHeaders(head, "text/event-stream");
         context.writeAndFlush(head);
@@ -272,7 +284,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
                 console.nodes(),
                 console.logins(),
                 login,
-                () -> login == null || login(session) != null);
+                () -> console.logins().admits(login) && (login == null || login(session) != null));
     }
 
     // ---- answers ----

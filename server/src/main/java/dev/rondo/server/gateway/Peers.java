@@ -130,13 +130,13 @@ final class Peers {
     }
 
     /**
-     * Finds those of the first {@code count} slots that this node served when they were last looked up. Writes their
-     * places into {@code places}, and returns their number.
+     * Writes to {@code places} each index i below {@code count} for which this node served {@code slots[i]} at the last
+     * lookup. Returns the number of these indexes.
      */
     int selectLocal(int[] slots, int count, int[] places) {
         @Nullable Owner[] known = owners;
         int found = 0;
-        for (int i = 0; i < count; i++) { // no branch depends on the owner, so the waits for memory overlap
+        for (int i = 0; i < count; i++) { // no branch depends on which node it is, so the waits for memory overlap
             Owner owner = known[slots[i]];
             places[found] = i;
             found += owner == null ? 0 : owner.selfCount;

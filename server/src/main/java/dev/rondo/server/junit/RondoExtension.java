@@ -12,8 +12,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Keeps one cluster for each class with {@link RondoTest}, in JUnit's store of that class. Nested classes find it
- * there, because JUnit also searches the stores of enclosing classes.
+ * Keeps one cluster for each class with {@link RondoTest}, in JUnit's store of that class. Nested classes share it.
  */
 final class RondoExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(RondoExtension.class);
@@ -41,12 +40,17 @@ final class RondoExtension implements BeforeAllCallback, AfterAllCallback, Param
      * a test class before it calls {@link #beforeAll}.
      */
     private static LocalCluster clusterOf(ExtensionContext context) {
-        Class<?> owner = context.getRequiredTestClass();
-        while (!AnnotationSupport.isAnnotated(owner, RondoTest.class)) {
-            owner = owner.getEnclosingClass();
+        ExtensionContext owner = context;
+        while (!isOfAnnotatedClass(owner)) { // not getEnclosingClass: a nested class can come from a superclass
+            owner = owner.getParent().orElseThrow();
         }
-        Store store = context.getStore(NAMESPACE);
-        return store.getOrComputeIfAbsent(owner, RondoExtension::start, LocalCluster.class);
+        Store store = owner.getStore(NAMESPACE);
+        return store.getOrComputeIfAbsent(owner.getRequiredTestClass(), RondoExtension::start, LocalCluster.class);
+    }
+
+    private static boolean isOfAnnotatedClass(ExtensionContext context) {
+        return context.getTestMethod().isEmpty()
+                && AnnotationSupport.isAnnotated(context.getTestClass(), RondoTest.class);
     }
 
     private static LocalCluster start(Class<?> owner) {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * would often guess a branch wrong, and then wait for one key after the other. The loops keep the arrays in local
  * variables, because a concurrent collector adds a check to each read of a reference field.
  *
- * <p>It reads without any lock, so what it reads may be outdated. No decision depends on it. Confined to one thread.
+ * <p>The prefetcher reads without any lock, so what it reads may be outdated. No decision depends on it. Confined to
+ * one thread.
  */
 public final class Prefetcher {
     /** Minimum number of keys. With fewer, the waits overlap too little to pay for the walk. */
@@ -29,7 +30,7 @@ public final class Prefetcher {
     public static final int MAX_KEY_BYTES = 256;
     /** The index of the first key in a request that runs a script. */
     private static final int KEYS_OF_SCRIPT = 3;
-    /** Maximum number of entries to load from one chain of a table. */
+    /** Maximum number of steps along one chain of a table. */
     private static final int MAX_CHAIN = 4;
 
     private final byte[] @Nullable [] keys = new byte[MAX_KEYS][];
@@ -169,7 +170,7 @@ public final class Prefetcher {
     }
 
     /**
-     * Loads the value of each entry that has the wanted key, and the successor of each other entry. Returns the number
+     * Loads the value of each entry that has the wanted hash, and the successor of each other entry. Returns the number
      * of keys that are still searched.
      */
     private int followChains(int count) {

@@ -69,7 +69,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private final PushQueue pushes = new PushQueue();
     private final HeldOutput held;
     private boolean chunkUnderWay;
-    private boolean needsFlush; // after write; all other output is flushed at once
+    private boolean needsFlush; // set by write(), the only method that leaves output unflushed
     private volatile OutputLimit outputLimit = OutputLimit.NONE;
     private long overSoftLimitSinceNs;
     private boolean usesTls;
@@ -270,7 +270,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Answers requests one after the other. Returns false if no further request can be answered now. */
     private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
         RequestHandler handler = worker.handler;
-        boolean isWritable = context.channel().isWritable(); // only sending changes it
+        boolean isWritable = context.channel().isWritable(); // in this loop, only sending changes it
         for (int i = 0; i < batch.size(); i++) {
             handler.request(this, batch.take(i), reply);
             if (reply.size() >= SPILL_BYTES) {

@@ -24,11 +24,18 @@ public record Systemd(String address) {
         return supervised.equals("no") || address == null || address.isEmpty() ? null : new Systemd(address);
     }
 
+    /** Throws if no notification can be sent. A node must not start then, because systemd would wait for ever. */
+    public void checkReachable() throws IOException {
+        if (!Epoll.isAvailable()) {
+            throw new IOException("systemd can't be notified, because Netty's native library can't be loaded ("
+                    + Epoll.unavailabilityCause() + "); set -Dio.netty.native.workdir to a folder that is not mounted"
+                    + " noexec, or use Type=simple with --supervised no");
+        }
+    }
+
     /** Sends a notification such as READY=1. */
     public void tell(String word) throws IOException {
-        if (!Epoll.isAvailable()) {
-            throw new IOException("there is no native transport for this platform");
-        }
+        checkReachable();
         byte[] path = address.getBytes(StandardCharsets.UTF_8);
         if (path[0] == '@') {
             path[0] = 0; // an abstract address, which has no file

@@ -101,7 +101,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private long firstGroupEnd; // the number of requests up to the end of the older group that is under way
     private long secondGroupEnd;
     private boolean chunkUnderWay;
-    private boolean hasRoom; // a copy of Channel.isWritable, which is too slow for each request
+    private boolean hasRoom; // caches Channel.isWritable(), which costs too much to call for each request
     private boolean closed;
     private @Nullable Channel channel;
     private int maxReplyBytes;
@@ -246,7 +246,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             ByteBuf out = buffers == null ? open.alloc().ioBuffer(requests.size()) : buffers.forWrite(requests.size());
             out.writeBytes(requests.array(), 0, requests.size());
             open.writeAndFlush(out, open.voidPromise());
-            hasRoom = open.isWritable(); // with TLS, the event comes only in a later task
+            hasRoom = open.isWritable(); // with TLS, channelWritabilityChanged is called only in a later task
         } else {
             requests.pieces().forEach(held::add);
             sendHeld(open);
@@ -271,7 +271,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             }
         }
         held.limit(open);
-        hasRoom = open.isWritable(); // the event about this limit comes only in a later task
+        hasRoom = open.isWritable(); // after limit(), channelWritabilityChanged is called only in a later task
     }
 
     @Override

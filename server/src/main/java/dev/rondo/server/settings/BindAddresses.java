@@ -23,7 +23,8 @@ import java.util.Map;
  * @param all at least one address
  */
 public record BindAddresses(List<String> all) {
-    private static final List<String> EVERY = List.of("0.0.0.0", "::");
+    /** The two addresses that stand for all others, each with the loopback address among those. */
+    private static final Map<String, String> LOOPBACK_OF_EVERY = Map.of("0.0.0.0", "127.0.0.1", "::", "::1");
 
     /**
      * Checks that this node can listen on each address.
@@ -120,12 +121,29 @@ public record BindAddresses(List<String> all) {
         }
     }
 
+    /**
+     * The address to which a client on this machine should connect. It is on loopback if possible, because only such
+     * clients count as local, for instance in protected mode.
+     */
+    public String forLocalClients() {
+        return all.stream()
+                .map(address -> LOOPBACK_OF_EVERY.getOrDefault(address, address))
+                .filter(BindAddresses::isLoopback)
+                .findFirst()
+                .orElse(first());
+    }
+
+    private static boolean isLoopback(String address) {
+        InetSocketAddress resolved = new InetSocketAddress(address, 0);
+        return !resolved.isUnresolved() && resolved.getAddress().isLoopbackAddress();
+    }
+
     String first() {
         return all.get(0);
     }
 
     /** Whether the first address stands for every address of this machine. Other nodes can't use such an address. */
     boolean isEvery() {
-        return EVERY.contains(first());
+        return LOOPBACK_OF_EVERY.containsKey(first());
     }
 }

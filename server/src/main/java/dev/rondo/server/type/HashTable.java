@@ -77,7 +77,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
     private @Nullable N[] buckets = noBuckets();
     private @Nullable N[] old = buckets; // while resizing: the table that is being emptied into buckets
-    private int mask; // buckets.length - 1, so that a glance need not wait for the array's header
+    private int mask; // buckets.length - 1, or 0; lets the processor load a bucket and the length in parallel
     private int oldNext; // the first bucket of old that may hold nodes
     private int size;
 
@@ -315,8 +315,8 @@ public final class HashTable<N extends HashTable.Node<N>> {
     }
 
     /** Increments the masked bits of the cursor from the highest bit down. */
-    private static long nextCursor(long cursor, int bits) {
-        long reversed = Long.reverse(cursor | ~(long) bits) + 1;
+    private static long nextCursor(long cursor, int tableMask) {
+        long reversed = Long.reverse(cursor | ~(long) tableMask) + 1;
         return Long.reverse(reversed);
     }
 

@@ -107,6 +107,7 @@ export async function logOut() {
 /** The server-sent events of the console, until the connection ends. EventSource can't send credentials in a header. */
 export async function* events() {
   const answer = await fetch('/events', { headers: credentials() }).catch(() => null);
+  if (answer?.status === 401) dispatchEvent(new Event('login-needed'));
   if (!answer?.ok) return;
   const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';

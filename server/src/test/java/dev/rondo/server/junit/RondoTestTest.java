@@ -59,14 +59,32 @@ class RondoTestTest {
         }
     }
 
+    /** A superclass without the annotation. */
+    abstract static class WithNestedTests {
+        abstract LocalCluster expected();
+
+        @Nested
+        class Inherited {
+            @Test
+            void sharesTheClusterOfTheSubclass(LocalCluster same) {
+                assertSame(expected(), same);
+            }
+        }
+    }
+
     @Nested
     @RondoTest(nodes = 1, directives = "cluster-enabled no")
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    class Plain {
+    class Plain extends WithNestedTests {
         private final LocalCluster own;
 
         Plain(LocalCluster own) {
             this.own = own;
+        }
+
+        @Override
+        LocalCluster expected() {
+            return own;
         }
 
         @Test

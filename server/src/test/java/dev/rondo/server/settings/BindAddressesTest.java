@@ -39,4 +39,12 @@ class BindAddressesTest {
         assertEquals("0.0.0.0", every.first());
         assertTrue(every.isEvery());
     }
+
+    @Test
+    void localClientsUseLoopbackIfTheNodeListensThere() {
+        assertEquals("127.0.0.2", new BindAddresses(List.of("192.0.2.1", "127.0.0.2")).forLocalClients());
+        assertEquals("127.0.0.1", new BindAddresses(List.of("0.0.0.0")).forLocalClients());
+        assertEquals("::1", new BindAddresses(List.of("192.0.2.1", "::")).forLocalClients());
+        assertEquals("192.0.2.1", new BindAddresses(List.of("192.0.2.1", "192.0.2.2")).forLocalClients());
+    }
 }

@@ -22,6 +22,11 @@ public final class ListValue extends Value {
     /** The number of nodes that are measured to estimate the memory of a long list. */
     private static final int SAMPLED_NODES = 16;
 
+    /** From this number of nodes on, the spare room of a whole node is small beside the list. */
+    private static final int LONG_NODES = 16;
+    /** Twice the default size of a node. The array of a large element must not outlive it. */
+    private static final int MAX_PASSED_BYTES = 16 * 1024;
+
     private final ListNodes nodes;
     private boolean quicklist;
     private long estimatedNodeBytes; // of all nodes
@@ -100,35 +105,47 @@ public final class ListValue extends Value {
      */
     public void addFirst(byte[] element, Limits limits) {
         prepareFor(element.length, 1, limits);
-        if (nodes.count() > 0 && takes(limits, nodes.get(0), element)) {
-            Listpack first = nodes.get(0);
-            if (nodes.count() > 1) {
-                first.reserveInFront(element);
-            }
-            first.insertBefore(first.first(), element);
-            nodes.grewInFront();
-        } else {
-            if (nodes.count() > 0) {
-                nodes.get(0).trim();
-            }
-            nodes.addFirst(nodeOf(element));
+        if (nodes.count() == 0 || !takes(limits, nodes.get(0), element)) {
+            nodes.addFirst(nodes.count() == 0 ? nodeOf(element) : nodeBeside(nodes.get(0), true, element, limits));
+            return;
         }
+        Listpack first = nodes.get(0);
+        if (nodes.count() > 1) {
+            first.pushInFront(element);
+        } else {
+            first.insertBefore(first.first(), element);
+        }
+        nodes.grewInFront();
     }
 
     public void addLast(byte[] element, Limits limits) {
         prepareFor(element.length, 1, limits);
-        if (nodes.count() > 0 && takes(limits, nodes.last(), element)) {
-            Listpack last = nodes.last();
-            if (nodes.count() > 1) {
-                last.reserveBehind(element);
-            }
-            last.append(element);
+        if (nodes.count() == 0 || !takes(limits, nodes.last(), element)) {
+            nodes.addLast(nodes.count() == 0 ? nodeOf(element) : nodeBeside(nodes.last(), false, element, limits));
+        } else if (nodes.count() > 1) {
+            nodes.last().push(element);
         } else {
-            if (nodes.count() > 0) {
-                nodes.last().trim();
-            }
-            nodes.addLast(nodeOf(element));
+            nodes.last().append(element);
         }
+    }
+
+    /**
+     * Trims a full node at an end of the list, and creates its neighbour with one element. In a long list, the
+     * neighbour gets the old array of the full node. So it need not grow step by step, and the list leaves no garbage.
+     */
+    private Listpack nodeBeside(Listpack full, boolean isInFront, byte[] element, Limits limits) {
+        boolean hasUsualArray = !full.isTrimmed() && full.allocatedBytes() <= MAX_PASSED_BYTES;
+        if (nodes.count() < LONG_NODES || !hasUsualArray || ListNodeLimit.isLarge(limits, element.length)) {
+            full.trim();
+            return nodeOf(element);
+        }
+        Listpack node = full.trimAndPassOn(isInFront);
+        if (isInFront) {
+            node.pushInFront(element);
+        } else {
+            node.push(element);
+        }
+        return node;
     }
 
     /** Whether the element may go into the node. Always true until the list is a quicklist. */

@@ -313,11 +313,46 @@ public final class Listpack implements Packing.Elements {
         return Math.min(Math.addExact(end - begin, needed), MAX_SPARE_BYTES);
     }
 
+    /**
+     * As {@link #trim}. Returns an empty listpack that uses the old array again, with all room before or after its
+     * elements.
+     */
+    Listpack trimAndPassOn(boolean roomInFront) {
+        own(0);
+        byte[] old = bytes;
+        room(0, 0);
+        int start = roomInFront ? old.length : 0;
+        return new Listpack(old, start, start, 0);
+    }
+
+    /** Adds an element at the end. Unlike {@link #append}, this keeps all room that was reserved. */
+    void push(byte[] element) {
+        reserveBehind(element);
+        own(0);
+        write(bytes, end, element);
+        end += encodedLength(element);
+        count++;
+    }
+
+    /** As {@link #push}, but before the first element. */
+    void pushInFront(byte[] element) {
+        reserveInFront(element);
+        own(0);
+        begin -= encodedLength(element);
+        write(bytes, begin, element);
+        count++;
+    }
+
     /** Releases spare memory. */
     void trim() {
-        if (bytes.length > end - begin) {
+        if (!isTrimmed()) {
             room(0, 0);
         }
+    }
+
+    /** Whether there is no spare memory. */
+    boolean isTrimmed() {
+        return bytes.length == end - begin;
     }
 
     /** Gives the elements this many free bytes before and after them. */

@@ -3,7 +3,9 @@ package dev.rondo.server.type;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.rondo.server.resp.Ascii;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -362,5 +364,32 @@ class ListValueTest {
         ofLargeElements.account();
         ofLargeElements.set(0, new byte[1_000_000], Limits.DEFAULT);
         assertEquals(ofLargeElements.footprintBytes(), ofLargeElements.account());
+    }
+
+    @Example
+    void aLongListLeavesLittleGarbageWhileItGrows() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        byte[] element = bytes("x".repeat(30));
+        ListValue list = new ListValue();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < 100_000; i++) {
+            list.addLast(element, EIGHT_KB);
+            list.addFirst(element, EIGHT_KB);
+        }
+        long perElement = (threads.getCurrentThreadAllocatedBytes() - before) / list.size();
+        assertTrue(perElement < 40, perElement + " bytes for an element of 32");
+        assertEquals(Collections.nCopies(200_000, "x".repeat(30)), content(list));
+    }
+
+    @Example
+    void theArrayOfALargeElementLeavesWithIt() {
+        ListValue list = new ListValue();
+        IntStream.range(0, 10_000).forEach(i -> list.addFirst(new byte[30], EIGHT_KB));
+        list.addFirst(new byte[1 << 20], EIGHT_KB);
+        for (int i = 0; i < 20_000; i++) {
+            list.addFirst(new byte[30], EIGHT_KB);
+            list.removeLast(1, EIGHT_KB);
+        }
+        assertTrue(list.footprintBytes() < 1 << 19, list.footprintBytes() + " bytes");
     }
 }

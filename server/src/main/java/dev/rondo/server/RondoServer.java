@@ -58,6 +58,7 @@ import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.KeyspaceEvents;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.replication.Replication;
+import dev.rondo.server.replication.ReplicationSettings;
 import dev.rondo.server.replication.SpareTimeRate;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.script.FunctionLibrary;
@@ -407,6 +408,9 @@ public final class RondoServer implements AutoCloseable {
     private void joinAndListen() throws StartException {
         new ConfiguredUsers(config, node.get().access()).load();
         liveConfig.start();
+        if (eventLoops() > 1) {
+            heap.settle(listener::prepareLoops);
+        }
         try {
             if (monitoring != null) {
                 monitoring.open(addresses.all(), config.get(Config.METRICS_PORT));
@@ -673,6 +677,9 @@ public final class RondoServer implements AutoCloseable {
     }
 
     private ClusterService clusterService(Databases databases) throws StartException {
+        Journal journal = ConfiguredCommits.isRaft(config)
+                ? Journal.NONE
+                : storage.slotLog(command -> node.get().commands().keysOf(command), history);
         return new ClusterService(
                 address.member(directory),
                 databases.get(0),
@@ -683,9 +690,7 @@ public final class RondoServer implements AutoCloseable {
                 command -> node.get().commands().keysOf(command),
                 seams.effects().apply(replayer::apply),
                 new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
-                ConfiguredCommits.isRaft(config)
-                        ? Journal.NONE
-                        : storage.slotLog(command -> node.get().commands().keysOf(command), history),
+                ReplicationSettings.DEFAULT.with(journal, eventLoops()),
                 this::stopRefused,
                 this::slotLeft);
     }
@@ -713,14 +718,18 @@ public final class RondoServer implements AutoCloseable {
         }
     }
 
-    private ListenerSettings listenerSettings() {
+    private int eventLoops() {
         int loops = config.get(Config.IO_THREADS);
+        return loops > 0 ? loops : Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+    }
+
+    private ListenerSettings listenerSettings() {
         return new ListenerSettings(
                 addresses.all(),
                 config.get(Config.PORT),
                 config.get(Config.TCP_BACKLOG),
                 config.get(Config.MAX_CLIENTS),
-                loops > 0 ? loops : Math.max(1, Runtime.getRuntime().availableProcessors() - 1),
+                eventLoops(),
                 (int) (long) config.get(Config.MAX_BULK_BYTES),
                 config.get(Config.MAX_QUERY_BYTES),
                 config.get(Config.TCP_KEEPALIVE));

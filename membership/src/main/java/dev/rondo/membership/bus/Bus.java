@@ -90,6 +90,8 @@ final class Bus implements AutoCloseable {
     private final Listener listener;
     private final Map<Identity, Link> links = new ConcurrentHashMap<>();
     private volatile Map<Identity, Address> addresses = Map.of();
+    /** The reverse of {@link #addresses}. Looking a sender up is cheaper than decoding its address. */
+    private volatile Map<Address, Identity> identities = Map.of();
     /** The last incarnation of each node that was in the view or has sent a message. */
     private final Map<NodeId, Identity> lastLives = new ConcurrentHashMap<>();
     /** Nodes outside the view that were in it before, or have sent a message. */
@@ -154,11 +156,13 @@ final class Bus implements AutoCloseable {
         public void viewAccepted(View view) {
             List<Identity> inView = new ArrayList<>();
             Map<Identity, Address> newAddresses = new HashMap<>();
+            Map<Address, Identity> newIdentities = new HashMap<>();
             for (Address address : view.getMembers()) {
                 Identity identity = BusAddress.identity(address);
                 if (identity != null) {
                     inView.add(identity);
                     newAddresses.put(identity, address);
+                    newIdentities.put(address, identity);
                     lastLives.put(identity.id(), identity);
                     links.computeIfAbsent(
                             identity,
@@ -167,6 +171,7 @@ final class Bus implements AutoCloseable {
             }
             addresses.forEach(Bus.this::rememberOutsider);
             addresses = newAddresses;
+            identities = newIdentities;
             outsiders.keySet().removeAll(newAddresses.keySet());
             chooseLives(inView, null);
             links.keySet().retainAll(newAddresses.keySet());
@@ -175,7 +180,8 @@ final class Bus implements AutoCloseable {
 
         @Override
         public void receive(Message message) {
-            Identity from = BusAddress.identity(message.getSrc());
+            Identity member = message.getSrc() == null ? null : identities.get(message.getSrc());
+            Identity from = member == null ? BusAddress.identity(message.getSrc()) : member;
             if (from == null || !message.hasArray() || message.getLength() == 0) {
                 LOG.warn("ignored a bus message of an unknown form from {}", message.getSrc());
                 return;

@@ -70,13 +70,13 @@ final class BusStack implements ProtocolStackConfigurator {
         gms.put("view_ack_collection_timeout", "2000");
         gms.put("log_view_warnings", "false");
         add("pbcast.GMS", gms);
-        add("FRAG4", "frag_size", "60000");
+        add("FRAG4", "frag_size", Integer.toString(MessageArrays.MAX_BYTES));
     }
 
     private static Map<String, String> unicast() {
         Map<String, String> unicast = new LinkedHashMap<>();
         unicast.put("capacity", "2048");
-        unicast.put("ack_threshold", "32"); // SentMessages reuses an array only after its acknowledgement
+        unicast.put("ack_threshold", "16"); // SentMessages reuses an array only after its acknowledgement
         unicast.put("preview_warning", "false");
         unicast.put("conn_expiry_timeout", Integer.toString(CONNECTION_EXPIRY_MS));
         return unicast;
@@ -114,7 +114,7 @@ final class BusStack implements ProtocolStackConfigurator {
         tcp.put("sock_conn_timeout", "300");
         tcp.put("bundler_type", MemberBundler.class.getName());
         tcp.put("bundler.use_single_sender_thread", "false");
-        tcp.put("bundler.max_size", "64K");
+        tcp.put("bundler.max_size", "240K"); // must be larger than a fragment
         tcp.put("bundler.capacity", "16k");
         tcp.put("bundler.remove_delay", "2000");
         tcp.put("thread_pool.max_threads", "200");

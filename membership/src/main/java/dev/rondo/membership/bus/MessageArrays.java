@@ -14,14 +14,14 @@ import org.jgroups.Message;
  */
 final class MessageArrays {
     /** Room for a full message of a stream, with its kind. A longer message gets an array of its own. */
-    static final int MAX_BYTES = 57 * 1024;
+    static final int MAX_BYTES = 225 * 1024;
     /** Each size is half of the next one. So a message that waits holds at most twice the memory that it needs. */
-    private static final int SIZES = 4;
+    private static final int SIZES = 6;
     /** A shorter message gets an array of its own. */
     static final int MIN_BYTES = MAX_BYTES >> SIZES;
 
     /** Maximum number of unused arrays of each size. */
-    private static final int MAX_SPARE = 48;
+    private static final int MAX_SPARE = 24;
 
     /** By how often {@link #MAX_BYTES} is halved. */
     private final List<BlockingQueue<byte[]>> spare = Stream.<BlockingQueue<byte[]>>generate(

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class SealedServer extends NioServer {
 
     /**
-     * Maximum size in bytes of a frame from a node that has proven the secret. Batches have 64 KB, but views are not
+     * Maximum size in bytes of a frame from a node that has proven the secret. Batches have 240 KB, but views are not
      * fragmented, and a view of 4096 members takes half a megabyte.
      */
     static final int MAX_FRAME_BYTES = 1 << 20;

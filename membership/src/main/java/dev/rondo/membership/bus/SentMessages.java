@@ -16,7 +16,7 @@ import org.jgroups.Message;
  */
 final class SentMessages {
     /** With more messages under way, the garbage collector gets the arrays of the oldest ones. */
-    static final int MAX_MESSAGES = 64;
+    static final int MAX_MESSAGES = 32;
 
     private final MessageArrays arrays;
     private final Predicate<Message> isKept;

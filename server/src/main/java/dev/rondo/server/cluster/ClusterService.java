@@ -10,7 +10,6 @@ import dev.rondo.membership.bus.Cluster;
 import dev.rondo.membership.bus.ClusterListener;
 import dev.rondo.membership.bus.LinkStats;
 import dev.rondo.server.command.Clock;
-import dev.rondo.server.commit.Journal;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Ownership;
 import dev.rondo.server.dispatch.ServingLease;
@@ -96,7 +95,6 @@ public final class ClusterService implements AutoCloseable {
     /**
      * Prepares this node. {@link #join} connects it to the network.
      *
-     * @param journal receives every change of a slot
      * @param tombstoneBudget the memory of deletions
      * @param refusal called if the cluster refuses this node while it runs
      * @param slotLeft called, under the slot's lock, when this node no longer serves the slot
@@ -109,7 +107,7 @@ public final class ClusterService implements AutoCloseable {
             UnaryOperator<byte[][]> keysOf,
             EffectApplier applier,
             Replication.MessageSink messages,
-            Journal journal,
+            ReplicationSettings settings,
             Consumer<String> refusal,
             Consumer<Slot> slotLeft) {
         this.self = self;
@@ -120,7 +118,7 @@ public final class ClusterService implements AutoCloseable {
         this.acceptance = new Acceptance(refusal);
         this.reachable = List.of(self);
         this.replication = new Replication(
-                ReplicationSettings.DEFAULT.withJournal(journal),
+                settings,
                 keyspace,
                 self.id(),
                 new ClusterBus(),
@@ -298,7 +296,7 @@ public final class ClusterService implements AutoCloseable {
      * are.
      */
     public long urgentForNs() {
-        return urgency.lastsNs();
+        return Math.max(urgency.lastsNs(), replication.refillLastsNs());
     }
 
     /** The members in this node's view, itself included, sorted by id. */

@@ -4,8 +4,8 @@ import dev.rondo.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node serves its slots, and whether the cluster has enough copies to lose another node. Automatic
- * upgrades wait for this before they stop the next node. Thread-safe.
+ * Decides whether a node serves its slots, and whether these slots have enough copies to lose another node. Automatic
+ * upgrades wait until all nodes are ready before they stop the next one. Thread-safe.
  */
 public final class Readiness {
     private final ClusterService cluster;
@@ -31,6 +31,6 @@ public final class Readiness {
         if (cluster.copiesElsewhere().areMissing()) {
             return "The slots of this node do not have all their copies on other nodes yet.";
         }
-        return cluster.urgentForNs() >= 0 ? "Slots of other nodes do not have all their copies yet." : null;
+        return cluster.urgentForNs() >= 0 ? "Slots are being copied to replace a node that leaves or is gone." : null;
     }
 }

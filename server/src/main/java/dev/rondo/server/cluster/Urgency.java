@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers since when slots have been moving for an urgent reason: because copies are missing, or because a node is
- * leaving. The membership thread reports the tables. Any thread may ask.
+ * Remembers since when slots have been moving because a node is leaving. The membership thread reports the tables. Any
+ * thread may ask.
  */
 final class Urgency {
     private static final long NOT_URGENT_NS = -1;
@@ -33,10 +33,11 @@ final class Urgency {
         return isUrgent ? Math.max(0, nanoTime.getAsLong() - sinceNs) : NOT_URGENT_NS;
     }
 
-    /**
-     * Whether any slot has fewer owners than it should have, or must leave a node that is about to leave the cluster.
-     */
+    /** Whether any slot must leave a node that is about to leave the cluster. */
     private static boolean isUrgent(SlotTable table) {
+        if (table.members().stream().allMatch(member -> member.weight() > 0)) {
+            return false;
+        }
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             if (table.isMoving(slot) && isUrgent(table.owners(slot), table.target(slot))) {
                 return true;
@@ -46,7 +47,6 @@ final class Urgency {
     }
 
     private static boolean isUrgent(List<Member> owners, List<Member> target) {
-        return owners.size() < target.size()
-                || owners.stream().anyMatch(owner -> owner.weight() == 0 && !target.contains(owner));
+        return owners.stream().anyMatch(owner -> owner.weight() == 0 && !target.contains(owner));
     }
 }

@@ -80,7 +80,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private static final int HEAD_BYTES = 9;
 
     private static final int MARK_DIGITS = 16;
-    /** The bus sends larger messages in parts. */
+    /** A larger message goes through a queue, and the bus repeats what is lost of it. */
     private static final int LARGE_BYTES = 56 * 1024;
 
     private static final News NOTHING = new News("", null, List.of(), 0, List.of());

@@ -36,7 +36,7 @@ public final class Replayer {
         KeyspaceEvents noEvents = new KeyspaceEvents(new Broker(Relay.NONE));
         this.table = table;
         this.calls = ThreadLocal.withInitial(
-                () -> new Call(databases, NO_COMMIT, stats.newShard(), new SplittableRandom(), noEvents));
+                () -> new Call(databases, NO_COMMIT, stats.borrowShard(), new SplittableRandom(), noEvents));
     }
 
     /**

@@ -55,7 +55,7 @@ public final class Entry extends HashTable.Node<Entry> {
         bytes = new byte[KEY_START + key.length + string.length()];
         bytes[0] = (byte) key.length;
         System.arraycopy(key, 0, bytes, KEY_START, key.length);
-        System.arraycopy(string.array(), string.from(), bytes, KEY_START + key.length, string.length());
+        string.copyTo(bytes, KEY_START + key.length);
         value = Packing.BYTES;
     }
 

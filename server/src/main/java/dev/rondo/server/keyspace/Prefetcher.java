@@ -106,36 +106,6 @@ public final class Prefetcher {
         seen += sum;
     }
 
-    /** Loads the entries of a locked slot that the next {@link #MAX_KEYS} calls of {@link Slot#scan} visit. */
-    public void fetchScan(Slot slot, long cursor) {
-        slot.glanceAtScan(cursor, entries);
-        int left = withoutGaps(MAX_KEYS);
-        for (int step = 0; step < MAX_CHAIN && left > 0; step++) {
-            int sum = 0;
-            for (int i = 0; i < left; i++) {
-                sum += entries[i].load();
-            }
-            for (int i = 0; i < left; i++) {
-                sum += entries[i].loadParts();
-                entries[i] = HashTable.glanceAfter(entries[i]);
-            }
-            seen += sum;
-            left = withoutGaps(left);
-        }
-        Arrays.fill(entries, null);
-    }
-
-    /** Moves those of the first entries that are not null to the front, and returns their number. */
-    private int withoutGaps(int count) {
-        int left = 0;
-        for (int i = 0; i < count; i++) {
-            Entry entry = entries[i];
-            entries[left] = entry;
-            left += entry == null ? 0 : 1;
-        }
-        return left;
-    }
-
     private void loadSlots(Keyspace keyspace) {
         Slot[] found = homes;
         int[] indexes = slots;
@@ -210,6 +180,11 @@ public final class Prefetcher {
         }
         size = 0; // this batch is over, or has other requests than expected
         return NOWHERE;
+    }
+
+    /** Whether the key after the one at this place is in the same slot. */
+    public boolean hasSuccessorInSlot(int place) {
+        return place + 1 < size && slots[place + 1] == slots[place];
     }
 
     /** {@link KeySlot#of} the key. */

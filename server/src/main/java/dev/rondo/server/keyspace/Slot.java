@@ -46,6 +46,8 @@ public final class Slot {
     private static final Logger log = LoggerFactory.getLogger(Slot.class);
     private static final Entry[] NO_ENTRIES = {};
     private static final Image[] NO_IMAGES = {};
+    /** A thread spins for up to about ten microseconds before it sleeps at the lock. Waking it would take longer. */
+    private static final int MAX_SPINS = 200;
     /** Maximum number of tracked keys evicted per lock hold. */
     private static final int MAX_EVICTED = 1024;
     /** Size of the counter in the lower bits of a version. The upper bits are milliseconds. */
@@ -98,9 +100,13 @@ public final class Slot {
     }
 
     public void lock() {
-        if (!lock.tryLock()) {
-            lock.lock();
+        for (int spins = 0; spins < MAX_SPINS; spins++) {
+            if ((spins == 0 || !lock.isLocked()) && lock.tryLock()) {
+                return;
+            }
+            Thread.onSpinWait();
         }
+        lock.lock();
     }
 
     /**
@@ -426,6 +432,12 @@ public final class Slot {
     /** As {@link #add(byte[], int, Object)}, with a copy of a string. */
     public Entry addCopy(byte[] key, int hash, BorrowedString string) {
         return insert(key, Entry.of(key, hash, string));
+    }
+
+    /** Says how many keys an empty slot is about to get, so that its table need not grow step by step. */
+    public void expect(long keys) {
+        assert isLockedByMe();
+        entries.expect(keys);
     }
 
     private Entry insert(byte[] key, Entry entry) {
@@ -850,8 +862,8 @@ public final class Slot {
     }
 
     /** See {@link HashTable#glanceAtScan}. */
-    void glanceAtScan(long cursor, @Nullable Entry[] firsts) {
-        entries.glanceAtScan(cursor, firsts);
+    int glanceAtScan(long cursor, @Nullable Entry[] firsts) {
+        return entries.glanceAtScan(cursor, firsts);
     }
 
     public void forEach(Consumer<Entry> visitor) {

@@ -133,15 +133,22 @@ public final class RdbReader {
         return (int) length;
     }
 
-    /** The value in {@code bytes[from..to)}, which begins with its type; null if it can't be borrowed. */
-    public static @Nullable BorrowedString borrowString(byte[] bytes, int from, int to) {
+    /**
+     * Lets {@code string} borrow the value in {@code bytes[from..to)}, which begins with its type. Returns false if the
+     * value is not such a string.
+     */
+    public static boolean borrowString(byte[] bytes, int from, int to, BorrowedString string) {
         if (to - from < 3 || bytes[from] != TYPE_STRING || bytes[from + 1] < 0) { // a length of 6 or 14 bits
-            return null;
+            return false;
         }
         int first = bytes[from + 1];
         int start = from + (first < LENGTH_14_BITS ? 2 : 3);
         int length = first < LENGTH_14_BITS ? first : (first - LENGTH_14_BITS) << 8 | bytes[from + 2] & 0xff;
-        return length == to - start && BorrowedString.allows(length) ? new BorrowedString(bytes, start, length) : null;
+        boolean qualifies = length == to - start && BorrowedString.allows(length);
+        if (qualifies) {
+            string.borrow(bytes, start, length);
+        }
+        return qualifies;
     }
 
     /** Returns the index of the next byte in the array. */

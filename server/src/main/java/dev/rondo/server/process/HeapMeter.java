@@ -73,6 +73,21 @@ public final class HeapMeter implements AutoCloseable {
         softLimit = new SoftHeapLimit();
     }
 
+    /**
+     * Creates objects that different threads will write all the time, and gives them lasting places in the heap. Does
+     * nothing unless {@link #steerHeap} was called.
+     *
+     * <p>Under load, Shenandoah lets the thread that uses an object move it. The counters of an event loop would then
+     * land between objects that all loops read, in the same cache lines. A collection without load keeps the order of
+     * allocation. It leaves full regions, and later collections don't move those.
+     */
+    public void settle(Runnable create) {
+        if (softLimit != null) {
+            create.run();
+            System.gc();
+        }
+    }
+
     private void collected(Notification notification) {
         if (!notification.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
             return;

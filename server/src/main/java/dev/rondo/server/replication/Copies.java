@@ -2,7 +2,7 @@ package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.keyspace.Prefetcher;
+import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.Tombstones;
 import dev.rondo.server.replication.stream.PeerStream;
@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies slots to the peers that requested them, chunk by chunk. Slots with writes that wait for a copy go first. After
- * each chunk, a slot moves to the end of its peer's queue, so that a large slot does not delay the others. Confined to
- * the sync thread, except where noted.
+ * Copies slots to the peers that requested them, chunk by chunk, in the order that each peer's {@link CopyQueue} gives.
+ * Confined to the sync thread, except where noted.
  */
 final class Copies {
     private static final Logger log = LoggerFactory.getLogger(Copies.class);
@@ -44,12 +43,14 @@ final class Copies {
     private final Predicate<PeerStream> mustCatchUp;
     private final RecordWriter record = new RecordWriter();
     private final RecordWriter scratch = new RecordWriter();
-    private final Prefetcher prefetcher = new Prefetcher();
+    private final ScanPrefetcher prefetcher = new ScanPrefetcher();
     private final Map<PeerStream, CopyQueue> byPeer = new LinkedHashMap<>();
     /** The slots with writes that wait for a copy. Any thread may add to this set. */
     private final Set<Slot> awaited = ConcurrentHashMap.newKeySet();
 
     private volatile int size;
+    private volatile boolean isRefilling;
+    private volatile long refillingSinceNs;
     private volatile CopyRate bytesPerSecond = () -> 0;
     /** Bytes sent beyond what the rate has allowed so far. While this is positive, nothing is sent. */
     private double owedBytes;
@@ -103,14 +104,18 @@ final class Copies {
         return owedBytes > 0;
     }
 
-    /** Queues a request. It replaces an older request from the same peer for the same slot. */
-    void add(Slot slot, PeerStream stream, SyncRequest request) {
+    /**
+     * Queues a request. It replaces an older request from the same peer for the same slot.
+     *
+     * @param isRefill whether the slot lacks replicas
+     */
+    void add(Slot slot, PeerStream stream, SyncRequest request, boolean isRefill) {
         CopyQueue queue = byPeer.computeIfAbsent(stream, s -> new CopyQueue());
         Copy old = queue.remove(slot);
         if (old != null) {
             old.drop();
         }
-        queue.put(new Copy(slot, stream, request, settings.nanoTime().getAsLong()), awaited.contains(slot));
+        queue.add(new Copy(slot, stream, request, isRefill, settings.nanoTime().getAsLong()), awaited.contains(slot));
         count();
     }
 
@@ -125,20 +130,28 @@ final class Copies {
 
     /** Moves a slot with waiting writes ahead of the slots without, if a peer has requested it. */
     void hurry(Slot slot) {
-        for (CopyQueue queue : byPeer.values()) {
-            Copy copy = queue.remove(slot);
-            if (copy != null) {
-                queue.put(copy, awaited.contains(slot));
-            }
+        if (awaited.contains(slot)) {
+            byPeer.values().forEach(queue -> queue.hurry(slot));
         }
     }
 
     private void count() {
         int sum = 0;
+        boolean hasRefills = false;
         for (CopyQueue queue : byPeer.values()) {
             sum += queue.size();
+            hasRefills |= queue.hasRefills();
         }
         size = sum;
+        if (hasRefills && !isRefilling) {
+            refillingSinceNs = settings.nanoTime().getAsLong();
+        }
+        isRefilling = hasRefills;
+    }
+
+    /** For how long there have been copies of slots that lack replicas; negative if there are none. Any thread. */
+    long refillLastsNs() {
+        return isRefilling ? Math.max(0, settings.nanoTime().getAsLong() - refillingSinceNs) : -1;
     }
 
     /** The number of copies that are queued or under way. */
@@ -172,16 +185,14 @@ final class Copies {
 
     /** Sends the next part of the first copy that waits neither for the slot table nor for the end of a script. */
     private boolean step(CopyQueue queue) {
-        Copy copy = queue.firstDue(settings.nanoTime().getAsLong());
+        Copy copy = queue.pollDue(settings.nanoTime().getAsLong());
         if (copy == null) {
             return false;
         }
-        boolean over = isOver(copy);
-        queue.remove(copy.slot);
-        if (over) {
+        if (isOver(copy)) {
             copy.drop();
         } else {
-            queue.put(copy, awaited.contains(copy.slot)); // to the end of the queue
+            queue.addAgain(copy, awaited.contains(copy.slot));
         }
         return true;
     }
@@ -291,6 +302,8 @@ final class Copies {
         record.number(epoch).number(slot.sequence()).number(slot.lastVersion());
         if (!equal && copy.buckets != null) {
             record.bytes(copy.buckets.toByteArray());
+        } else if (!equal) {
+            record.number(slot.size());
         }
         long begin = append(copy.stream, record);
         Feeds.Feed feed = feeds.start(slot.index(), copy.stream, !equal, begin);
@@ -399,8 +412,8 @@ final class Copies {
         int steps = 0;
         Consumer<Entry> write = entry -> KeyState.write(record, entry);
         do {
-            if (steps++ % Prefetcher.MAX_KEYS == 0) {
-                prefetcher.fetchScan(slot, cursor);
+            if (steps++ % ScanPrefetcher.STEPS == 0) {
+                prefetcher.fetch(slot, cursor);
             }
             cursor = slot.scan(cursor, write);
         } while (cursor != 0 && record.size() < settings.chunkBytes());

@@ -13,6 +13,9 @@ final class Copy {
     final Slot slot;
     final PeerStream stream;
     final SyncRequest request;
+    /** Whether the slot lacked replicas when the copy was requested. Other copies only balance the load. */
+    final boolean isRefill;
+
     private final long askedAtNs;
     long cursor;
     long tombstone;
@@ -25,10 +28,11 @@ final class Copy {
 
     Feeds.@Nullable Feed feed; // null until the copy has begun
 
-    Copy(Slot slot, PeerStream stream, SyncRequest request, long askedAtNs) {
+    Copy(Slot slot, PeerStream stream, SyncRequest request, boolean isRefill, long askedAtNs) {
         this.slot = slot;
         this.stream = stream;
         this.request = request;
+        this.isRefill = isRefill;
         this.askedAtNs = askedAtNs;
     }
 

@@ -182,6 +182,7 @@ final class CopyIntake {
                 slot.clear();
                 beginCopy(from, state, term(from, record.number()), record.number(), record.number());
                 journal.cleared(slot);
+                slot.expect(record.number());
             }
             case SYNC_CHANGES -> {
                 return changes(from, state, record);
@@ -241,8 +242,9 @@ final class CopyIntake {
     /** Applies the states in the rest of a record. The journal is still to be told. */
     private static ReplacedKeys takeStates(RecordReader record, Consumer<KeyState> take) {
         ReplacedKeys replaced = new ReplacedKeys();
+        KeyState state = new KeyState();
         while (record.hasMore()) {
-            KeyState state = KeyState.read(record);
+            state.readNext(record);
             take.accept(state);
             replaced.add(state);
         }

@@ -6,67 +6,116 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies that one peer has requested. Slots with writes that wait for a copy come first. Confined to the sync
- * thread.
+ * The copies that one peer has requested. Slots with writes that wait for a copy come first. Of the others, a few take
+ * turns, so that a large slot does not hold up the rest. If all took turns, none would be complete before the end, and
+ * the peer would give up copies that seem to have stopped. Confined to the sync thread.
  */
 final class CopyQueue {
-    /** A queue of up to this length is searched at every call. */
+    /** Maximum number of copies that take turns. */
+    static final int MAX_ACTIVE = 16;
+
+    /** A line of up to this length is searched at every call. */
     private static final int SHORT = 256;
-    /** A search that finds nothing in a longer queue causes a pause of this time for each queued copy. */
+    /** A search that finds nothing in a longer line causes a pause of this time for each of its copies. */
     private static final long PAUSE_PER_COPY_NS = 2_000;
 
-    private final Map<Slot, Copy> awaited = new LinkedHashMap<>();
-    private final Map<Slot, Copy> others = new LinkedHashMap<>();
-    private boolean isPaused;
-    private long pausedUntilNs;
+    private final Line awaited = new Line();
+    private final Line active = new Line();
+    private final Line waiting = new Line();
+    private int refills;
 
-    /** Adds a copy behind the awaited ones, or behind the others. */
-    void put(Copy copy, boolean isAwaited) {
-        isPaused = false;
-        (isAwaited ? awaited : others).put(copy.slot, copy);
+    /** Adds a new copy behind the awaited ones, or behind all. */
+    void add(Copy copy, boolean isAwaited) {
+        (isAwaited ? awaited : waiting).add(copy);
+    }
+
+    /** Adds a copy that has had its turn. */
+    void addAgain(Copy copy, boolean isAwaited) {
+        (isAwaited ? awaited : active).add(copy);
     }
 
     @Nullable Copy remove(Slot slot) {
-        Copy copy = awaited.remove(slot);
-        return copy == null ? others.remove(slot) : copy;
+        Copy copy = active.remove(slot);
+        copy = copy == null ? awaited.remove(slot) : copy;
+        return copy == null ? waiting.remove(slot) : copy;
+    }
+
+    /** Moves the slot's copy behind the awaited ones, if there is such a copy. */
+    void hurry(Slot slot) {
+        Copy copy = remove(slot);
+        if (copy != null) {
+            awaited.add(copy);
+        }
     }
 
     int size() {
-        return awaited.size() + others.size();
+        return awaited.copies.size() + active.copies.size() + waiting.copies.size();
+    }
+
+    /** Whether any copy is a {@linkplain Copy#isRefill refill}. */
+    boolean hasRefills() {
+        return refills > 0;
     }
 
     /**
-     * The first copy that {@linkplain Copy#isDue is due}; null if there is none. Thousands of requests can wait for a
-     * slot table. So a long search that finds nothing starts a pause of some milliseconds. The result is null until the
-     * pause ends or a copy is added.
+     * Removes and returns the next copy that {@linkplain Copy#isDue is due}; null if there is none. Thousands of
+     * requests can wait for a slot table. So a long search that finds nothing starts a pause of some milliseconds.
+     * Until the pause ends or a copy is added, those requests count as not due.
      */
-    @Nullable Copy firstDue(long nowNs) {
-        if (isPaused && nowNs - pausedUntilNs < 0) {
-            return null;
+    @Nullable Copy pollDue(long nowNs) {
+        Copy first = awaited.pollDue(nowNs);
+        if (first != null) {
+            return first;
         }
-        Copy copy = firstDue(awaited, nowNs);
-        copy = copy == null ? firstDue(others, nowNs) : copy;
-        isPaused = copy == null && size() > SHORT;
-        pausedUntilNs = nowNs + size() * PAUSE_PER_COPY_NS;
-        return copy;
-    }
-
-    /** Moves those that are not due to the end. Otherwise each call would pass over all of them again. */
-    private static @Nullable Copy firstDue(Map<Slot, Copy> copies, long nowNs) {
-        for (int left = copies.size(); left > 0; left--) {
-            Copy copy = copies.values().iterator().next();
-            if (copy.isDue(nowNs)) {
-                return copy;
-            }
-            copies.remove(copy.slot);
-            copies.put(copy.slot, copy);
+        Copy admitted = active.copies.size() < MAX_ACTIVE ? waiting.pollDue(nowNs) : null;
+        if (admitted != null) {
+            active.add(admitted);
         }
-        return null;
+        Copy next = active.pollDue(nowNs);
+        return next == null ? waiting.pollDue(nowNs) : next; // scripts may occupy all active slots
     }
 
     /** Gives up all copies. */
     void dropAll() {
-        awaited.values().forEach(Copy::drop);
-        others.values().forEach(Copy::drop);
+        awaited.copies.values().forEach(Copy::drop);
+        active.copies.values().forEach(Copy::drop);
+        waiting.copies.values().forEach(Copy::drop);
+    }
+
+    /** Copies in the order of their arrival. */
+    private final class Line {
+        private final Map<Slot, Copy> copies = new LinkedHashMap<>();
+        private boolean isPaused;
+        private long pausedUntilNs;
+
+        void add(Copy copy) {
+            isPaused = false;
+            copies.put(copy.slot, copy);
+            refills += copy.isRefill ? 1 : 0;
+        }
+
+        @Nullable Copy remove(Slot slot) {
+            Copy copy = copies.remove(slot);
+            refills -= copy != null && copy.isRefill ? 1 : 0;
+            return copy;
+        }
+
+        /** Moves those that are not due to the end. Otherwise each call would pass over all of them again. */
+        @Nullable Copy pollDue(long nowNs) {
+            if (isPaused && nowNs - pausedUntilNs < 0) {
+                return null;
+            }
+            for (int left = copies.size(); left > 0; left--) {
+                Copy copy = copies.values().iterator().next();
+                remove(copy.slot);
+                if (copy.isDue(nowNs)) {
+                    return copy;
+                }
+                add(copy);
+            }
+            isPaused = copies.size() > SHORT;
+            pausedUntilNs = nowNs + copies.size() * PAUSE_PER_COPY_NS;
+            return null;
+        }
     }
 }

@@ -7,4 +7,9 @@ import java.util.function.LongSupplier;
 public interface CopyRate extends LongSupplier {
     /** Called after the copying thread has slept for {@code tookNs} instead of {@code wantedNs}. */
     default void slept(long wantedNs, long tookNs) {}
+
+    /** Whether clients leave the node alone at present, so that copies and handovers can't delay anybody. */
+    default boolean hasNoClients() {
+        return false;
+    }
 }

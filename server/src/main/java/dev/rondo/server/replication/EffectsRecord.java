@@ -42,19 +42,17 @@ final class EffectsRecord {
         return command;
     }
 
-    /**
-     * Loads the first key of each record of effects into the processor's caches. Consumes the readers, and
-     * ignores records of other kinds.
-     */
-    static void prefetch(List<RecordReader> records, Prefetcher prefetcher, SlotStates states) {
+    /** Loads the first key of each record of effects into the processor's caches. Ignores records of other kinds. */
+    static void prefetch(List<SlotRecord> records, Prefetcher prefetcher, SlotStates states) {
         if (records.size() < Prefetcher.MIN_KEYS) {
             return;
         }
         prefetcher.clear();
         try {
-            for (RecordReader record : records) {
+            for (int i = 0; i < records.size(); i++) {
+                SlotRecord record = records.get(i);
                 if (record.kind() == RecordKind.EFFECTS) {
-                    addFirstKey(record, prefetcher);
+                    addFirstKey(record.slot(), record.fields().duplicate(), prefetcher);
                 }
             }
         } catch (IllegalArgumentException e) {
@@ -64,8 +62,7 @@ final class EffectsRecord {
         prefetcher.fetch(states.keyspace());
     }
 
-    private static void addFirstKey(RecordReader record, Prefetcher prefetcher) {
-        int slot = record.slot();
+    private static void addFirstKey(int slot, RecordReader record, Prefetcher prefetcher) {
         for (int i = 0; i < NUMBERS_BEFORE_COMMAND; i++) {
             record.number();
         }

@@ -10,11 +10,14 @@ import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.replication.stream.Streams;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * Hands slots over to the new primaries that the slot table names:
  *
  * <ol>
- *   <li>The new primary catches up until its backlog is small, so that clients wait only for a short time.
+ *   <li>The new primary catches up until its backlog is small, so that clients wait only for a short time. If there are
+ *       no clients, any backlog will do.
  *   <li>The slot is parked, and the new primary is asked to take it. The question is repeated until there is an answer.
  *   <li>The new primary continues the sequence of effects after the old primary's last one.
  * </ol>
@@ -77,6 +81,8 @@ final class Handovers {
     private final Map<Slot, Ready> ready = new LinkedHashMap<>();
     private final Map<PeerStream, Integer> readyByPeer = new HashMap<>();
     private final Map<Slot, Asked> asked = new LinkedHashMap<>();
+    private final List<PeerStream> askedOver = new ArrayList<>(); // in this step
+    private volatile BooleanSupplier hasNoClients = () -> false;
     private long lastNumber;
     private volatile int size;
     final LongAdder handedOver = new LongAdder();
@@ -98,6 +104,11 @@ final class Handovers {
         this.takeovers = takeovers;
         this.listener = listener;
         this.table = table;
+    }
+
+    /** Makes handovers wait for no backlog while the condition holds. Any thread. */
+    void hurryWhile(BooleanSupplier nobodyWouldWait) {
+        hasNoClients = nobodyWouldWait;
     }
 
     /** The number of slots that are about to be handed over, or parked. */
@@ -136,7 +147,7 @@ final class Handovers {
      * stream.
      */
     boolean isWaitedFor(PeerStream stream) {
-        return readyByPeer.getOrDefault(stream, 0) >= settings.maxParked();
+        return readyByPeer.getOrDefault(stream, 0) >= settings.maxParked() && !hasNoClients.getAsBoolean();
     }
 
     private boolean follows(Slot slot, PeerStream stream) {
@@ -145,6 +156,9 @@ final class Handovers {
     }
 
     boolean step() {
+        if (size == 0) {
+            return false;
+        }
         boolean progress = false;
         Iterator<Map.Entry<Slot, Ready>> each = ready.entrySet().iterator();
         while (each.hasNext() && asked.size() < settings.maxParked()) {
@@ -159,6 +173,8 @@ final class Handovers {
         }
         readyByPeer.keySet().forEach(PeerStream::wantAnswer); // only an answer shows that a peer has caught up
         askAgain();
+        askedOver.forEach(PeerStream::hurry); // only now, so that the questions share a message
+        askedOver.clear();
         size = ready.size() + asked.size();
         return progress;
     }
@@ -167,6 +183,7 @@ final class Handovers {
         PeerStream stream = next.stream;
         return stream.acknowledged() >= next.offset
                 && (stream.backlog() <= settings.handoverBacklogBytes()
+                        || hasNoClients.getAsBoolean()
                         || settings.nanoTime().getAsLong() - next.sinceNs > PATIENCE_NS);
     }
 
@@ -221,7 +238,9 @@ final class Handovers {
                 .number(question.epoch);
         record.end();
         question.stream.append(record);
-        question.stream.hurry();
+        if (!askedOver.contains(question.stream)) {
+            askedOver.add(question.stream);
+        }
         question.askedAtNs = settings.nanoTime().getAsLong();
     }
 

@@ -2,7 +2,6 @@ package dev.rondo.server.replication;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.replication.stream.Messages;
@@ -11,6 +10,8 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.StreamReader;
 import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Called on the bus's threads, one message at a time for each sender, except where noted.
  */
-final class Inbound {
+final class Inbound implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Inbound.class);
     /** Maximum size of a record's kind and slot. */
     private static final int HEAD_BYTES = 4;
@@ -37,6 +38,7 @@ final class Inbound {
     private final Bus bus;
     private final CopyIntake copies;
     private final WaitingRecords waiting;
+    private final ApplyThreads threads;
     private final MergeIntake merges;
     private final Takeovers takeovers;
     private final SlotSync sync;
@@ -61,6 +63,7 @@ final class Inbound {
         this.bus = bus;
         this.copies = copies;
         this.waiting = new WaitingRecords(settings, states, copies, this::acknowledgeSoon);
+        this.threads = new ApplyThreads(settings.applyThreads(), states, this::apply);
         this.merges = merges;
         this.takeovers = takeovers;
         this.sync = sync;
@@ -71,7 +74,7 @@ final class Inbound {
     /** Handles a STREAM message. */
     void received(NodeId from, byte[] message, int offset, int length) {
         long streamId = Messages.streamId(message, offset);
-        StreamReader reader = readers.computeIfAbsent(from, id -> newReader());
+        StreamReader reader = readers.computeIfAbsent(from, id -> new StreamReader());
         if (reader.isRefused(streamId)) {
             send(from, Messages.streamRefused(streamId)); // the first refusal may be lost
             return;
@@ -92,23 +95,21 @@ final class Inbound {
             return;
         }
         int header = PeerStream.HEADER_BYTES;
+        Delivery delivery = new Delivery(from, reader);
         try {
             waiting.endLongWaits(reader);
-            reader.read(at, message, offset + header, length - header, record -> apply(from, reader, record));
+            reader.read(at, message, offset + header, length - header, delivery);
             noteHalf(from, reader.begun());
         } catch (RuntimeException | Error e) {
             log.error("The stream from {} can't be applied; its slots will be copied anew", from.hex(), e);
             refuse(from, reader, streamId);
             return;
+        } finally {
+            takeovers.send(from, delivery.answers);
         }
         if (message[offset] == Messages.STREAM) {
             send(from, reader.acknowledgement());
         }
-    }
-
-    private StreamReader newReader() {
-        Prefetcher prefetcher = new Prefetcher();
-        return new StreamReader(records -> EffectsRecord.prefetch(records, prefetcher, states));
     }
 
     /** Notes that a part of a copy is arriving, if that is the kind of the incomplete record. */
@@ -187,30 +188,77 @@ final class Inbound {
         }
     }
 
-    private void apply(NodeId from, StreamReader reader, RecordReader record) {
-        RecordKind kind = record.kind();
-        switch (kind) {
-            case HELLO -> {}
-            case PUBLISH -> messages.published(record.bytes(), record.bytes());
-            case SHARD_PUBLISH -> messages.publishedToShard(record.slot(), record.bytes(), record.bytes());
-            case LIBRARY ->
-                messages.libraryChanged(new Replication.Library(record.bytes(), record.number(), record.bytes()));
-            case MISSED ->
-                listener.missed(
-                        new Identity(new NodeId(Ascii.string(record.bytes())), record.number()), record.number());
-            case SYNC_REQUEST -> sync.syncRequested(from, SyncRequest.readAll(record));
-            case HANDOVER -> reader.undrop(takeovers.handover(from, record));
-            case MERGE_ENTRIES -> merges.entries(from, record);
-            case MERGE_END -> merges.end(from, record);
-            default -> apply(states.of(record.slot()), new SlotRecord(from, reader, reader.recordEnd(), kind, record));
-        }
-    }
-
-    private void apply(SlotState state, SlotRecord record) {
-        locked(state, () -> {
+    private void apply(SlotRecord record) {
+        SlotState state = states.of(record.slot());
+        Slot slot = state.slot();
+        slot.lock();
+        try {
             if (!waiting.keeps(state, record)) {
                 copies.apply(state, record);
             }
-        });
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.close();
+    }
+
+    /**
+     * Handles the records of one message. Those for this node's copies are collected, and applied together. Any other
+     * record takes effect after all that came before it.
+     */
+    private final class Delivery implements StreamReader.Receiver {
+        private final NodeId from;
+        private final StreamReader reader;
+        private final Takeovers.Answers answers = new Takeovers.Answers();
+        private final List<SlotRecord> collected = new ArrayList<>();
+        private int collectedBytes;
+
+        Delivery(NodeId from, StreamReader reader) {
+            this.from = from;
+            this.reader = reader;
+        }
+
+        @Override
+        public void accept(RecordReader record) {
+            RecordKind kind = record.kind();
+            if (kind.isForCopy()) {
+                collectedBytes += record.remaining();
+                collected.add(new SlotRecord(from, reader, reader.recordEnd(), kind, record.slot(), record));
+            } else {
+                finish();
+                handle(kind, record);
+            }
+        }
+
+        @Override
+        public void finish() {
+            if (!collected.isEmpty()) {
+                threads.applyAll(collected, collectedBytes);
+                collected.clear();
+                collectedBytes = 0;
+            }
+        }
+
+        private void handle(RecordKind kind, RecordReader record) {
+            switch (kind) {
+                case HELLO -> {}
+                case PUBLISH -> messages.published(record.bytes(), record.bytes());
+                case SHARD_PUBLISH -> messages.publishedToShard(record.slot(), record.bytes(), record.bytes());
+                case LIBRARY ->
+                    messages.libraryChanged(new Replication.Library(record.bytes(), record.number(), record.bytes()));
+                case MISSED ->
+                    listener.missed(
+                            new Identity(new NodeId(Ascii.string(record.bytes())), record.number()), record.number());
+                case SYNC_REQUEST -> sync.syncRequested(from, SyncRequest.readAll(record));
+                case HANDOVER -> reader.undrop(takeovers.handover(from, record, answers));
+                case MERGE_ENTRIES -> merges.entries(from, record);
+                case MERGE_END -> merges.end(from, record);
+                default -> throw new IllegalArgumentException("unexpected record " + kind);
+            }
+        }
     }
 }

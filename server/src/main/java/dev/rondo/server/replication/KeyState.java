@@ -2,6 +2,7 @@ package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.RdbReader;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.type.BorrowedString;
@@ -17,17 +18,21 @@ import org.jspecify.annotations.Nullable;
  *   <li>a flush: all keys are gone that were written before a version
  * </ul>
  *
- * <p>A state that was read is valid only as long as its record, because its value can be a {@link BorrowedString}.
- *
- * @param expireAtMs Unix time in milliseconds, or {@link Entry#NO_EXPIRY}
- * @param value null if the key does not exist
- * @param isFlush whether this is a flush, which has no key
+ * <p>A state is valid only as long as its record, because its value can be a {@link BorrowedString}. One object can
+ * read many states, one after the other. So a node that receives millions of keys makes little garbage.
  */
-record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object value, boolean isFlush) {
+final class KeyState implements RecordReader.InPlace {
     private static final byte ABSENT = 0;
     private static final byte PRESENT = 1;
     private static final byte FLUSHED = 2;
     private static final byte[] EVERY_KEY = {};
+
+    private final BorrowedString borrowed = new BorrowedString();
+    private byte[] key = EVERY_KEY;
+    private long version;
+    private long expireAtMs; // Unix time in milliseconds, or Entry.NO_EXPIRY
+    private @Nullable Object value; // null if the key does not exist
+    private boolean isFlush;
 
     static void write(RecordWriter record, Entry entry) {
         byte[] array = entry.array();
@@ -50,17 +55,38 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
     }
 
     static KeyState read(RecordReader record) {
+        KeyState state = new KeyState();
+        state.readNext(record);
+        return state;
+    }
+
+    /** Replaces this state by the next one in the record. */
+    void readNext(RecordReader record) {
         byte form = record.next();
-        if (form == FLUSHED) {
-            return new KeyState(EVERY_KEY, record.number(), Entry.NO_EXPIRY, null, true);
-        }
-        byte[] key = record.bytes();
-        long version = record.number();
-        if (form != PRESENT) {
-            return new KeyState(key, version, Entry.NO_EXPIRY, null, false);
-        }
-        long expireAtMs = record.number() - 1;
-        return new KeyState(key, version, expireAtMs, record.value(), false);
+        isFlush = form == FLUSHED;
+        key = isFlush ? EVERY_KEY : record.bytes();
+        version = record.number();
+        expireAtMs = form == PRESENT ? record.number() - 1 : Entry.NO_EXPIRY;
+        value = form == PRESENT ? record.value(this) : null;
+    }
+
+    @Override
+    public @Nullable Object value(byte[] bytes, int from, int to) {
+        return RdbReader.borrowString(bytes, from, to, borrowed) ? borrowed : null;
+    }
+
+    /** The key, in an array that the next state does not use. */
+    byte[] key() {
+        return key;
+    }
+
+    long version() {
+        return version;
+    }
+
+    /** Whether this is a flush, which has no key. */
+    boolean isFlush() {
+        return isFlush;
     }
 
     /**

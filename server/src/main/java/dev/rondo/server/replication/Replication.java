@@ -218,9 +218,12 @@ public final class Replication implements SlotHistory, AutoCloseable {
                     stream.refuse();
                 }
             }
-            case Messages.HANDOVER_ANSWER -> sync.answered(from, id, Messages.offset(message, offset) == 1);
+            case Messages.HANDOVER_ANSWER -> sync.answered(from, Messages.handoverAnswers(message, offset, length));
             case Messages.MERGE_ANSWER -> sync.mergeAnswered(id, Messages.offset(message, offset) == 1);
-            case Messages.SERVED -> listener.served(new Identity(from, incarnation), (int) id);
+            case Messages.SERVED -> {
+                Identity newOwner = new Identity(from, incarnation);
+                Messages.served(message, offset, length, slot -> listener.served(newOwner, slot));
+            }
             default -> throw new IllegalArgumentException("unknown message " + message[offset]);
         }
     }
@@ -380,6 +383,12 @@ public final class Replication implements SlotHistory, AutoCloseable {
     /** Limits the bytes per second that this node copies to other nodes; 0 = no limit. */
     public void limitCopies(CopyRate bytesPerSecond) {
         sync.copies.limit(bytesPerSecond);
+        sync.handovers.hurryWhile(bytesPerSecond::hasNoClients);
+    }
+
+    /** For how many nanoseconds this node has been copying slots that lack replicas; negative if it copies none. */
+    public long refillLastsNs() {
+        return sync.copies.refillLastsNs();
     }
 
     @Override
@@ -553,6 +562,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     @Override
     public void close() {
         sync.close();
+        inbound.close();
         streams.close();
     }
 }

@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
  *     longer. With more entries, more equal ones are copied along with one that differs.
  * @param maxParked maximum number of slots that wait for an answer from their new primaries. This limits the number of
  *     requests that wait with them.
+ * @param applyThreads maximum number of threads that apply the records of one message
  */
 public record ReplicationSettings(
         StreamSettings streams,
@@ -23,15 +24,16 @@ public record ReplicationSettings(
         long backlogBytes,
         long handoverBacklogBytes,
         int bucketEntries,
-        int maxParked) {
+        int maxParked,
+        int applyThreads) {
     /** The settings of a real node. */
     public static final ReplicationSettings DEFAULT =
-            new ReplicationSettings(StreamSettings.DEFAULT, Journal.NONE, 64 * 1024, 1 << 20, 64 * 1024, 8, 64);
+            new ReplicationSettings(StreamSettings.DEFAULT, Journal.NONE, 64 * 1024, 1 << 20, 64 * 1024, 8, 64, 1);
 
-    /** The same with another receiver of the changes. */
-    public ReplicationSettings withJournal(Journal other) {
+    /** The same with another receiver of the changes, and another number of threads. */
+    public ReplicationSettings with(Journal other, int threads) {
         return new ReplicationSettings(
-                streams, other, chunkBytes, backlogBytes, handoverBacklogBytes, bucketEntries, maxParked);
+                streams, other, chunkBytes, backlogBytes, handoverBacklogBytes, bucketEntries, maxParked, threads);
     }
 
     /** The clock for timeouts. */

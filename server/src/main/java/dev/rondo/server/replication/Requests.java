@@ -40,6 +40,10 @@ final class Requests {
 
     /** If a primary has sent no part of any copy for this time, the request counts as lost and may be repeated. */
     private static final long QUIET_NS = 3_000_000_000L;
+    /** A primary that has sent a part of any copy within this time is still working through its requests. */
+    private static final long BUSY_NS = 500_000_000;
+    /** Even a busy primary may have dropped a request. So it is repeated after this time. */
+    private static final long MAX_TURN_NS = 10_000_000_000L;
     /** Additional time for each bucket, because the primary must compute its own digest. */
     private static final long BUCKET_NS = 1_000_000;
     /** If the entries change during this many attempts to compute a digest, they are copied as a whole. */
@@ -129,11 +133,16 @@ final class Requests {
     /** Whether the primary may still answer an earlier request for the slot, so that no new one is needed. */
     boolean isPending(SlotState state, NodeId primary) {
         Request request = state.request;
-        if (request == null || request.isOver || !request.primary.equals(primary) || !request.hasCopy) {
+        if (request == null || request.isOver || !request.primary.equals(primary)) {
             return false;
         }
         long lastNs = Math.max(request.sentAtNs, heardAtNs.getOrDefault(primary, request.sentAtNs));
-        return !request.isSent || settings.nanoTime().getAsLong() - lastNs < request.patienceNs;
+        long nowNs = settings.nanoTime().getAsLong();
+        long quietNs = nowNs - lastNs;
+        if (!request.hasCopy) { // a repetition is cheap, unless thousands of requests wait for their turn
+            return lastNs != request.sentAtNs && quietNs < BUSY_NS && nowNs - request.sentAtNs < MAX_TURN_NS;
+        }
+        return !request.isSent || quietNs < request.patienceNs;
     }
 
     /**
@@ -148,6 +157,7 @@ final class Requests {
         request.sequence = slot.sequence();
         request.version = slot.lastVersion();
         request.term = state.term();
+        request.sentAtNs = settings.nanoTime().getAsLong();
         SyncRequest.Form form = state.nextForm;
         state.nextForm = null;
         if (slot.size() == 0) {
@@ -160,7 +170,6 @@ final class Requests {
             return null;
         }
         request.isSent = true;
-        request.sentAtNs = settings.nanoTime().getAsLong();
         return request.as(SyncRequest.Form.POSITION);
     }
 

@@ -12,9 +12,9 @@ import dev.rondo.server.replication.stream.StreamReader;
  * @param end the stream's offset after the record
  * @param fields what follows the kind and the slot
  */
-record SlotRecord(NodeId from, StreamReader reader, long end, RecordKind kind, RecordReader fields) {
+record SlotRecord(NodeId from, StreamReader reader, long end, RecordKind kind, int slot, RecordReader fields) {
     /** A copy that stays valid when the message is gone. */
     SlotRecord copy() {
-        return new SlotRecord(from, reader, end, kind, fields.copyRest());
+        return new SlotRecord(from, reader, end, kind, slot, fields.copyRest());
     }
 }

@@ -12,6 +12,7 @@ import dev.rondo.server.stats.Guard;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -49,6 +50,7 @@ final class SlotSync implements AutoCloseable {
     private final ReplicationSettings settings;
     private final Keyspace keyspace;
     private final NodeId self;
+    private final Feeds feeds;
     private final Streams streams;
     private final Requests requests;
     private final Supplier<SlotTable> table;
@@ -76,6 +78,7 @@ final class SlotSync implements AutoCloseable {
         this.settings = settings;
         this.keyspace = keyspace;
         this.self = self;
+        this.feeds = feeds;
         this.streams = streams;
         this.requests = requests;
         this.table = table;
@@ -110,9 +113,16 @@ final class SlotSync implements AutoCloseable {
             PeerStream stream = streams.to(from);
             if (stream != null) {
                 log.debug("{} asks for {} slots", from.hex(), requests.size());
-                requests.forEach(request -> copies.add(keyspace.slot(request.slot()), stream, request));
+                for (SyncRequest request : requests) {
+                    copies.add(keyspace.slot(request.slot()), stream, request, lacksReplicas(request.slot()));
+                }
             }
         });
+    }
+
+    /** Whether fewer peers have a complete copy than the table wants. The table alone does not show this. */
+    private boolean lacksReplicas(int slot) {
+        return 1 + feeds.complete(slot) < table.get().target(slot).size();
     }
 
     /** Copies the (locked) slot before the others, because writes to it wait for a copy. */
@@ -134,9 +144,9 @@ final class SlotSync implements AutoCloseable {
         return inventory.result();
     }
 
-    /** Handles the answer to a handover. */
-    void answered(NodeId from, long number, boolean taken) {
-        submit(() -> handovers.answered(from, number, taken));
+    /** Handles the answers to handovers: whether each slot was taken, by the number of its handover. */
+    void answered(NodeId from, Map<Long, Boolean> answers) {
+        submit(() -> answers.forEach((number, taken) -> handovers.answered(from, number, taken)));
     }
 
     /** Handles the answer to the end of a slot's entries. */

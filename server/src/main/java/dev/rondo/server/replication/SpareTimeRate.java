@@ -70,6 +70,11 @@ public final class SpareTimeRate implements CopyRate {
     }
 
     @Override
+    public boolean hasNoClients() {
+        return hasNoClients.getAsBoolean();
+    }
+
+    @Override
     public void slept(long wantedNs, long tookNs) {
         if (tookNs < wantedNs || hasNoClients.getAsBoolean()) {
             return; // it was woken early, or delayed by the copies alone

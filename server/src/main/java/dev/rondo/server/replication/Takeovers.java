@@ -10,6 +10,10 @@ import dev.rondo.server.replication.stream.Messages;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.Streams;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -84,11 +88,17 @@ final class Takeovers {
         listener.holdingsChanged();
     }
 
+    /** The answers to the HANDOVER records in one message of an old primary. Confined to one thread. */
+    static final class Answers {
+        private final Map<Long, Boolean> byNumber = new LinkedHashMap<>();
+        private final List<Integer> newSlots = new ArrayList<>();
+    }
+
     /**
-     * Handles a HANDOVER record: this node should serve a slot. The old primary waits for the answer, and may ask
-     * twice. Returns the slot.
+     * Handles a HANDOVER record: this node should serve a slot. The old primary waits until the answer is {@linkplain
+     * #send sent}, and may ask twice. Returns the slot.
      */
-    int handover(NodeId from, RecordReader record) {
+    int handover(NodeId from, RecordReader record, Answers answers) {
         SlotState state = states.of(record.slot());
         Slot slot = state.slot();
         long sequence = record.number();
@@ -114,20 +124,30 @@ final class Takeovers {
         } finally {
             slot.unlock();
         }
-        byte[] answer = Messages.handoverAnswer(number, wasTaken || isNews);
-        bus.sendUnordered(from, answer, answer.length);
+        answers.byNumber.putIfAbsent(number, wasTaken || isNews);
         if (isNews) {
-            tellOthers(from, slot);
+            answers.newSlots.add(slot.index());
         }
         return slot.index();
     }
 
+    /** Sends the answers, if there are any. One message for all is much cheaper than one for each slot. */
+    void send(NodeId oldOwner, Answers answers) {
+        if (!answers.byNumber.isEmpty()) {
+            byte[] message = Messages.handoverAnswers(answers.byNumber);
+            bus.sendUnordered(oldOwner, message, message.length);
+        }
+        if (!answers.newSlots.isEmpty()) {
+            tellOthers(oldOwner, answers.newSlots);
+        }
+    }
+
     /**
-     * Tells the other nodes that this node serves the slot. Clients ask any node for the slots, and the next table may
+     * Tells the other nodes that this node serves the slots. Clients ask any node for the slots, and the next table may
      * come half a second later.
      */
-    private void tellOthers(NodeId oldOwner, Slot slot) {
-        byte[] news = Messages.served(slot.index());
+    private void tellOthers(NodeId oldOwner, List<Integer> slots) {
+        byte[] news = Messages.served(slots);
         for (NodeId peer : streams.reachable()) {
             if (!peer.equals(oldOwner)) {
                 bus.sendUnordered(peer, news, news.length);

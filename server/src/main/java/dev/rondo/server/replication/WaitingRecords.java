@@ -72,7 +72,7 @@ final class WaitingRecords {
             state.waiting = waiting;
         }
         waiting.add(record.copy());
-        record.reader().await(slot, nanoTime.getAsLong());
+        record.reader().await(slot, record.end(), nanoTime.getAsLong());
         return true;
     }
 

@@ -1,7 +1,9 @@
 package dev.rondo.server.stats;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandStats {
     private final List<Shard> shards = new CopyOnWriteArrayList<>();
+    private final Map<Shard, Thread> borrowers = new HashMap<>(); // guarded by this
     private final int commands;
 
     /** Creates counters for commands that are numbered from 0 to {@code commands - 1}. */
@@ -29,6 +32,20 @@ public final class CommandStats {
         Shard shard = new Shard(commands, isEventLoop);
         shards.add(shard);
         return shard;
+    }
+
+    /**
+     * Returns a shard for the calling thread, which belongs to a pool. Such threads come and go. So the shard of a
+     * thread that has ended is used again.
+     */
+    public synchronized Shard borrowShard() {
+        Shard free = borrowers.entrySet().stream()
+                .filter(each -> !each.getValue().isAlive())
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElseGet(() -> newShard(false));
+        borrowers.put(free, Thread.currentThread());
+        return free;
     }
 
     /** The total time in which event loops ran commands. */

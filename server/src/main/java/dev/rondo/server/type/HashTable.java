@@ -59,6 +59,9 @@ public final class HashTable<N extends HashTable.Node<N>> {
      */
     private static final int MAX_HALF_FILLED_BUCKETS = 16;
 
+    /** A table whose expected nodes never come wastes no more than this many buckets. */
+    private static final int MAX_EXPECTED = 8192;
+
     private static final int BUCKETS_MOVED_PER_STEP = 4;
     /**
      * A table of up to this many buckets is resized at once. Otherwise it could keep two arrays for ever, and search
@@ -165,6 +168,14 @@ public final class HashTable<N extends HashTable.Node<N>> {
         }
         link(node);
         size++;
+    }
+
+    /** Gives an empty table room for this many nodes, but for at most {@link #MAX_EXPECTED}. */
+    public void expect(long nodes) {
+        if (size == 0 && nodes > MAX_HALF_FILLED_BUCKETS) {
+            clear();
+            startResize(2 * Integer.highestOneBit((int) Math.min(nodes, MAX_EXPECTED) - 1));
+        }
     }
 
     /** The number of nodes at which the table grows. */
@@ -294,16 +305,16 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
     /**
      * Fills an array with the first nodes that the next calls of {@link #scan} probably visit, one for each call. Empty
-     * buckets, and those after the end of the scan, give null.
+     * buckets give null. Returns the number of calls, which is less than the array's length at the end of the scan.
      */
-    public void glanceAtScan(long cursor, @Nullable N[] firsts) {
-        long next = cursor;
-        boolean isOver = size == 0;
-        for (int i = 0; i < firsts.length; i++) {
-            firsts[i] = isOver ? null : glance((int) next);
-            next = nextCursor(next, buckets.length - 1);
-            isOver |= next == 0;
+    public int glanceAtScan(long cursor, @Nullable N[] firsts) {
+        @Nullable N[] present = buckets;
+        int count = 0;
+        for (long next = cursor; count < firsts.length && size > 0 && (next != 0 || count == 0); count++) {
+            firsts[count] = present[(int) next & mask];
+            next = nextCursor(next, mask);
         }
+        return count;
     }
 
     private void visit(@Nullable N first, Consumer<N> visitor) {
@@ -316,8 +327,8 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
     /** Increments the masked bits of the cursor from the highest bit down. */
     private static long nextCursor(long cursor, int tableMask) {
-        long reversed = Long.reverse(cursor | ~(long) tableMask) + 1;
-        return Long.reverse(reversed);
+        int highestZero = Integer.highestOneBit(~(int) cursor & tableMask);
+        return highestZero == 0 ? 0 : cursor & highestZero - 1 | highestZero;
     }
 
     /** Visits all nodes. The visitor must not change the table. */

@@ -159,4 +159,43 @@ class CopyRateTest {
         assertTrue(commit.reconsider());
         assertEquals(ReplicaCondition.State.CONFIRMED, commit.state(0));
     }
+
+    /** The table names the new replica like any other one. Only the primary knows that it has no copy yet. */
+    @Test
+    void copiesOfSlotsThatLackReplicasAreUrgentUntilTheyAreDone() {
+        begin();
+        for (int slot = 0; slot < SLOTS; slot++) {
+            write(slot, "k", 2000);
+        }
+        assertTrue(oldOwner.replication.refillLastsNs() < 0);
+        oldOwner.replication.limitCopies(() -> BYTES_PER_SECOND);
+        publish(2, List.of(oldOwner.id(), taker.id()));
+        settle();
+        nowNs += 100 * MS;
+        assertEquals(100 * MS, oldOwner.replication.refillLastsNs());
+        for (int ms = 0; ms < 1000; ms++) {
+            settle();
+            nowNs += MS;
+        }
+        assertTrue(areCopiedFrom(0));
+        assertTrue(oldOwner.replication.refillLastsNs() < 0);
+    }
+
+    @Test
+    void largeSlotsBecomeCompleteOneAfterTheOtherAndNotAllAtTheEnd() {
+        begin();
+        for (int slot = 0; slot < SLOTS; slot++) {
+            for (int key = 0; key < 10; key++) {
+                write(slot, "k" + key, 500);
+            }
+        }
+        oldOwner.replication.limitCopies(() -> BYTES_PER_SECOND);
+        publish(2, List.of(oldOwner.id(), taker.id()));
+        for (int ms = 0; ms < SLOTS * 5 / 2; ms++) { // half of the time
+            settle();
+            nowNs += MS;
+        }
+        int complete = taker.holdings().inSync().cardinality();
+        assertTrue(complete > SLOTS / 3, complete + " slots are complete");
+    }
 }

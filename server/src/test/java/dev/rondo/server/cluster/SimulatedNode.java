@@ -99,7 +99,8 @@ final class SimulatedNode {
                 200 + random.nextInt(600),
                 50 + random.nextInt(MAX_HANDOVER_BACKLOG_BYTES - 50),
                 1 + random.nextInt(3),
-                1 + random.nextInt(3));
+                1 + random.nextInt(3),
+                1);
         replication = new Replication(
                 settings,
                 keyspace,

@@ -38,29 +38,21 @@ class UrgencyTest {
         assertFalse(isUrgent(List.of(one.id(), two.id()), List.of(three.id(), one.id())));
     }
 
-    @Test
-    void aCopyThatIsMissingIs() {
-        assertTrue(isUrgent(List.of(one.id()), List.of(one.id(), three.id())));
+    private boolean isUrgentWhileTwoLeaves(List<NodeId> owners) {
+        urgency.tableChanged(table(List.of(one, two.withWeight(0), three), owners, List.of(one.id(), three.id())));
+        return urgency.lastsNs() >= 0;
     }
 
     @Test
-    void whatIsOfOneThatLeavesIs() {
-        Member leaving = two.withWeight(0);
-        urgency.tableChanged(
-                table(List.of(one, leaving, three), List.of(one.id(), two.id()), List.of(one.id(), three.id())));
-        assertTrue(urgency.lastsNs() >= 0);
-    }
-
-    @Test
-    void itLastsFromTheFirstTableThatWantsSomethingUrgentUntilOneDoesNot() {
-        List<NodeId> wanted = List.of(one.id(), three.id());
-        assertTrue(isUrgent(List.of(one.id()), wanted));
+    void itLastsFromTheFirstTableThatMovesSlotsOfALeavingNodeUntilOneDoesNot() {
+        List<NodeId> moving = List.of(one.id(), three.id(), two.id());
+        assertTrue(isUrgentWhileTwoLeaves(moving));
         nowNs += 5;
-        assertTrue(isUrgent(List.of(one.id()), wanted));
+        assertTrue(isUrgentWhileTwoLeaves(moving));
         assertEquals(5, urgency.lastsNs());
-        assertFalse(isUrgent(wanted, wanted));
+        assertFalse(isUrgentWhileTwoLeaves(List.of(one.id(), three.id())));
         nowNs += 7;
-        assertTrue(isUrgent(List.of(one.id()), wanted));
+        assertTrue(isUrgentWhileTwoLeaves(moving));
         assertEquals(0, urgency.lastsNs(), "it begins anew");
     }
 }

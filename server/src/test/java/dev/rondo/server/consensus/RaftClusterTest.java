@@ -9,7 +9,6 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.Clock;
-import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
@@ -20,6 +19,7 @@ import dev.rondo.server.raft.store.PacketCodec;
 import dev.rondo.server.raft.store.WriteAheadLog;
 import dev.rondo.server.replication.EffectApplier;
 import dev.rondo.server.replication.Replication;
+import dev.rondo.server.replication.ReplicationSettings;
 import dev.rondo.server.replication.SlotState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,7 +73,7 @@ class RaftClusterTest {
                     @Override
                     public void publishedToShard(int slot, byte[] channel, byte[] message) {}
                 },
-                Journal.NONE,
+                ReplicationSettings.DEFAULT,
                 failures::add,
                 slot -> {});
     }

@@ -1,10 +1,13 @@
 package dev.rondo.server.replication;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Requests wait for the slot table that makes this node the primary. */
@@ -15,8 +18,8 @@ final class CopyQueueTest {
     private final CopyQueue queue = new CopyQueue();
 
     private Copy ask(int slot) {
-        Copy copy = new Copy(keyspace.slot(slot), null, null, 0);
-        queue.put(copy, false);
+        Copy copy = new Copy(keyspace.slot(slot), null, null, false, 0);
+        queue.add(copy, false);
         return copy;
     }
 
@@ -24,9 +27,9 @@ final class CopyQueueTest {
         for (int slot = 1; slot < slots; slot++) {
             ask(slot);
         }
-        assertNull(queue.firstDue(0));
+        assertNull(queue.pollDue(0));
         Copy last = ask(0);
-        assertNull(queue.firstDue(0));
+        assertNull(queue.pollDue(0));
         return last;
     }
 
@@ -40,15 +43,15 @@ final class CopyQueueTest {
     void aShortQueueIsAlwaysSearched() {
         Copy copy = askFor(10);
         serve(copy.slot);
-        assertSame(copy, queue.firstDue(0));
+        assertSame(copy, queue.pollDue(0));
     }
 
     @Test
     void aLongQueueIsSearchedAgainAfterAPause() {
         Copy copy = askFor(5000);
         serve(copy.slot);
-        assertNull(queue.firstDue(MS));
-        assertSame(copy, queue.firstDue(20 * MS));
+        assertNull(queue.pollDue(MS));
+        assertSame(copy, queue.pollDue(20 * MS));
     }
 
     @Test
@@ -56,6 +59,31 @@ final class CopyQueueTest {
         askFor(5000);
         serve(keyspace.slot(6000));
         Copy copy = ask(6000);
-        assertSame(copy, queue.firstDue(0));
+        assertSame(copy, queue.pollDue(0));
+    }
+
+    @Test
+    void onlyAFewCopiesTakeTurnsHoweverManyWait() {
+        for (int slot = 0; slot < 1000; slot++) {
+            serve(ask(slot).slot);
+        }
+        Set<Copy> begun = new HashSet<>();
+        for (int turn = 0; turn < 1000; turn++) {
+            Copy copy = queue.pollDue(0);
+            begun.add(copy);
+            queue.addAgain(copy, false);
+        }
+        assertEquals(CopyQueue.MAX_ACTIVE, begun.size());
+        assertEquals(1000, queue.size());
+    }
+
+    @Test
+    void otherCopiesGoOnWhileNoActiveOneIsDue() {
+        for (int slot = 0; slot < CopyQueue.MAX_ACTIVE; slot++) {
+            queue.addAgain(new Copy(keyspace.slot(slot), null, null, false, 0), false);
+        }
+        Copy other = ask(100);
+        serve(other.slot);
+        assertSame(other, queue.pollDue(0));
     }
 }

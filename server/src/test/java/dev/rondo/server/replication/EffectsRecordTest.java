@@ -7,11 +7,10 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.replication.stream.RecordKind;
+import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.replication.stream.StreamReader;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.HashTable;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,32 +19,32 @@ final class EffectsRecordTest {
     private final Keyspace keyspace = new Keyspace(0);
 
     @Test
-    void theKeysOfEffectsArePrefetchedBeforeTheyAreApplied() {
+    void theKeysOfEffectsArePrefetchedAndTheRecordsStayUnread() {
         List<byte[]> keys = List.of(Ascii.bytes("a"), Ascii.bytes("b"), Ascii.bytes("c"));
-        ByteArrayOutputStream stream = new ByteArrayOutputStream();
-        RecordWriter record = new RecordWriter();
+        List<SlotRecord> records = new ArrayList<>();
         for (byte[] key : keys) {
             Effects effects = new Effects();
             effects.begin(keyspace.slotOf(key));
             effects.add(new byte[][] {Ascii.bytes("SET"), key, Ascii.bytes("value")});
+            RecordWriter record = new RecordWriter();
             EffectsRecord.write(record, effects, 1_800_000_000_000L);
-            stream.write(record.array(), 0, record.size());
-            record.begin(RecordKind.HELLO).end();
-            stream.write(record.array(), 0, record.size());
+            records.add(read(record));
+            records.add(read(new RecordWriter().begin(RecordKind.UNFOLLOW).number(1)));
         }
-        SlotStates states = new SlotStates(keyspace);
+        int unread = records.get(0).fields().remaining();
         Prefetcher prefetcher = new Prefetcher();
-        List<RecordKind> applied = new ArrayList<>();
 
-        new StreamReader(records -> EffectsRecord.prefetch(records, prefetcher, states))
-                .read(0, stream.toByteArray(), 0, stream.size(), each -> {
-                    for (int place = 0; place < keys.size(); place++) {
-                        assertEquals(KeySlot.of(keys.get(place)), prefetcher.slotAt(place));
-                        assertEquals(HashTable.hash(keys.get(place)), prefetcher.hashAt(place));
-                    }
-                    applied.add(each.kind());
-                });
+        EffectsRecord.prefetch(records, prefetcher, new SlotStates(keyspace));
 
-        assertEquals(2 * keys.size(), applied.size());
+        for (int place = 0; place < keys.size(); place++) {
+            assertEquals(KeySlot.of(keys.get(place)), prefetcher.slotAt(place));
+            assertEquals(HashTable.hash(keys.get(place)), prefetcher.hashAt(place));
+        }
+        assertEquals(unread, records.get(0).fields().remaining());
+    }
+
+    private static SlotRecord read(RecordWriter record) {
+        RecordReader fields = new RecordReader(record.array(), Integer.BYTES, record.size());
+        return new SlotRecord(null, null, 0, fields.kind(), fields.slot(), fields);
     }
 }

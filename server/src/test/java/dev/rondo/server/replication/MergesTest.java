@@ -91,6 +91,7 @@ class MergesTest {
             BACKLOG_BYTES,
             1 << 20,
             8,
+            1,
             1);
     private boolean opening = true;
     private final Streams streams = new Streams(settings.streams(), winner, 1, () -> 0, stream -> open(), stream -> {});

@@ -62,7 +62,7 @@ class TakeoversTest {
         @Override
         public boolean sendUnordered(NodeId to, byte[] message, int length) {
             if (message[0] == Messages.HANDOVER_ANSWER) {
-                answers.add(Messages.offset(message, 0) == 1);
+                answers.addAll(Messages.handoverAnswers(message, 0, length).values());
             }
             return true;
         }
@@ -122,7 +122,9 @@ class TakeoversTest {
         record.end();
         RecordReader reader = new RecordReader(record.array(), LENGTH_BYTES, record.size());
         assertEquals(RecordKind.HANDOVER, reader.kind());
-        takeovers.handover(from, reader);
+        Takeovers.Answers collected = new Takeovers.Answers();
+        takeovers.handover(from, reader, collected);
+        takeovers.send(from, collected);
     }
 
     /** The old owner waits for the answer, and the first one may be lost. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.type;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -49,6 +50,17 @@ class HashTableTest {
 
     private static byte[] bytes(int key) {
         return Ascii.bytes("key:" + key);
+    }
+
+    @Test
+    void aTableThatExpectsItsNodesDoesNotGrow() {
+        table.expect(5000);
+        for (int key = 0; key < 5000; key++) {
+            add(key);
+            assertFalse(table.isResizing(), "after key " + key);
+        }
+        table.expect(Long.MAX_VALUE);
+        assertNotNull(find(4999), "a table with nodes ignores what it is told");
     }
 
     @Property(tries = 200)

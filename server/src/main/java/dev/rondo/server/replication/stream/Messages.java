@@ -4,8 +4,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 
 /**
  * The messages between two nodes. {@link #STREAM} messages have a part of a stream and arrive in order. All other
@@ -16,13 +19,13 @@ public final class Messages {
     public static final byte ACKNOWLEDGE = 2;
     /** The receiver can't follow the stream with this id, which must start again. */
     public static final byte STREAM_REFUSED = 3;
-    /** The number of a handover, and 1 if the slot was taken. */
+    /** For each of one or more handovers: its number, and 1 if the slot was taken. */
     public static final byte HANDOVER_ANSWER = 4;
 
     /** The number of a merge, and 1 if all entries of one of its slots were taken. */
     public static final byte MERGE_ANSWER = 5;
 
-    /** The sender has taken this slot over and serves it now. */
+    /** One or more slots. The sender has taken them over and serves them now. */
     public static final byte SERVED = 6;
 
     /** Like {@link #STREAM}, but needs no acknowledgement: that of a later message covers it. */
@@ -30,7 +33,8 @@ public final class Messages {
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private static final int HEADER_BYTES = 1 + Long.BYTES + Long.BYTES;
+    private static final int PAIR_BYTES = Long.BYTES + Long.BYTES;
+    private static final int HEADER_BYTES = 1 + PAIR_BYTES;
     private static final int DROPPED_BYTES = Integer.BYTES + Long.BYTES;
 
     private Messages() {}
@@ -75,16 +79,39 @@ public final class Messages {
         return message(STREAM_REFUSED, streamId, 0);
     }
 
-    public static byte[] handoverAnswer(long number, boolean taken) {
-        return message(HANDOVER_ANSWER, number, taken ? 1 : 0);
+    /** Says for one or more handovers, by their numbers, whether the slot was taken. */
+    public static byte[] handoverAnswers(Map<Long, Boolean> answers) {
+        ByteBuffer message =
+                ByteBuffer.allocate(1 + answers.size() * PAIR_BYTES).put(HANDOVER_ANSWER);
+        answers.forEach((number, taken) -> message.putLong(number).putLong(taken ? 1 : 0));
+        return message.array();
+    }
+
+    /** Reads what {@link #handoverAnswers(Map)} has written. */
+    public static Map<Long, Boolean> handoverAnswers(byte[] message, int offset, int length) {
+        Map<Long, Boolean> answers = new LinkedHashMap<>();
+        for (int at = offset; at + PAIR_BYTES < offset + length; at += PAIR_BYTES) {
+            answers.put(streamId(message, at), offset(message, at) == 1);
+        }
+        return answers;
     }
 
     public static byte[] mergeAnswer(long number, boolean taken) {
         return message(MERGE_ANSWER, number, taken ? 1 : 0);
     }
 
-    public static byte[] served(int slot) {
-        return message(SERVED, slot, 0);
+    /** Names one or more slots that the sender serves now. */
+    public static byte[] served(List<Integer> slots) {
+        ByteBuffer message = ByteBuffer.allocate(1 + slots.size() * Long.BYTES).put(SERVED);
+        slots.forEach(message::putLong);
+        return message.array();
+    }
+
+    /** Passes on each slot that {@link #served(List)} has written. */
+    public static void served(byte[] message, int offset, int length, IntConsumer each) {
+        for (int at = offset; at + Long.BYTES < offset + length; at += Long.BYTES) {
+            each.accept((int) streamId(message, at));
+        }
     }
 
     private static byte[] message(byte kind, long first, long second) {

@@ -37,11 +37,8 @@ public final class PeerStream implements AutoCloseable {
     /** The peer is asked for its position after this time without a message or an acknowledgement. */
     private static final long PROBE_NS = 1_000_000_000;
 
-    /** A stream asks for an acknowledgement after at most this many full messages. */
-    private static final int MESSAGES_PER_ANSWER = 4;
-
     /** Maximum number of arrays that are kept for later messages. Copies fill about this many in one go. */
-    private static final int MAX_SPARE = 20;
+    private static final int MAX_SPARE = 6;
 
     private final long id;
     private final long limitBytes;
@@ -97,8 +94,7 @@ public final class PeerStream implements AutoCloseable {
         this.settings = settings;
         this.acknowledgedAtNs = settings.nanoTime().getAsLong();
         this.peer = peer;
-        this.answers =
-                new AnswerPolicy(MESSAGES_PER_ANSWER * (settings.messageBytes() - HEADER_BYTES), acknowledgedAtNs);
+        this.answers = new AnswerPolicy(settings.messageBytes() - HEADER_BYTES, acknowledgedAtNs);
         this.tail = new byte[settings.messageBytes()];
         this.id = id;
         this.limitBytes = limitBytes;

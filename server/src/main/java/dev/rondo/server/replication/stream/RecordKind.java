@@ -13,7 +13,10 @@ public enum RecordKind {
     STATES(2),
     /** Slots, each with a description of the replica's copy. Asks the primary for the rest. See {@code SyncRequest}. */
     SYNC_REQUEST(3),
-    /** Slot, epoch of the term, sequence, version. A whole copy follows, and the replica drops its old entries. */
+    /**
+     * Slot, epoch of the term, sequence, version, number of keys. A whole copy follows, and the replica drops its old
+     * entries.
+     */
     SYNC_BEGIN(4),
     /** Slot, states of keys. This is a part of the copy. */
     SYNC_ENTRIES(5),
@@ -80,6 +83,25 @@ public enum RecordKind {
 
     RecordKind(int code) {
         this.code = (byte) code;
+    }
+
+    /** Whether the record begins with a slot, and concerns nothing but the receiver's copy of it. */
+    public boolean isForCopy() {
+        return switch (this) {
+            case EFFECTS,
+                    STATES,
+                    SYNC_BEGIN,
+                    SYNC_ENTRIES,
+                    SYNC_END,
+                    CONTINUE,
+                    SYNC_DIFFERENCES,
+                    SYNC_CHANGES,
+                    SYNC_COMPARE,
+                    UNFOLLOW,
+                    CONFIRM -> true;
+            case SYNC_REQUEST, HANDOVER, HELLO, MERGE_ENTRIES, MERGE_END, PUBLISH, SHARD_PUBLISH, LIBRARY, MISSED ->
+                false;
+        };
     }
 
     /** Whether the receiver follows the sender's effects of the slot from this record on. */

@@ -2,7 +2,6 @@ package dev.rondo.server.replication.stream;
 
 import dev.rondo.server.persistence.RdbFormatException;
 import dev.rondo.server.persistence.RdbReader;
-import dev.rondo.server.type.BorrowedString;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -65,6 +64,11 @@ public final class RecordReader {
         return end - position;
     }
 
+    /** Another reader of the unread bytes, which does not move this one. */
+    public RecordReader duplicate() {
+        return new RecordReader(bytes, position, end);
+    }
+
     /** Copies the unread bytes to a reader that stays valid when the message is gone. */
     public RecordReader copyRest() {
         return new RecordReader(Arrays.copyOfRange(bytes, position, end), 0, remaining());
@@ -100,13 +104,17 @@ public final class RecordReader {
         return (int) length;
     }
 
-    /**
-     * Reads a value that {@link RecordWriter#value} wrote. A short string can be a {@link BorrowedString}, which is
-     * valid only as long as the record.
-     */
-    public Object value() {
+    /** Makes use of some values where they are, without decoding them. */
+    @FunctionalInterface
+    public interface InPlace {
+        /** The value in {@code bytes[from..to)}, which begins with its RDB type; null if it must be decoded. */
+        @Nullable Object value(byte[] bytes, int from, int to);
+    }
+
+    /** Reads a value that {@link RecordWriter#value} wrote. A value in place is valid only as long as the record. */
+    public Object value(InPlace inPlace) {
         int length = length();
-        BorrowedString string = RdbReader.borrowString(bytes, position, position + length);
+        Object string = inPlace.value(bytes, position, position + length);
         if (string == null) {
             return value(length);
         }

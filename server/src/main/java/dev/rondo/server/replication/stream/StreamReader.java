@@ -1,10 +1,7 @@
 package dev.rondo.server.replication.stream;
 
-import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -13,9 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reassembles the records of one sender's stream. Confined to the thread that delivers that sender's messages, except
- * for {@link #drop}, {@link #undrop}, {@link #applied} and {@link #acknowledgement}.
+ * for {@link #drop}, {@link #undrop}, {@link #await}, {@link #applied} and {@link #acknowledgement}.
  */
 public final class StreamReader {
+    /** Takes the records of one message. */
+    public interface Receiver extends Consumer<RecordReader> {
+        /**
+         * Called after the last record. The records are valid until this returns. Then they count as applied, and may
+         * be acknowledged.
+         */
+        default void finish() {}
+    }
+
     private static final int LENGTH_BYTES = 4;
     private static final byte[] NOTHING = {};
     /** An array of up to this size is used again for the next incomplete record. It has room for a chunk of a copy. */
@@ -41,19 +47,6 @@ public final class StreamReader {
     private final NavigableMap<Long, Waiting> waiting = new TreeMap<>(); // guarded by this
 
     private long recordEnd; // the stream's offset after the current record
-
-    private final Consumer<List<RecordReader>> preview;
-    private final List<RecordReader> upcoming = new ArrayList<>();
-
-    /** A reader without a preview. */
-    public StreamReader() {
-        this(records -> {});
-    }
-
-    /** @param preview sees groups of records shortly before they are passed on; it must not keep them */
-    public StreamReader(Consumer<List<RecordReader>> preview) {
-        this.preview = preview;
-    }
 
     /** Whether a message belongs to the stream that is being read. */
     public boolean isCurrent(long id) {
@@ -98,9 +91,9 @@ public final class StreamReader {
         dropped.remove(slot);
     }
 
-    /** Notes that the current record waits until no script reads its slot. */
-    public synchronized void await(Slot slot, long nowNs) {
-        waiting.put(recordEnd, new Waiting(slot, nowNs));
+    /** Notes that the record before the offset {@code end} waits until no script reads its slot. */
+    public synchronized void await(Slot slot, long end, long nowNs) {
+        waiting.put(end, new Waiting(slot, nowNs));
     }
 
     /** Notes that the record before the offset {@code end} waits no longer. */
@@ -141,12 +134,11 @@ public final class StreamReader {
     }
 
     /**
-     * Reads a message, and passes on each record that is complete. A record is valid only during that call. Skips bytes
-     * that were read before.
+     * Reads a message, and passes on each record that is complete. Skips bytes that were read before.
      *
      * @throws IllegalArgumentException if the bytes are not valid
      */
-    public void read(long at, byte[] bytes, int from, int length, Consumer<RecordReader> records) {
+    public void read(long at, byte[] bytes, int from, int length, Receiver records) {
         int known = (int) Math.min(length, offset - at);
         if (known < 0) {
             throw new IllegalArgumentException("stream offset " + at + " where " + offset + " was expected");
@@ -154,10 +146,11 @@ public final class StreamReader {
         readNext(bytes, from + known, length - known, records);
     }
 
-    private void readNext(byte[] bytes, int from, int length, Consumer<RecordReader> records) {
+    private void readNext(byte[] bytes, int from, int length, Receiver records) {
         int to = from + length;
         int at = pendingSize == 0 ? from : complete(bytes, from, to, records);
         int done = records(bytes, at, to, offset + at - from, records);
+        records.finish();
         keep(bytes, done, to - done);
         advance(length);
     }
@@ -199,11 +192,7 @@ public final class StreamReader {
 
     private int records(byte[] bytes, int from, int to, long begin, Consumer<RecordReader> records) {
         int at = from;
-        int previewed = from;
         while (to - at >= LENGTH_BYTES) {
-            if (at >= previewed) {
-                previewed = previewFrom(bytes, at, to);
-            }
             int length = length(bytes, at);
             if (length < 1) {
                 throw new IllegalArgumentException("record of " + length + " bytes");
@@ -215,25 +204,6 @@ public final class StreamReader {
             recordEnd = begin + at + length - from;
             records.accept(new RecordReader(bytes, at, at + length));
             at += length;
-        }
-        return at;
-    }
-
-    /** Shows the next complete records to {@link #preview}, and returns the position after them. */
-    private int previewFrom(byte[] bytes, int from, int to) {
-        int at = from;
-        while (to - at >= LENGTH_BYTES && upcoming.size() < Prefetcher.MAX_KEYS) {
-            int length = length(bytes, at);
-            if (length < 1 || to - at - LENGTH_BYTES < length) {
-                break;
-            }
-            at += LENGTH_BYTES + length;
-            upcoming.add(new RecordReader(bytes, at - length, at));
-        }
-        try {
-            preview.accept(upcoming);
-        } finally {
-            upcoming.clear();
         }
         return at;
     }

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
  * The limits and delays of the streams.
  *
  * @param nanoTime the clock for timeouts
- * @param messageBytes maximum size of a message on the bus, which reuses its arrays only for messages below 57 KB
+ * @param messageBytes maximum size of a message on the bus, which reuses its arrays only for messages below 225 KB
  * @param unacknowledgedBytes maximum number of bytes on their way to a peer
  * @param lingerNs how long a stream's sender collects records after a message, so that not every record wakes it
  */
@@ -14,5 +14,5 @@ public record StreamSettings(
         Loops loops, LongSupplier nanoTime, int messageBytes, long unacknowledgedBytes, long lingerNs) {
     /** The settings of a real node. */
     public static final StreamSettings DEFAULT =
-            new StreamSettings(new LoopThreads(), System::nanoTime, 56 * 1024, 8L << 20, 3_000_000);
+            new StreamSettings(new LoopThreads(), System::nanoTime, 224 * 1024, 8L << 20, 3_000_000);
 }

@@ -134,11 +134,8 @@ class PeerStreamTest {
 
         int before = peer.acknowledgements;
         stream.await(stream.append(record(new byte[6 * 4000])));
-        IntStream.range(0, 3).forEach(i -> sender.step());
-        assertEquals(before, peer.acknowledgements, "a copy waits, but more messages follow at once");
-        sender.step();
-        assertEquals(before + 1, peer.acknowledgements, "four full messages");
-        sender.step();
+        IntStream.range(0, 5).forEach(i -> sender.step());
+        assertEquals(before + 5, peer.acknowledgements, "each full message");
         sender.step();
         assertEquals(0, stream.backlog(), "the last message of the copy");
     }

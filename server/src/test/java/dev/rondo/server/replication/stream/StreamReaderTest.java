@@ -64,4 +64,23 @@ class StreamReaderTest {
         read(stream, 5, stream.length - 5);
         assertTrue(Arrays.equals(new byte[10], records.get(1)));
     }
+
+    @Test
+    void recordsAreAcknowledgedOnlyAfterTheReceiverHasFinished() {
+        byte[] stream = stream(List.of(new byte[10], new byte[10]));
+        reader.restart(1);
+        read(stream, 0, 5);
+        List<Long> acknowledged = new ArrayList<>();
+        reader.read(5, stream, 5, stream.length - 5, new StreamReader.Receiver() {
+            @Override
+            public void accept(RecordReader record) {}
+
+            @Override
+            public void finish() {
+                acknowledged.add(Messages.offset(reader.acknowledgement(), 0));
+            }
+        });
+        acknowledged.add(Messages.offset(reader.acknowledgement(), 0));
+        assertEquals(List.of(5L, (long) stream.length), acknowledged);
+    }
 }

@@ -9,6 +9,7 @@ import dev.rondo.server.command.SlotUse;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotTransactions;
+import dev.rondo.server.disk.Storage;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Occupant;
 import dev.rondo.server.keyspace.Slot;
@@ -47,6 +48,7 @@ final class Admission {
     private final Ownership ownership;
     private final ServingLease lease;
     private final CommitMode commitMode;
+    private final Storage storage;
     private final Execution execution;
     private final Retry retry;
     private final Evictor evictor;
@@ -58,20 +60,28 @@ final class Admission {
         this.ownership = node.ownership();
         this.lease = ownership.lease();
         this.commitMode = node.commitMode();
+        this.storage = node.storage();
         this.execution = execution;
         this.retry = retry;
         this.evictor = new Evictor(node);
     }
 
-    /**
-     * Evicts keys if necessary. Called before each request, with no slot locked.
-     *
-     * @return whether it has tried to evict, which takes time
-     */
-    boolean evictIfNeeded() {
-        boolean isNecessary = evictor.isNecessary();
-        outOfMemory = isNecessary && !evictor.makeRoom();
-        return isNecessary;
+    /** Evicts keys if necessary. Called before each request, with no slot locked. */
+    void evictIfNeeded() {
+        if (needsRoom()) {
+            makeRoom();
+        }
+    }
+
+    /** The first half of {@link #evictIfNeeded}. If it returns true, {@link #makeRoom} must follow. */
+    boolean needsRoom() {
+        outOfMemory = evictor.isNecessary();
+        return outOfMemory;
+    }
+
+    /** Evicts keys, which takes time. No slot may be locked. */
+    void makeRoom() {
+        outOfMemory = !evictor.makeRoom();
     }
 
     /** Whether memory was exhausted at the last call of {@link #evictIfNeeded}. */
@@ -125,6 +135,19 @@ final class Admission {
             client.blocked(null);
         }
         return held;
+    }
+
+    /** The error for a request while the node loads its keys, or can't save them; null if the request may run. */
+    @Nullable String refusalOfStorage(Client client, CommandSpec spec) {
+        if (storage.isHealthy()) {
+            return null;
+        }
+        if (storage.isLoading()) {
+            return spec.is(Flag.LOADING) ? null : Errors.LOADING;
+        }
+        boolean writes = spec.is(Flag.WRITE)
+                || execution.isExec(spec) && client.transaction().writes();
+        return writes || spec.name().equals("ping") ? storage.refusal() : null; // PING as in Redis
     }
 
     /** The error for a write that is too large, alone or with those of its transaction; null if it may run. */

@@ -15,7 +15,6 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotParkedException;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitPath;
-import dev.rondo.server.disk.Storage;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeySlot;
@@ -57,7 +56,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     private final boolean isAtReplicaPort;
     private final CommandFinder commands;
     private final Databases databases;
-    private final Storage storage;
     private final Ownership ownership;
     private final AccessControl access;
     private final CommandStats.Shard stats;
@@ -65,6 +63,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     private final @Nullable HeldReplies held;
     private final KeyWaits waits;
     private final SlotLocks locks = new SlotLocks();
+    private final LockedSlot lockedSlot = new LockedSlot();
     private final Prefetcher prefetcher = new Prefetcher();
     private final LapClock laps = new LapClock(System::nanoTime);
     private final Execution execution;
@@ -85,7 +84,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         this.isAtReplicaPort = isAtReplicaPort;
         this.commands = new CommandFinder(node.commands());
         this.databases = node.databases();
-        this.storage = node.storage();
         this.ownership = node.ownership();
         this.access = node.access();
         this.stats = node.commandStats().newShard();
@@ -139,7 +137,13 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         if (count >= Prefetcher.MIN_KEYS) {
             int database = ((Client) connection.session()).database();
             prefetcher.fetch(databases.get(database), requests, count);
+            lockedSlot.begin();
         }
+    }
+
+    @Override
+    public void upcomingEnded() {
+        lockedSlot.end();
     }
 
     /** Must be called when the caller does other work between two requests, so that no command is charged with it. */
@@ -157,6 +161,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     @Override
     public @Nullable Hold hold(Connection connection, ReplyWriter reply) {
         laps.otherWork(); // the replies are sent next
+        lockedSlot.release();
         return held == null ? null : held.hold(connection, reply);
     }
 
@@ -272,6 +277,9 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     private void dispatch(Client client, byte[][] arguments, ReplyWriter reply) {
         CommandSpec spec = commands.find(arguments[0]);
+        if (spec == null || !spec.hasSingleKey() || spec.lane() != CommandSpec.Lane.EVENT_LOOP) {
+            lockedSlot.release();
+        }
         if (spec != null && spec.isContainer() && arguments.length > 1) {
             CommandSpec container = spec;
             spec = container.subcommand(arguments[1]);
@@ -312,7 +320,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             execution.reject(client, spec, reply, Errors.READ_ONLY_REPLICA);
             return;
         }
-        String unable = storage.isHealthy() ? null : refusalOfStorage(client, spec);
+        String unable = admission.refusalOfStorage(client, spec);
         if (unable != null) {
             execution.reject(client, spec, reply, unable);
             return;
@@ -325,8 +333,10 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             execution.reject(client, spec, reply, tooLarge);
             return;
         }
-        if (admission.evictIfNeeded()) {
+        if (admission.needsRoom()) {
+            lockedSlot.release();
             laps.otherWork();
+            admission.makeRoom();
         }
         if (client.isInTransaction() && !spec.isNotQueued()) {
             transactions.enqueue(client, spec, arguments, reply);
@@ -358,16 +368,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         } else {
             execution.reject(client, null, reply, Errors.unknownCommand(arguments));
         }
-    }
-
-    /** The error for a request while the node loads its keys, or can't save them; null if the request may run. */
-    private @Nullable String refusalOfStorage(Client client, CommandSpec spec) {
-        if (storage.isLoading()) {
-            return spec.is(Flag.LOADING) ? null : Errors.LOADING;
-        }
-        boolean writes = spec.is(Flag.WRITE)
-                || execution.isExec(spec) && client.transaction().writes();
-        return writes || spec.name().equals("ping") ? storage.refusal() : null; // PING as in Redis
     }
 
     // ---- scripts ----
@@ -425,10 +425,10 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         boolean isKnown = place != Prefetcher.NOWHERE;
         Slot slot = call.keyspace().slot(isKnown ? prefetcher.slotAt(place) : KeySlot.of(key));
         call.hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
-        if (!slot.tryLock()) {
-            slot.lock();
+        if (lockedSlot.lock(slot)) {
             laps.otherWork();
         }
+        boolean isNeededAgain = false;
         try {
             long beginNs = laps.beginNs();
             if (admission.admit(client, spec, slot, arguments, reply, beginNs) == Verdict.RUNS) {
@@ -437,10 +437,12 @@ public final class Dispatcher implements ClientHome, RequestHandler {
                 if (slot.hasTouchedQueues()) {
                     laps.otherWork();
                     waits.serve(slot, execution.nowMs());
+                } else {
+                    isNeededAgain = isKnown && prefetcher.hasSuccessorInSlot(place);
                 }
             }
         } finally {
-            slot.unlock();
+            lockedSlot.done(isNeededAgain);
         }
     }
 

@@ -249,8 +249,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             boolean resumeRun = !closing;
             while (resumeRun && batch.fill(decoder, input, limit)) {
                 worker.handler.upcoming(this, batch.requests(), batch.size());
-                worker.flushes.willAnswer(batch.size());
-                resumeRun = answer(batch, reply);
+                try {
+                    worker.flushes.willAnswer(batch.size());
+                    resumeRun = answer(batch, reply);
+                } finally {
+                    worker.handler.upcomingEnded();
+                }
             }
         } catch (ProtocolException e) {
             refuse(e, reply);

@@ -387,6 +387,7 @@
             <version>3.11.2</version>
             <configuration>
               <doclint>all,-missing</doclint>
+              <excludePackageNames>jdk.*</excludePackageNames>
               <quiet>true</quiet>
             </configuration>
             <executions>

@@ -95,6 +95,9 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <excludes>
+            <exclude>jdk/**</exclude> <!-- only for the compiler -->
+          </excludes>
           <archive>
             <manifest>
               <mainClass>dev.rondo.server.Rondo</mainClass>

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The class is long because commands must have no other way to change a key.
  */
+@Contended
 public final class Call extends Invocation {
     private static final int LARGE_BYTES = 1 << 20;
 

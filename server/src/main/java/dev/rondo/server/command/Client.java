@@ -11,6 +11,7 @@ import java.util.BitSet;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The class is long because many commands leave some state with the client. Most methods only read or set a field.
  */
+@Contended
 public final class Client implements Receiver {
     /** The modes of CLIENT REPLY. */
     public enum Replies {

@@ -1,11 +1,13 @@
 package dev.rondo.server.command;
 
 import java.util.BitSet;
+import jdk.internal.vm.annotation.Contended;
 
 /**
  * The slots that one client has written to. The set is too large to stay in the processor's cache, so new slots are
  * collected first and added together. Then the cache misses overlap. Used by one thread at a time.
  */
+@Contended
 final class WrittenSlots {
     private static final int MAX_RECENT = 64;
 

@@ -16,6 +16,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.function.Consumer;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * its client gets Redis's error, or the client is suspended and the request later passes all gates again. Not
  * thread-safe: each event loop and each {@link ScriptRunner} has its own instance.
  */
+@Contended
 final class Admission {
     static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
 

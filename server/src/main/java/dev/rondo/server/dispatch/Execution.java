@@ -14,6 +14,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.stats.ErrorStats;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The caller has already taken the command through the gates and locked its slots. Not thread-safe: each event loop and
  * each {@link ScriptRunner} has its own instance.
  */
+@Contended
 final class Execution {
     private final Databases databases;
     private final Call call;

@@ -1,6 +1,7 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.server.keyspace.Slot;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * slot, the loop keeps the lock. Otherwise loops that share a busy key would pass the slot between their cores for each
  * request. A run ends with the requests that were decoded together, so it is short. Confined to the event loop.
  */
+@Contended
 final class LockedSlot {
     private @Nullable Slot slot;
     private boolean mayKeep;

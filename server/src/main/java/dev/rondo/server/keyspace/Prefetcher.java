@@ -4,6 +4,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.HashTable;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The prefetcher reads without any lock, so what it reads may be outdated. No decision depends on it. Confined to
  * one thread.
  */
+@Contended
 public final class Prefetcher {
     /** Minimum number of keys. With fewer, the waits overlap too little to pay for the walk. */
     public static final int MIN_KEYS = 4;

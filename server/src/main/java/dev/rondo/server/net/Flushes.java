@@ -1,6 +1,7 @@
 package dev.rondo.server.net;
 
 import java.util.ArrayDeque;
+import jdk.internal.vm.annotation.Contended;
 
 /**
  * Decides when an event loop writes replies to its sockets. The loop first answers all clients that have sent
@@ -9,6 +10,7 @@ import java.util.ArrayDeque;
  *
  * <p>Replies wait only for a limited number of other requests. Confined to the event loop.
  */
+@Contended
 final class Flushes {
     private static final int MAX_REQUESTS = 64;
 

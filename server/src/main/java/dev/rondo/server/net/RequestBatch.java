@@ -2,6 +2,7 @@ package dev.rondo.server.net;
 
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.RequestDecoder;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * handler can look ahead. Processing may stop after any of them; the decoder then reads the rest again later. Reused;
  * confined to one event loop.
  */
+@Contended
 final class RequestBatch {
     /** Enough to use all cache misses that a core can have in flight. More would often be decoded for nothing. */
     static final int MAX_REQUESTS = 32;

@@ -3,6 +3,7 @@ package dev.rondo.server.resp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP specification</a>
  */
+@Contended
 public final class ReplyWriter {
     /** Maximum buffer size that {@link #reset} keeps after a large reply. */
     private static final int KEPT_BYTES = 256 * 1024;

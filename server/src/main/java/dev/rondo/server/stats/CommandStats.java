@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToLongFunction;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,7 @@ public final class CommandStats {
     }
 
     /** The counters of one thread. */
+    @Contended
     public static final class Shard {
         public final long[] calls;
         public final long[] nanoseconds;

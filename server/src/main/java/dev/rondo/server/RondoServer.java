@@ -320,9 +320,7 @@ public final class RondoServer implements AutoCloseable {
             of.replication().publish(ClusterMessages.library(news));
             logLibrary(news, news.version());
         });
-        Lull lull = new Lull(
-                () -> node.get().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
-        of.replication().limitCopies(new SpareTimeRate(() -> config.get(Config.COPY_RATE), of::urgentForNs, lull));
+        of.replication().limitCopies(new SpareTimeRate(() -> config.get(Config.COPY_RATE), of::urgentForNs, newLull()));
         new ClusterInfo(
                         of,
                         node.get().databases().get(0),
@@ -351,7 +349,11 @@ public final class RondoServer implements AutoCloseable {
 
     /** Lets this node set options of the JVM. Must be called only if nothing else uses the JVM. */
     void ownJvm() {
-        heap.steerHeap();
+        heap.steerHeap(newLull());
+    }
+
+    private Lull newLull() {
+        return new Lull(() -> node.get().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
     }
 
     static RondoServer start(Config config, Seams seams) throws StartException {
@@ -408,9 +410,6 @@ public final class RondoServer implements AutoCloseable {
     private void joinAndListen() throws StartException {
         new ConfiguredUsers(config, node.get().access()).load();
         liveConfig.start();
-        if (eventLoops() > 1) {
-            heap.settle(listener::prepareLoops);
-        }
         try {
             if (monitoring != null) {
                 monitoring.open(addresses.all(), config.get(Config.METRICS_PORT));

@@ -1,6 +1,7 @@
 package dev.rondo.server.keyspace;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
@@ -9,6 +10,7 @@ import java.util.random.RandomGenerator;
  * counts, and the limits. Slots report each change under their own lock. Sums may be a moment old. Thread-safe.
  */
 public final class MemoryUse {
+    private final AtomicBoolean wantsPurge = new AtomicBoolean();
     private final LongAdder served = new LongAdder();
     private final LongAdder copies = new LongAdder();
     private final LongAdder expiring = new LongAdder();
@@ -140,5 +142,15 @@ public final class MemoryUse {
     public synchronized void resetExceeded() {
         exceededNs = 0;
         exceededSinceNs = exceededSinceNs == 0 ? 0 : System.nanoTime() | 1;
+    }
+
+    /** Asks that unused memory goes back to the system soon. */
+    public void requestPurge() {
+        wantsPurge.set(true);
+    }
+
+    /** Whether {@link #requestPurge} was called since the last call of this method. */
+    public boolean takePurgeRequest() {
+        return wantsPurge.getAndSet(false);
     }
 }

@@ -19,7 +19,6 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -142,13 +141,6 @@ public final class Listener implements AutoCloseable {
             throw e;
         } catch (Exception e) { // syncUninterruptibly throws the checked cause of a failed bind
             throw new IOException("cannot listen on " + address + ":" + port + ": " + e.getMessage(), e);
-        }
-    }
-
-    /** Lets each event loop create its handlers now, and waits for that. Otherwise its first client does. */
-    public void prepareLoops() {
-        for (EventExecutor loop : loops) {
-            loop.submit(() -> doors.forEach(door -> door.worker.get())).syncUninterruptibly();
         }
     }
 

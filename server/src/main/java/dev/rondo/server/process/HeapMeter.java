@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
@@ -47,6 +48,7 @@ public final class HeapMeter implements AutoCloseable {
     private int collections; // guarded by this
     private final NotificationListener listener = (notification, unused) -> collected(notification);
     private volatile @Nullable SoftHeapLimit softLimit;
+    private volatile @Nullable HeapTrimmer trimmer;
     private long warnedAtNs = System.nanoTime() - NS_BETWEEN_WARNINGS;
 
     /** Measures nothing before {@link #start}. */
@@ -68,24 +70,14 @@ public final class HeapMeter implements AutoCloseable {
         }
     }
 
-    /** Lets the heap grow and shrink with the data. Must be called only if nothing else uses this JVM. */
-    public void steerHeap() {
-        softLimit = new SoftHeapLimit();
-    }
-
     /**
-     * Creates objects that different threads will write all the time, and gives them lasting places in the heap. Does
-     * nothing unless {@link #steerHeap} was called.
+     * Lets the heap grow and shrink with the data. Must be called only if nothing else uses this JVM.
      *
-     * <p>Under load, Shenandoah lets the thread that uses an object move it. The counters of an event loop would then
-     * land between objects that all loops read, in the same cache lines. A collection without load keeps the order of
-     * allocation. It leaves full regions, and later collections don't move those.
+     * @param hasNoClients whether clients leave the node alone at present; called by {@link #tick}
      */
-    public void settle(Runnable create) {
-        if (softLimit != null) {
-            create.run();
-            System.gc();
-        }
+    public void steerHeap(BooleanSupplier hasNoClients) {
+        trimmer = HeapTrimmer.ofJvm(memory, hasNoClients);
+        softLimit = new SoftHeapLimit();
     }
 
     private void collected(Notification notification) {
@@ -125,6 +117,10 @@ public final class HeapMeter implements AutoCloseable {
             limit.follow(memory.usedBytes(), surplusBytes);
         }
         long nowNs = System.nanoTime();
+        HeapTrimmer present = trimmer;
+        if (present != null) {
+            present.tick(nowNs);
+        }
         if (memory.isHeapFull() && nowNs - warnedAtNs >= NS_BETWEEN_WARNINGS) {
             warnedAtNs = nowNs;
             log.warn(

@@ -54,7 +54,7 @@ public final class MemoryCommands {
                                 .runs(call -> call.reply().verbatim("txt", Ascii.bytes(pools()))),
                         subcommand(MEMORY, "purge", 2)
                                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                                .runs(call -> call.reply().ok()), // the JVM gives memory back by itself
+                                .runs(this::purge),
                         subcommand(MEMORY, "stats", 2).tips(ON_ALL_SHARDS).runs(this::stats),
                         subcommand(MEMORY, "usage", -3)
                                 .flags(Flag.READONLY)
@@ -72,11 +72,16 @@ public final class MemoryCommands {
                 "MALLOC-STATS",
                 "Show the JVM's memory pools and collectors.",
                 "PURGE",
-                "Do nothing: the JVM gives memory back by itself.",
+                "Collect garbage in the background, and give free memory back to the system.",
                 "STATS",
                 "Show what memory is used for.",
                 "USAGE <key> [SAMPLES <count>]",
                 "Estimate the bytes that a key and its value take in memory.");
+    }
+
+    private void purge(Call call) {
+        call.databases().memory().requestPurge();
+        call.reply().ok();
     }
 
     private static void usage(Call call) {

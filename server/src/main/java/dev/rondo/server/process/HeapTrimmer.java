@@ -1,0 +1,126 @@
+package dev.rondo.server.process;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.rondo.server.keyspace.MemoryUse;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives unused parts of the heap back to the system. The JVM alone would wait for up to ten minutes. Memory is slow
+ * when it is used again, so there must be a reason: much data has gone, clients leave the node alone, or MEMORY PURGE
+ * asks for it. Confined to one thread.
+ */
+final class HeapTrimmer {
+    /** Minimum time between two trims. Data must also be gone for this time. It is jemalloc's default for Redis. */
+    static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+    /** For how long clients must leave the node alone. */
+    static final long CALM_NS = TimeUnit.SECONDS.toNanos(60);
+    /** A smaller gain is not worth a collection, unless somebody asks for it. */
+    static final long MIN_GAIN_BYTES = 64 << 20;
+
+    /** The heap of a JVM. */
+    interface Heap {
+        /** The memory that the heap has taken from the system. */
+        long committedBytes();
+
+        /** Starts to collect garbage, and to give back what is free afterwards. */
+        void trim();
+
+        boolean isTrimming();
+    }
+
+    private final Heap heap;
+    private final MemoryUse memory;
+    private final BooleanSupplier hasNoClients;
+    private long trimmedAtNs;
+    private long keptDataAtNs; // when the node last had most of its data
+    private long hadClientsAtNs;
+    private long mostUsedBytes; // since the last trim
+    private long leastCommittedBytes = Long.MAX_VALUE; // since the last trim
+
+    HeapTrimmer(Heap heap, MemoryUse memory, BooleanSupplier hasNoClients, long nowNs) {
+        this.heap = heap;
+        this.memory = memory;
+        this.hasNoClients = hasNoClients;
+        this.trimmedAtNs = nowNs - PATIENCE_NS;
+        this.keptDataAtNs = nowNs;
+        this.hadClientsAtNs = nowNs;
+    }
+
+    /**
+     * The trimmer for a JVM that nothing else uses. Returns null if a collection on request would stop the node: the
+     * others could take it for dead.
+     */
+    static @Nullable HeapTrimmer ofJvm(MemoryUse memory, BooleanSupplier hasNoClients) {
+        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        boolean isConcurrent = isOn(options, "UseZGC")
+                || isOn(options, "ExplicitGCInvokesConcurrent")
+                        && Stream.of("UseShenandoahGC", "UseG1GC").anyMatch(name -> isOn(options, name));
+        return isConcurrent ? new HeapTrimmer(new JvmHeap(), memory, hasNoClients, System.nanoTime()) : null;
+    }
+
+    private static boolean isOn(HotSpotDiagnosticMXBean options, String name) {
+        try {
+            return Boolean.parseBoolean(options.getVMOption(name).getValue());
+        } catch (IllegalArgumentException e) {
+            return false; // not in this JVM
+        }
+    }
+
+    /** Must be called several times a second. */
+    void tick(long nowNs) {
+        if (heap.isTrimming()) {
+            trimmedAtNs = nowNs;
+            return;
+        }
+        long usedBytes = memory.usedBytes();
+        long committedBytes = heap.committedBytes();
+        mostUsedBytes = Math.max(mostUsedBytes, usedBytes);
+        leastCommittedBytes = Math.min(leastCommittedBytes, committedBytes);
+        if (mostUsedBytes - usedBytes < Math.max(MIN_GAIN_BYTES, mostUsedBytes / 2)) {
+            keptDataAtNs = nowNs;
+        }
+        if (!hasNoClients.getAsBoolean()) {
+            hadClientsAtNs = nowNs;
+        }
+        boolean hasLostData = nowNs - keptDataAtNs >= PATIENCE_NS;
+        boolean hasGrown = committedBytes - leastCommittedBytes >= Math.max(MIN_GAIN_BYTES, usedBytes / 4);
+        boolean rests = hasGrown && nowNs - hadClientsAtNs >= CALM_NS;
+        if (nowNs - trimmedAtNs >= PATIENCE_NS && (memory.takePurgeRequest() || hasLostData || rests)) {
+            trimmedAtNs = nowNs;
+            mostUsedBytes = 0;
+            leastCommittedBytes = Long.MAX_VALUE;
+            heap.trim();
+        }
+    }
+
+    private static final class JvmHeap implements Heap {
+        private @Nullable Thread thread;
+
+        @Override
+        public long committedBytes() {
+            return Runtime.getRuntime().totalMemory();
+        }
+
+        @Override
+        public void trim() {
+            thread = new Thread(JvmHeap::collect, "trim-heap");
+            thread.setDaemon(true);
+            thread.start();
+        }
+
+        /** If Shenandoah finds many empty regions, it leaves the half-empty ones to the next collection. */
+        private static void collect() {
+            System.gc();
+            System.gc();
+        }
+
+        @Override
+        public boolean isTrimming() {
+            return thread != null && thread.isAlive();
+        }
+    }
+}

@@ -60,7 +60,10 @@ public final class Bench implements Callable<Integer> {
     @Option(names = "--depths", split = ",", description = "pipeline depths (default: ${DEFAULT-VALUE})")
     private List<Integer> depths = List.of(1, 16, 100);
 
-    @Option(names = "--tests", split = ",", description = "tests of redis-benchmark (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--tests",
+            split = ",",
+            description = "tests of redis-benchmark, or MIX: one SET for ten GETs (default: ${DEFAULT-VALUE})")
     private List<String> tests = List.of("SET", "GET");
 
     @Option(names = "--setups", split = ",", description = "among ${COMPLETION-CANDIDATES} (default: both)")
@@ -130,6 +133,9 @@ public final class Bench implements Callable<Integer> {
     private void checkOptions() {
         if (!otherServers.isEmpty() && !setups.contains(Setup.ONE)) {
             throw new ParameterException(spec.commandLine(), "--server needs the setup ONE.");
+        }
+        if (tests.contains(PipelinedLoad.MIX) && setups.contains(Setup.CLUSTER)) {
+            throw new ParameterException(spec.commandLine(), "The test MIX needs --setups ONE.");
         }
         if (plotFile != null && !Files.isWritable(plotFile.toAbsolutePath().resolveSibling("."))) {
             throw new ParameterException(spec.commandLine(), "The folder of " + plotFile + " can't be written.");

@@ -2,6 +2,8 @@ package dev.rondo.compat.bench;
 
 import dev.rondo.compat.process.ServerProcess;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * A server or a cluster that redis-benchmark measures.
@@ -29,9 +31,27 @@ record Contender(String name, List<ServerProcess> processes) {
     }
 
     Result run(Workload load) {
+        if (load.test().equals(PipelinedLoad.MIX)) {
+            return runMix(load);
+        }
+        return measure(load, () -> new RedisBenchmark(load.clients(), load.dataBytes(), load.keys())
+                .run(processes.get(0).port(), processes.size() > 1, load.test(), load.depth(), load.requests()));
+    }
+
+    /** redis-benchmark can't mix commands. The other generator checks each reply, so it needs its own values. */
+    private Result runMix(Workload load) {
+        ServerProcess only = processes.get(0);
+        String value = "x".repeat(load.dataBytes());
+        Pipelines.fill(only, load.keys(), FILL_DEPTH, number -> List.of("SET", PipelinedLoad.key(number), value));
+        PipelinedLoad.Target all = new PipelinedLoad.Target(
+                only.port(), IntStream.range(0, load.keys()).toArray());
+        PipelinedLoad mix = new PipelinedLoad(List.of(all), load.clients(), load.depth(), load.dataBytes());
+        return measure(load, () -> mix.run(load.test(), load.requests()));
+    }
+
+    private Result measure(Workload load, Supplier<Measurement> run) {
         double beforeSeconds = ProcessorTime.secondsOf(processes);
-        Measurement measurement = new RedisBenchmark(load.clients(), load.dataBytes(), load.keys())
-                .run(processes.get(0).port(), processes.size() > 1, load.test(), load.depth(), load.requests());
+        Measurement measurement = run.get();
         double seconds = ProcessorTime.secondsOf(processes) - beforeSeconds;
         return new Result(measurement, seconds / load.requests() * US_PER_S);
     }

@@ -12,9 +12,13 @@ import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.RedisClusterClient;
+import redis.clients.jedis.UnifiedJedis;
 
 /**
- * {@code rondo bench fill}: how long an idle server takes to fill a new one. A redis-server gets a replica, and a Rondo
+ * {@code rondo bench fill}: how long a server takes to fill a new one. A redis-server gets a replica, and a Rondo
  * cluster of one node gets a second node. Either way, the new process receives all keys. Its start does not count.
  *
  * <p>Rondo's time begins with the first PONG, a few tenths of a second after the node has joined. It includes the
@@ -30,8 +34,15 @@ final class FillBench implements Callable<Integer> {
     private static final int FIRST_CHARACTER = '!';
     private static final int CHARACTERS = 94;
 
-    /** @param serverSeconds processor time of both servers */
-    private record Result(double seconds, double serverSeconds) {}
+    private static final Duration WARM_UP = Duration.ofSeconds(10);
+
+    /**
+     * One fill.
+     *
+     * @param serverSeconds processor time of both servers
+     * @param p99Ms that of the clients meanwhile
+     */
+    private record Result(double seconds, double serverSeconds, double p99Ms) {}
 
     @Option(names = "--rounds", description = "how often each measurement is repeated (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
@@ -42,13 +53,21 @@ final class FillBench implements Callable<Integer> {
     @Option(names = "--megabytes", description = "of all values together (default: ${DEFAULT-VALUE})")
     private int megabytes = 1000;
 
+    @Option(names = "--load", description = "requests of clients per second meanwhile (default: ${DEFAULT-VALUE})")
+    private int load;
+
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         System.out.printf(
-                "%d cores, Java %s; %d MB of random text, %d rounds in turns, medians%n%n",
-                Runtime.getRuntime().availableProcessors(), System.getProperty("java.version"), megabytes, rounds);
-        System.out.println("| Bytes of a value | redis-server, s | Rondo, s | ratio | Rondo's processor time, s |");
-        System.out.println("|---|---|---|---|---|");
+                "%d cores, Java %s; %d MB of random text, %d requests per second, %d rounds in turns, medians%n%n",
+                Runtime.getRuntime().availableProcessors(),
+                System.getProperty("java.version"),
+                megabytes,
+                load,
+                rounds);
+        System.out.println(
+                "| Bytes of a value | redis-server, s | Rondo, s | ratio | Rondo's processor time, s | p99 ms |");
+        System.out.println("|---|---|---|---|---|---|");
         for (int bytes : dataBytes) {
             List<Result> redis = new ArrayList<>();
             List<Result> rondo = new ArrayList<>();
@@ -58,53 +77,73 @@ final class FillBench implements Callable<Integer> {
             }
             System.out.printf(
                     Locale.ROOT,
-                    "| %,d | %.1f | %.1f | **%.2f** | %.1f |%n",
+                    "| %,d | %.1f | %.1f | **%.2f** | %.1f | %.1f / %.1f |%n",
                     bytes,
                     Measurement.median(redis, Result::seconds),
                     Measurement.median(rondo, Result::seconds),
                     Measurement.medianRatio(rondo, redis, Result::seconds),
-                    Measurement.median(rondo, Result::serverSeconds));
+                    Measurement.median(rondo, Result::serverSeconds),
+                    Measurement.median(redis, Result::p99Ms),
+                    Measurement.median(rondo, Result::p99Ms));
         }
         return 0;
     }
 
     /** Redis gets its fastest settings: no file on either side, no delay, and no compression. */
-    private Result fillRedis(int bytes) {
+    private Result fillRedis(int bytes) throws InterruptedException {
         try (ServerProcess primary = RedisServers.plain("--repl-diskless-sync-delay", "0", "--rdbcompression", "no");
                 ServerProcess replica = RedisServers.plain("--repl-diskless-load", "swapdb")) {
             int keys = write(primary, bytes);
-            replica.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
-            Result result = measure(List.of(primary, replica), () -> info(replica, "replication")
-                    .contains("master_link_status:up"));
-            Pipelines.requireKeys(keys, List.of(replica));
-            return result;
+            try (SteadyClients clients = warmClients(RedisClient.create(address(primary)), keys)) {
+                replica.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
+                Result result = measure(List.of(primary, replica), clients, () -> info(replica, "replication")
+                        .contains("master_link_status:up"));
+                Pipelines.requireKeys(keys, List.of(replica));
+                return result;
+            }
         }
     }
 
-    private Result fillRondo(int bytes) {
+    private Result fillRondo(int bytes) throws InterruptedException {
         try (RondoCluster cluster = RondoCluster.startAsUsersDo(1, "--save", "")) {
             int keys = write(cluster.node(0), bytes);
-            ServerProcess joining = cluster.addNode().awaitPong();
-            String share = "cluster_slots_primary:" + SLOTS / 2 + "\r\ncluster_slots_replica:" + SLOTS / 2 + "\r\n";
-            Result result =
-                    measure(cluster.nodes(), () -> info(joining, "cluster").contains(share));
-            Pipelines.requireKeys(keys, cluster.awaitOk().nodes());
-            return result;
+            try (SteadyClients clients = warmClients(RedisClusterClient.create(address(cluster.node(0))), keys)) {
+                ServerProcess joining = cluster.addNode().awaitPong();
+                String share = "cluster_slots_primary:" + SLOTS / 2 + "\r\ncluster_slots_replica:" + SLOTS / 2 + "\r\n";
+                Result result = measure(
+                        cluster.nodes(), clients, () -> info(joining, "cluster").contains(share));
+                Pipelines.requireKeys(keys, cluster.awaitOk().nodes());
+                return result;
+            }
         }
+    }
+
+    private static HostAndPort address(ServerProcess server) {
+        return new HostAndPort("127.0.0.1", server.port());
+    }
+
+    private SteadyClients warmClients(UnifiedJedis jedis, int keys) throws InterruptedException {
+        SteadyClients clients = new SteadyClients(jedis, keys, load);
+        if (load > 0) {
+            Thread.sleep(WARM_UP.toMillis());
+        }
+        return clients;
     }
 
     private static String info(ServerProcess server, String section) {
         return server.ask("INFO", section).asText();
     }
 
-    private static Result measure(List<ServerProcess> servers, Callable<Boolean> isFilled) {
+    private static Result measure(List<ServerProcess> servers, SteadyClients clients, Callable<Boolean> isFilled) {
+        clients.count();
         double secondsBefore = ProcessorTime.secondsOf(servers);
         long beginNs = System.nanoTime();
         Awaitility.await()
                 .atMost(Duration.ofMinutes(10))
                 .pollInterval(Duration.ofMillis(100))
                 .until(isFilled);
-        return new Result((System.nanoTime() - beginNs) / 1e9, ProcessorTime.secondsOf(servers) - secondsBefore);
+        return new Result(
+                (System.nanoTime() - beginNs) / 1e9, ProcessorTime.secondsOf(servers) - secondsBefore, clients.stop());
     }
 
     /** Returns the number of keys. */

@@ -195,8 +195,8 @@ final class LoopsBench implements Callable<Integer> {
         List<String> others = keysOf(cluster, 1, load);
         int port = cluster.node(0).port();
         int otherPort = cluster.node(1).port();
-        fill(port, own);
-        fill(otherPort, others);
+        fill(port, bySlot(own)); // so keys of the two halves are not neighbours in memory
+        fill(otherPort, bySlot(others));
         boolean isSet = load != Load.GET;
         // A node gives new connections to its loops in turns.
         try (Flood low = new Flood(port, isSet, half(bySlot(own), 0));
@@ -206,8 +206,9 @@ final class LoopsBench implements Callable<Integer> {
                 Flood elsewhere = new Flood(otherPort, isSet, half(bySlot(others), 0))) {
             List<Round> measured = new ArrayList<>();
             for (int i = 0; i < warmUpRounds + rounds; i++) {
+                Flood alone = i % 2 == 0 ? low : high; // so the caches favour neither half
                 measured.add(
-                        round(cluster, List.of(List.of(low, elsewhere), List.of(low, high), List.of(first, second))));
+                        round(cluster, List.of(List.of(alone, elsewhere), List.of(low, high), List.of(first, second))));
             }
             return measured.subList(warmUpRounds, measured.size());
         }

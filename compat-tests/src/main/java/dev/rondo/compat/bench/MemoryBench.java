@@ -3,13 +3,16 @@ package dev.rondo.compat.bench;
 import dev.rondo.compat.process.RedisServers;
 import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.ServerProcess;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,6 +27,7 @@ import picocli.CommandLine.Option;
 final class MemoryBench implements Callable<Integer> {
     private static final int ELEMENTS = 10;
     private static final int PIPELINE = 1000;
+    private static final Duration STABLE = Duration.ofSeconds(3);
     private static final Pattern USED_MEMORY = Pattern.compile("used_memory:(\\d+)");
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
 
@@ -61,8 +65,14 @@ final class MemoryBench implements Callable<Integer> {
         }
     }
 
-    /** Bytes for each key: what the server has allocated, and by how much its process has grown. */
-    private record Growth(double allocated, double resident) {}
+    /**
+     * Bytes for each key.
+     *
+     * @param allocated what the server has allocated
+     * @param resident by how much its process has grown
+     * @param purged the same after MEMORY PURGE
+     */
+    private record Growth(double allocated, double resident, double purged) {}
 
     @Option(names = "--keys", description = "how many keys are written (default: ${DEFAULT-VALUE})")
     private int keys = 1_000_000;
@@ -79,8 +89,8 @@ final class MemoryBench implements Callable<Integer> {
                 keys,
                 ELEMENTS);
         System.out.println(
-                "| Bytes for each key | redis-server | Rondo | ratio | redis-server's process | Rondo's | ratio |");
-        System.out.println("|---|---|---|---|---|---|---|");
+                "| Bytes for each key | redis-server | Rondo | ratio | redis-server's process | Rondo's | ratio | after MEMORY PURGE | ratio |");
+        System.out.println("|---|---|---|---|---|---|---|---|---|");
         for (Shape shape : shapes) {
             try (ServerProcess redis = RedisServers.plain();
                     RondoCluster rondo = RondoCluster.startAsUsersDo(1, "--save", "")) {
@@ -96,14 +106,17 @@ final class MemoryBench implements Callable<Integer> {
     private static void print(Shape shape, Growth redis, Growth rondo) {
         System.out.printf(
                 Locale.ROOT,
-                "| %s | %.0f | %.0f | **%.2f** | %.0f | %.0f | **%.2f** |%n",
+                "| %s | %.0f | %.0f | **%.2f** | %.0f | %.0f | **%.2f** | %.0f / %.0f | **%.2f** |%n",
                 shape.name().toLowerCase(Locale.ROOT),
                 redis.allocated,
                 rondo.allocated,
                 rondo.allocated / redis.allocated,
                 redis.resident,
                 rondo.resident,
-                rondo.resident / redis.resident);
+                rondo.resident / redis.resident,
+                redis.purged,
+                rondo.purged,
+                rondo.purged / redis.purged);
     }
 
     private Growth fill(ServerProcess server, Shape shape, ToLongFunction<ServerProcess> allocated) {
@@ -111,7 +124,22 @@ final class MemoryBench implements Callable<Integer> {
         long residentBefore = server.residentBytes();
         Pipelines.fill(server, keys, PIPELINE, shape::command);
         long resident = server.residentBytes() - residentBefore; // first, because the other count collects garbage
-        return new Growth((double) (allocated.applyAsLong(server) - allocatedBefore) / keys, (double) resident / keys);
+        long purged = purgedBytes(server) - residentBefore;
+        return new Growth(
+                (double) (allocated.applyAsLong(server) - allocatedBefore) / keys,
+                (double) resident / keys,
+                (double) purged / keys);
+    }
+
+    /** Rondo purges in the background. So this waits until the process has not shrunk for a while. */
+    private static long purgedBytes(ServerProcess server) {
+        server.ask("MEMORY", "PURGE");
+        AtomicLong least = new AtomicLong(Long.MAX_VALUE);
+        Awaitility.await().atMost(Duration.ofMinutes(2)).during(STABLE).until(() -> {
+            long bytes = server.residentBytes();
+            return least.getAndAccumulate(bytes, Math::min) <= bytes;
+        });
+        return server.residentBytes();
     }
 
     private static long usedMemory(ServerProcess redis) {

@@ -14,13 +14,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
- * Sends SET or GET as redis-benchmark does: each connection sends a group of requests, and waits for all replies. But
- * the caller says which keys go to which port. With {@code --cluster}, redis-benchmark uses one slot of each node, so
- * its keys are not those of a plain run. GET needs keys that exist. For one thread.
+ * Sends SET, GET or a mix as redis-benchmark does: each connection sends a group of requests, and waits for all
+ * replies. But the caller says which keys go to which port. With {@code --cluster}, redis-benchmark uses one slot of
+ * each node, so its keys are not those of a plain run. GET needs keys that exist. For one thread.
  */
 final class PipelinedLoad {
+    /** The name of the test with one SET for ten GETs, which is the default of memtier_benchmark. */
+    static final String MIX = "MIX";
+
+    private static final int MIX_PERIOD = 11;
     private static final int KEY_BYTES = 16;
     private static final int TIMEOUT_MS = 30_000;
     private static final double NS_PER_MS = 1e6;
@@ -48,14 +54,14 @@ final class PipelinedLoad {
     }
 
     /**
-     * Runs "SET" or "GET". A latency is that of a whole group.
+     * Runs "SET", "GET" or {@link #MIX}. A latency is that of a whole group.
      *
      * @throws IllegalStateException if a reply is not as expected, or does not come
      */
     Measurement run(String test, int requests) {
         List<SocketChannel> channels = new ArrayList<>();
         try (Selector selector = Selector.open()) {
-            Run run = new Run(test.equals("SET"), Math.max(connections, requests / depth));
+            Run run = new Run(groupsOf(test), Math.max(connections, requests / depth));
             try {
                 for (int i = 0; i < connections; i++) {
                     Target target = targets.get(i % targets.size());
@@ -63,7 +69,7 @@ final class PipelinedLoad {
                             SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), target.port));
                     channels.add(channel);
                     channel.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
-                    channel.register(selector, SelectionKey.OP_READ, new Link(channel, target.keys));
+                    channel.register(selector, SelectionKey.OP_READ, new Link(channel, target.keys, i));
                 }
                 return run.measure(selector);
             } finally {
@@ -76,37 +82,67 @@ final class PipelinedLoad {
         }
     }
 
+    /** The groups that each connection sends in turns. */
+    private List<Group> groupsOf(String test) {
+        if (!test.equals(MIX)) {
+            return List.of(new Group(place -> test.equals("SET")));
+        }
+        return IntStream.range(0, MIX_PERIOD)
+                .mapToObj(turn -> new Group(place -> (turn * depth + place) % MIX_PERIOD == 0))
+                .toList();
+    }
+
+    /** Requests that are sent together, and the replies that they must get. */
+    private final class Group {
+        final ByteBuffer requests;
+        final ByteBuffer replies;
+        final int[] keyEnds = new int[depth];
+
+        Group(IntPredicate isSetAt) {
+            StringBuilder sent = new StringBuilder();
+            StringBuilder expected = new StringBuilder();
+            for (int place = 0; place < depth; place++) {
+                boolean isSet = isSetAt.test(place);
+                sent.append(isSet ? "*3\r\n$3\r\nSET" : "*2\r\n$3\r\nGET");
+                keyEnds[place] =
+                        sent.append("\r\n$" + KEY_BYTES + "\r\n").append(key(0)).length();
+                sent.append("\r\n").append(isSet ? value : "");
+                expected.append(isSet ? "+OK\r\n" : value);
+            }
+            requests = ByteBuffer.allocateDirect(sent.length()).put(Ascii.bytes(sent.toString()));
+            replies = ByteBuffer.wrap(Ascii.bytes(expected.toString()));
+        }
+    }
+
     private static final class Link {
         final SocketChannel channel;
         final int[] keys;
         long sentAtNs;
         int receivedBytes;
+        int turn;
 
-        Link(SocketChannel channel, int[] keys) {
+        Link(SocketChannel channel, int[] keys, int turn) {
+            this.turn = turn;
             this.channel = channel;
             this.keys = keys;
         }
     }
 
     private final class Run {
-        private final ByteBuffer group;
-        private final int requestBytes;
-        private final int keyEnd;
-        private final ByteBuffer expected;
+        private final List<Group> groups;
         private final ByteBuffer input;
         private final long[] latenciesNs;
         private int sent;
         private int answered;
 
-        Run(boolean isSet, int groups) {
-            String start = (isSet ? "*3\r\n$3\r\nSET" : "*2\r\n$3\r\nGET") + "\r\n$" + KEY_BYTES + "\r\n" + key(0);
-            String request = start + "\r\n" + (isSet ? value : "");
-            requestBytes = request.length();
-            keyEnd = start.length();
-            group = ByteBuffer.allocateDirect(depth * requestBytes).put(Ascii.bytes(request.repeat(depth)));
-            expected = ByteBuffer.wrap(Ascii.bytes((isSet ? "+OK\r\n" : value).repeat(depth)));
-            input = ByteBuffer.allocateDirect(expected.capacity());
-            latenciesNs = new long[groups];
+        Run(List<Group> groups, int count) {
+            this.groups = groups;
+            input = ByteBuffer.allocateDirect(depth * value.length());
+            latenciesNs = new long[count];
+        }
+
+        private Group groupOf(Link link) {
+            return groups.get(link.turn % groups.size());
         }
 
         Measurement measure(Selector selector) throws IOException {
@@ -132,11 +168,12 @@ final class PipelinedLoad {
         }
 
         private void send(Link link) throws IOException {
-            group.clear();
-            for (int i = 0; i < depth; i++) {
+            link.turn++;
+            ByteBuffer group = groupOf(link).requests.clear();
+            for (int keyEnd : groupOf(link).keyEnds) {
                 int key = link.keys[random.nextInt(link.keys.length)];
                 for (int digit = 1; digit <= KEY_BYTES - "key:".length(); digit++, key /= 10) {
-                    group.put(i * requestBytes + keyEnd - digit, (byte) ('0' + key % 10));
+                    group.put(keyEnd - digit, (byte) ('0' + key % 10));
                 }
             }
             sent++;
@@ -148,6 +185,7 @@ final class PipelinedLoad {
         }
 
         private void receive(Link link) throws IOException {
+            ByteBuffer expected = groupOf(link).replies;
             int received = link.channel.read(input.clear().limit(expected.capacity() - link.receivedBytes));
             if (received < 0 || !input.flip().equals(expected.slice(link.receivedBytes, received))) {
                 throw new IllegalStateException("an error, a missing key, or a closed connection");

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /**
  * {@code rondo bench tail}: the latencies of redis-server and of one Rondo node under the same {@link PacedLoad}. The
  * requests of all rounds count together, because a median of rounds would hide rare pauses. A short run may see no
- * garbage collection at all.
+ * garbage collection at all. So a further round begins with one, and has a column of its own.
  */
 @Command(
         name = "tail",
@@ -65,6 +65,7 @@ final class TailBench implements Callable<Integer> {
     private void compare(ServerProcess redis, ServerProcess rondo, int perSecond) throws IOException {
         List<long[]> ofRedis = new ArrayList<>();
         List<long[]> ofRondo = new ArrayList<>();
+        long[] collectingNs;
         try (PacedLoad toRedis = new PacedLoad(redis.port(), keys, DATA_BYTES);
                 PacedLoad toRondo = new PacedLoad(rondo.port(), keys, DATA_BYTES)) {
             toRondo.run(perSecond, WARM_UP_S); // both JVMs compile
@@ -72,6 +73,8 @@ final class TailBench implements Callable<Integer> {
                 ofRedis.add(toRedis.run(perSecond, seconds));
                 ofRondo.add(toRondo.run(perSecond, seconds));
             }
+            rondo.ask("MEMORY", "PURGE");
+            collectingNs = toRondo.run(perSecond, seconds);
         }
         System.out.printf(
                 Locale.ROOT,
@@ -80,20 +83,24 @@ final class TailBench implements Callable<Integer> {
                 perSecond,
                 rounds,
                 seconds);
-        System.out.println("| Percentile | redis-server, ms | Rondo, ms | ratio |");
-        System.out.println("|---|---|---|---|");
+        System.out.println("| Percentile | redis-server, ms | Rondo, ms | ratio | Rondo with a collection, ms |");
+        System.out.println("|---|---|---|---|---|");
         long[] redisNs = together(ofRedis);
         long[] rondoNs = together(ofRondo);
         for (double percent : PERCENTILES) {
-            int rank = (int) ((redisNs.length - 1) * percent / 100);
             System.out.printf(
                     Locale.ROOT,
-                    "| %.1f | %.3f | %.3f | **%.2f** |%n",
+                    "| %.1f | %.3f | %.3f | **%.2f** | %.3f |%n",
                     percent,
-                    redisNs[rank] / 1e6,
-                    rondoNs[rank] / 1e6,
-                    (double) rondoNs[rank] / redisNs[rank]);
+                    millis(redisNs, percent),
+                    millis(rondoNs, percent),
+                    millis(rondoNs, percent) / millis(redisNs, percent),
+                    millis(collectingNs, percent));
         }
+    }
+
+    private static double millis(long[] sortedNs, double percent) {
+        return sortedNs[(int) ((sortedNs.length - 1) * percent / 100)] / 1e6;
     }
 
     private static long[] together(List<long[]> rounds) {

@@ -9,6 +9,8 @@ import dev.rondo.compat.process.ServerProcess;
 import dev.rondo.compat.wire.Reply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PipelinedLoadIT {
     @Test
@@ -24,6 +26,19 @@ class PipelinedLoadIT {
             assertEquals(Reply.integer(2), redis.ask("EXISTS", "key:000000000007", "key:000000001234"));
             assertEquals(Reply.integer(2), redis.ask("DBSIZE"));
             assertTrue(redis.ask("INFO", "commandstats").asText().contains("cmdstat_set:calls=1600,"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16})
+    void theMixHasOneSetForTenGets(int depth) {
+        try (ServerProcess redis = RedisServers.plain()) {
+            redis.ask("MSET", PipelinedLoad.key(7), "xxx");
+            new PipelinedLoad(List.of(new PipelinedLoad.Target(redis.port(), new int[] {7})), 1, depth, 3)
+                    .run(PipelinedLoad.MIX, 1760);
+
+            String calls = redis.ask("INFO", "commandstats").asText();
+            assertTrue(calls.contains("cmdstat_set:calls=160,") && calls.contains("cmdstat_get:calls=1600,"), calls);
         }
     }
 }

@@ -21,7 +21,7 @@ kind: PodDisruptionBudget
 metadata:
   name: rondo
 spec:
-  # Nodes are ready only while every slot has all its copies, so the next one stops when the last one is replaced.
+  # A node is ready only while its slots have all their copies, so the next one stops when the last one is replaced.
   maxUnavailable: 1
   selector:
     matchLabels: {app: rondo}

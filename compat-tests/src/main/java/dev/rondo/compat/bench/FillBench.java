@@ -22,7 +22,7 @@ import redis.clients.jedis.UnifiedJedis;
  * cluster of one node gets a second node. Either way, the new process receives all keys. Its start does not count.
  *
  * <p>Rondo's time begins with the first PONG, a few tenths of a second after the node has joined. It includes the
- * handover of half of the slots.
+ * handover of half of the slots. The latencies of its clients count from the start of the new process.
  */
 @Command(
         name = "fill",
@@ -66,7 +66,7 @@ final class FillBench implements Callable<Integer> {
                 load,
                 rounds);
         System.out.println(
-                "| Bytes of a value | redis-server, s | Rondo, s | ratio | Rondo's processor time, s | p99 ms |");
+                "| Bytes of a value | redis-server, s | Rondo, s | ratio | Rondo's processor time, s | p99 of both, ms |");
         System.out.println("|---|---|---|---|---|---|");
         for (int bytes : dataBytes) {
             List<Result> redis = new ArrayList<>();
@@ -95,6 +95,7 @@ final class FillBench implements Callable<Integer> {
                 ServerProcess replica = RedisServers.plain("--repl-diskless-load", "swapdb")) {
             int keys = write(primary, bytes);
             try (SteadyClients clients = warmClients(RedisClient.create(address(primary)), keys)) {
+                clients.count();
                 replica.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
                 Result result = measure(List.of(primary, replica), clients, () -> info(replica, "replication")
                         .contains("master_link_status:up"));
@@ -108,6 +109,7 @@ final class FillBench implements Callable<Integer> {
         try (RondoCluster cluster = RondoCluster.startAsUsersDo(1, "--save", "")) {
             int keys = write(cluster.node(0), bytes);
             try (SteadyClients clients = warmClients(RedisClusterClient.create(address(cluster.node(0))), keys)) {
+                clients.count();
                 ServerProcess joining = cluster.addNode().awaitPong();
                 String share = "cluster_slots_primary:" + SLOTS / 2 + "\r\ncluster_slots_replica:" + SLOTS / 2 + "\r\n";
                 Result result = measure(
@@ -135,7 +137,6 @@ final class FillBench implements Callable<Integer> {
     }
 
     private static Result measure(List<ServerProcess> servers, SteadyClients clients, Callable<Boolean> isFilled) {
-        clients.count();
         double secondsBefore = ProcessorTime.secondsOf(servers);
         long beginNs = System.nanoTime();
         Awaitility.await()

@@ -27,7 +27,6 @@ import picocli.CommandLine.Option;
 final class MemoryBench implements Callable<Integer> {
     private static final int ELEMENTS = 10;
     private static final int PIPELINE = 1000;
-    private static final Duration STABLE = Duration.ofSeconds(3);
     private static final Pattern USED_MEMORY = Pattern.compile("used_memory:(\\d+)");
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
 
@@ -89,7 +88,7 @@ final class MemoryBench implements Callable<Integer> {
                 keys,
                 ELEMENTS);
         System.out.println(
-                "| Bytes for each key | redis-server | Rondo | ratio | redis-server's process | Rondo's | ratio | after MEMORY PURGE | ratio |");
+                "| Bytes for each key | redis-server | Rondo | ratio | redis-server's process | Rondo's | ratio | both after MEMORY PURGE | ratio |");
         System.out.println("|---|---|---|---|---|---|---|---|---|");
         for (Shape shape : shapes) {
             try (ServerProcess redis = RedisServers.plain();
@@ -132,10 +131,12 @@ final class MemoryBench implements Callable<Integer> {
     }
 
     /** Rondo purges in the background. So this waits until the process has not shrunk for a while. */
-    private static long purgedBytes(ServerProcess server) {
+    private long purgedBytes(ServerProcess server) {
+        Duration stable =
+                Duration.ofSeconds(2 + keys / 500_000); // a collection takes about a second for a million keys
         server.ask("MEMORY", "PURGE");
         AtomicLong least = new AtomicLong(Long.MAX_VALUE);
-        Awaitility.await().atMost(Duration.ofMinutes(2)).during(STABLE).until(() -> {
+        Awaitility.await().atMost(Duration.ofMinutes(2)).during(stable).until(() -> {
             long bytes = server.residentBytes();
             return least.getAndAccumulate(bytes, Math::min) <= bytes;
         });

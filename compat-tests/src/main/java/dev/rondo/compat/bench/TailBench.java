@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /**
  * {@code rondo bench tail}: the latencies of redis-server and of one Rondo node under the same {@link PacedLoad}. The
  * requests of all rounds count together, because a median of rounds would hide rare pauses. A short run may see no
- * garbage collection at all. So a further round begins with one, and has a column of its own.
+ * garbage collection at all. So a further round begins with MEMORY PURGE, which causes two.
  */
 @Command(
         name = "tail",
@@ -83,7 +83,7 @@ final class TailBench implements Callable<Integer> {
                 perSecond,
                 rounds,
                 seconds);
-        System.out.println("| Percentile | redis-server, ms | Rondo, ms | ratio | Rondo with a collection, ms |");
+        System.out.println("| Percentile | redis-server, ms | Rondo, ms | ratio | Rondo after MEMORY PURGE, ms |");
         System.out.println("|---|---|---|---|---|");
         long[] redisNs = together(ofRedis);
         long[] rondoNs = together(ofRondo);

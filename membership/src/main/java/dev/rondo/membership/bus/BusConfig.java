@@ -92,7 +92,7 @@ public record BusConfig(
      */
     public static BusConfig of(String bindHost, int busPort, List<String> seeds) {
         return new BusConfig(
-                "rondo", bindHost, busPort, seeds, null, null, 1, LostSlots.WAIT, 4096, Map.of(), 800, 2000, 800, 0);
+                "rondo", bindHost, busPort, seeds, null, null, 1, LostSlots.WAIT, 1024, Map.of(), 800, 2000, 800, 0);
     }
 
     private static void check(boolean good, String sentence) {

@@ -31,6 +31,6 @@ public final class Readiness {
         if (cluster.copiesElsewhere().areMissing()) {
             return "The slots of this node do not have all their copies on other nodes yet.";
         }
-        return cluster.urgentForNs() >= 0 ? "Slots are being copied to replace a node that leaves or is gone." : null;
+        return cluster.urgentForNs() >= 0 ? "Slots that lack copies, or whose node leaves, are being copied." : null;
     }
 }

@@ -275,7 +275,7 @@ public final class Config {
     public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", 60, integer(0, 86_400)));
     /** Maximum number of slots that change owners at the same time for a better balance. */
     public static final Directive<Integer> REBALANCE_SLOTS =
-            add(ofCluster("rebalance-slots", 4096, integer(1, 16_384)));
+            add(ofCluster("rebalance-slots", 1024, integer(1, 16_384)));
     /** Maximum rate in bytes per second for copying slots to other nodes; 0 = limited only by processor time. */
     public static final Directive<Long> COPY_RATE = add(live("copy-rate", 0L, anyBytes()));
 

@@ -68,14 +68,14 @@ final class Admission {
         this.evictor = new Evictor(node);
     }
 
-    /** Evicts keys if necessary. Called before each request, with no slot locked. */
+    /** Evicts keys if necessary. Each request needs this or its two halves first. No slot may be locked. */
     void evictIfNeeded() {
         if (needsRoom()) {
             makeRoom();
         }
     }
 
-    /** The first half of {@link #evictIfNeeded}. If it returns true, {@link #makeRoom} must follow. */
+    /** Notes and returns whether memory is exhausted. If so, {@link #makeRoom} must follow. */
     boolean needsRoom() {
         outOfMemory = evictor.isNecessary();
         return outOfMemory;
@@ -86,7 +86,7 @@ final class Admission {
         outOfMemory = !evictor.makeRoom();
     }
 
-    /** Whether memory was exhausted at the last call of {@link #evictIfNeeded}. */
+    /** Whether memory was exhausted when the present request began, also after any eviction. */
     boolean isOutOfMemory() {
         return outOfMemory;
     }

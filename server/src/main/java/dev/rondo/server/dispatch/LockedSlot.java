@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The slot that an event loop has locked for a command with one key. If the next request of a pipeline uses the same
- * slot, the loop keeps the lock. Otherwise loops that share a busy key would pass the slot between their cores for each
- * request. A run ends with the requests that were decoded together, so it is short. Confined to the event loop.
+ * slot, the loop keeps the lock. Without this, loops that share a busy key would pass the slot between their cores for
+ * each request. The lock is kept only among requests that were decoded together. Confined to the event loop.
  */
 @Contended
 final class LockedSlot {
@@ -31,12 +31,12 @@ final class LockedSlot {
             return false;
         }
         release();
-        boolean isTaken = !wanted.tryLock();
-        if (isTaken) {
+        boolean mustWait = !wanted.tryLock();
+        if (mustWait) {
             wanted.lock();
         }
         slot = wanted;
-        return isTaken;
+        return mustWait;
     }
 
     /** Ends a request. Keeps the lock only if the next request probably needs it too. */

@@ -9,14 +9,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives unused parts of the heap back to the system. The JVM alone would wait for up to ten minutes. Memory is slow
- * when it is used again, so there must be a reason: much data has gone, clients leave the node alone, or MEMORY PURGE
- * asks for it. Confined to one thread.
+ * Gives unused parts of the heap back to the system. The JVM alone would wait for up to ten minutes. Taking the memory
+ * again costs page faults. So there must be a reason: much data has gone, the node rests, or MEMORY PURGE asks for it.
+ * Confined to one thread.
  */
 final class HeapTrimmer {
     /** Minimum time between two trims. Data must also be gone for this time. It is jemalloc's default for Redis. */
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
-    /** For how long clients must leave the node alone. */
+    /** The pause after a trim is at least this many times as long as the trim. Any client may ask for trims. */
+    private static final int PAUSE_FACTOR = 9;
+    /** For how long clients must leave the node alone. The heap must not grow meanwhile, as it does during a copy. */
     static final long CALM_NS = TimeUnit.SECONDS.toNanos(60);
     /** A smaller gain is not worth a collection, unless somebody asks for it. */
     static final long MIN_GAIN_BYTES = 64 << 20;
@@ -35,19 +37,22 @@ final class HeapTrimmer {
     private final Heap heap;
     private final MemoryUse memory;
     private final BooleanSupplier hasNoClients;
-    private long trimmedAtNs;
+    private long trimBeganAtNs;
+    private long nextTrimAtNs;
     private long keptDataAtNs; // when the node last had most of its data
-    private long hadClientsAtNs;
+    private long workedAtNs;
+    private long lastCommittedBytes;
     private long mostUsedBytes; // since the last trim
-    private long leastCommittedBytes = Long.MAX_VALUE; // since the last trim
+    private long leastCommittedBytes; // since the last trim
 
     HeapTrimmer(Heap heap, MemoryUse memory, BooleanSupplier hasNoClients, long nowNs) {
         this.heap = heap;
         this.memory = memory;
         this.hasNoClients = hasNoClients;
-        this.trimmedAtNs = nowNs - PATIENCE_NS;
+        this.nextTrimAtNs = nowNs;
         this.keptDataAtNs = nowNs;
-        this.hadClientsAtNs = nowNs;
+        this.workedAtNs = nowNs;
+        this.leastCommittedBytes = heap.committedBytes();
     }
 
     /**
@@ -73,7 +78,7 @@ final class HeapTrimmer {
     /** Must be called several times a second. */
     void tick(long nowNs) {
         if (heap.isTrimming()) {
-            trimmedAtNs = nowNs;
+            nextTrimAtNs = nowNs + Math.max(PATIENCE_NS, PAUSE_FACTOR * (nowNs - trimBeganAtNs));
             return;
         }
         long usedBytes = memory.usedBytes();
@@ -83,15 +88,18 @@ final class HeapTrimmer {
         if (mostUsedBytes - usedBytes < Math.max(MIN_GAIN_BYTES, mostUsedBytes / 2)) {
             keptDataAtNs = nowNs;
         }
-        if (!hasNoClients.getAsBoolean()) {
-            hadClientsAtNs = nowNs;
+        if (!hasNoClients.getAsBoolean() || committedBytes > lastCommittedBytes) {
+            workedAtNs = nowNs;
         }
+        lastCommittedBytes = committedBytes;
         boolean hasLostData = nowNs - keptDataAtNs >= PATIENCE_NS;
         boolean hasGrown = committedBytes - leastCommittedBytes >= Math.max(MIN_GAIN_BYTES, usedBytes / 4);
-        boolean rests = hasGrown && nowNs - hadClientsAtNs >= CALM_NS;
-        if (nowNs - trimmedAtNs >= PATIENCE_NS && (memory.takePurgeRequest() || hasLostData || rests)) {
-            trimmedAtNs = nowNs;
-            mostUsedBytes = 0;
+        boolean rests = hasGrown && nowNs - workedAtNs >= CALM_NS;
+        if (nowNs - nextTrimAtNs >= 0 && (memory.takePurgeRequest() || hasLostData || rests)) {
+            trimBeganAtNs = nowNs;
+            nextTrimAtNs = nowNs + PATIENCE_NS;
+            keptDataAtNs = nowNs;
+            mostUsedBytes = usedBytes;
             leastCommittedBytes = Long.MAX_VALUE;
             heap.trim();
         }

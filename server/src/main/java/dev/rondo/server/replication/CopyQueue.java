@@ -72,7 +72,7 @@ final class CopyQueue {
             active.add(admitted);
         }
         Copy next = active.pollDue(nowNs);
-        return next == null ? waiting.pollDue(nowNs) : next; // scripts may occupy all active slots
+        return next == null ? waiting.pollDue(nowNs) : next; // scripts may occupy the slots of all active copies
     }
 
     /** Gives up all copies. */

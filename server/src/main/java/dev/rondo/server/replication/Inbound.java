@@ -188,6 +188,7 @@ final class Inbound implements AutoCloseable {
         }
     }
 
+    /** Called on several threads at once, for different slots. */
     private void apply(SlotRecord record) {
         SlotState state = states.of(record.slot());
         Slot slot = state.slot();

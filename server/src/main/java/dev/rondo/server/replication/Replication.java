@@ -218,11 +218,11 @@ public final class Replication implements SlotHistory, AutoCloseable {
                     stream.refuse();
                 }
             }
-            case Messages.HANDOVER_ANSWER -> sync.answered(from, Messages.handoverAnswers(message, offset, length));
+            case Messages.HANDOVER_ANSWER -> sync.answered(from, Messages.readHandoverAnswers(message, offset, length));
             case Messages.MERGE_ANSWER -> sync.mergeAnswered(id, Messages.offset(message, offset) == 1);
             case Messages.SERVED -> {
                 Identity newOwner = new Identity(from, incarnation);
-                Messages.served(message, offset, length, slot -> listener.served(newOwner, slot));
+                Messages.forEachServed(message, offset, length, slot -> listener.served(newOwner, slot));
             }
             default -> throw new IllegalArgumentException("unknown message " + message[offset]);
         }

@@ -140,7 +140,8 @@ final class Requests {
         long nowNs = settings.nanoTime().getAsLong();
         long quietNs = nowNs - lastNs;
         if (!request.hasCopy) { // a repetition is cheap, unless thousands of requests wait for their turn
-            return lastNs != request.sentAtNs && quietNs < BUSY_NS && nowNs - request.sentAtNs < MAX_TURN_NS;
+            boolean hasHeardSince = lastNs != request.sentAtNs;
+            return hasHeardSince && quietNs < BUSY_NS && nowNs - request.sentAtNs < MAX_TURN_NS;
         }
         return !request.isSent || quietNs < request.patienceNs;
     }

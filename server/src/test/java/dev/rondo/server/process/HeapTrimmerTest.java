@@ -18,19 +18,22 @@ class HeapTrimmerTest {
         @Override
         public void trim() {
             trims++;
+            trimEndsAtNs = nowNs + trimNs;
             committedBytes = memory.usedBytes() + 30 * MB;
         }
 
         @Override
         public boolean isTrimming() {
-            return false;
+            return nowNs < trimEndsAtNs;
         }
     }
 
     private final MemoryUse memory = new MemoryUse();
     private boolean hasClients = true;
-    private final HeapTrimmer trimmer = new HeapTrimmer(new FakeHeap(), memory, () -> !hasClients, 0);
     private long committedBytes = 30 * MB;
+    private long trimNs;
+    private long trimEndsAtNs;
+    private final HeapTrimmer trimmer = new HeapTrimmer(new FakeHeap(), memory, () -> !hasClients, 0);
     private long nowNs;
     private int trims;
 
@@ -73,5 +76,40 @@ class HeapTrimmerTest {
         memory.requestPurge();
         assertEquals(1, hold(0, 8));
         assertEquals(2, hold(0, 60));
+    }
+
+    @Test
+    void aLongTrimIsFollowedByALongPause() {
+        trimNs = 20_000_000_000L;
+        memory.requestPurge();
+        hold(1000, 1);
+        memory.requestPurge();
+        assertEquals(1, hold(1000, 190));
+        assertEquals(2, hold(1000, 20));
+    }
+
+    @Test
+    void dataThatGoesDuringATrimCausesAnother() {
+        trimNs = 1_000_000_000;
+        memory.requestPurge();
+        hold(1000, 1);
+        assertEquals(2, hold(0, 30));
+    }
+
+    @Test
+    void aNodeWithoutClientsIsLeftAloneWhileItIsFilled() {
+        hasClients = false;
+        for (int megabytes = 100; megabytes <= 2000; megabytes += 100) {
+            committedBytes = 2 * megabytes * MB;
+            assertEquals(0, hold(megabytes, 30));
+        }
+        assertEquals(1, hold(2000, 31));
+    }
+
+    @Test
+    void whatLoadingHasLeftGoesBack() {
+        hasClients = false;
+        committedBytes = 3000 * MB; // before the first tick
+        assertEquals(1, hold(1000, 61));
     }
 }

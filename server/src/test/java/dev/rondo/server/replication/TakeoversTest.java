@@ -62,7 +62,7 @@ class TakeoversTest {
         @Override
         public boolean sendUnordered(NodeId to, byte[] message, int length) {
             if (message[0] == Messages.HANDOVER_ANSWER) {
-                answers.addAll(Messages.handoverAnswers(message, 0, length).values());
+                answers.addAll(Messages.readHandoverAnswers(message, 0, length).values());
             }
             return true;
         }

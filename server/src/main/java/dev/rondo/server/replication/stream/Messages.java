@@ -87,8 +87,8 @@ public final class Messages {
         return message.array();
     }
 
-    /** Reads what {@link #handoverAnswers(Map)} has written. */
-    public static Map<Long, Boolean> handoverAnswers(byte[] message, int offset, int length) {
+    /** Reads what {@link #handoverAnswers} has written. */
+    public static Map<Long, Boolean> readHandoverAnswers(byte[] message, int offset, int length) {
         Map<Long, Boolean> answers = new LinkedHashMap<>();
         for (int at = offset; at + PAIR_BYTES < offset + length; at += PAIR_BYTES) {
             answers.put(streamId(message, at), offset(message, at) == 1);
@@ -107,8 +107,8 @@ public final class Messages {
         return message.array();
     }
 
-    /** Passes on each slot that {@link #served(List)} has written. */
-    public static void served(byte[] message, int offset, int length, IntConsumer each) {
+    /** Passes on each slot that {@link #served} has written. */
+    public static void forEachServed(byte[] message, int offset, int length, IntConsumer each) {
         for (int at = offset; at + Long.BYTES < offset + length; at += Long.BYTES) {
             each.accept((int) streamId(message, at));
         }

@@ -100,7 +100,7 @@ class HeapTrimmerTest {
     void aNodeWithoutClientsIsLeftAloneWhileItIsFilled() {
         hasClients = false;
         for (int megabytes = 100; megabytes <= 2000; megabytes += 100) {
-            committedBytes = 2 * megabytes * MB;
+            committedBytes = 2 * MB * megabytes;
             assertEquals(0, hold(megabytes, 30));
         }
         assertEquals(1, hold(2000, 31));

@@ -31,6 +31,6 @@ public final class Readiness {
         if (cluster.copiesElsewhere().areMissing()) {
             return "The slots of this node do not have all their copies on other nodes yet.";
         }
-        return cluster.urgentForNs() >= 0 ? "Slots that lack copies, or whose node leaves, are being copied." : null;
+        return cluster.urgentForNs() >= 0 ? "The cluster replaces missing copies, or a node is leaving." : null;
     }
 }

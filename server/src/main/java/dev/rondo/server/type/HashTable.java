@@ -59,7 +59,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
      */
     private static final int MAX_HALF_FILLED_BUCKETS = 16;
 
-    /** A table whose expected nodes never come wastes no more than this many buckets. */
+    /** Maximum number of buckets that are allocated in advance. The expected nodes may never come. */
     private static final int MAX_EXPECTED = 8192;
 
     private static final int BUCKETS_MOVED_PER_STEP = 4;

@@ -32,14 +32,6 @@ public record Measurement(double requestsPerSecond, double p50Ms, double p99Ms) 
         throw new IllegalStateException("redis-benchmark printed no line for " + test + ": " + output);
     }
 
-    /** Returns the median of each figure over several runs. */
-    public static Measurement median(List<Measurement> runs) {
-        return new Measurement(
-                median(runs.stream().mapToDouble(Measurement::requestsPerSecond).toArray()),
-                median(runs.stream().mapToDouble(Measurement::p50Ms).toArray()),
-                median(runs.stream().mapToDouble(Measurement::p99Ms).toArray()));
-    }
-
     /** The median over all rounds of a figure. */
     static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
         return median(rounds.stream().mapToDouble(figure).toArray());

@@ -1,8 +1,8 @@
 package dev.rondo.compat.chaos;
 
 import dev.rondo.compat.chaos.fault.ChaosCluster;
-import dev.rondo.compat.chaos.load.BenchmarkLoad;
 import dev.rondo.compat.chaos.load.JedisLoad;
+import dev.rondo.compat.chaos.load.SteadyWrites;
 import dev.rondo.compat.chaos.load.Stock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,13 +40,8 @@ final class Resize implements Callable<Integer> {
     @Option(names = "--ops", description = "requests a second of the Jedis threads (default: ${DEFAULT-VALUE})")
     private int ops = 2000;
 
-    @Option(
-            names = "--benchmark",
-            negatable = true,
-            defaultValue = "true",
-            fallbackValue = "true",
-            description = "redis-benchmark beside them at half of the peak (default: ${DEFAULT-VALUE})")
-    private boolean benchmark = true;
+    @Option(names = "--writes", description = "SETs a second of a further client; 0 = none (default: half of the peak)")
+    private @Nullable Integer writes;
 
     @Option(names = "--before", description = "seconds of load before the first change (default: ${DEFAULT-VALUE})")
     private int beforeSeconds = 30;
@@ -62,22 +57,20 @@ final class Resize implements Callable<Integer> {
         try (ChaosCluster cluster = lab.start(lab.nodes + 1, "2g")) {
             Stock stock = new Stock(keys, number -> "stock:" + number, Stock.numbers(valueBytes));
             stock.lay(cluster);
+            int perSecond = writes == null ? SteadyWrites.peak(cluster, valueBytes) / 2 : writes;
             try (JedisLoad load = new JedisLoad(cluster, THREADS, ops, "load:", KEYS_PER_THREAD, valueBytes);
-                    BenchmarkLoad beside = benchmark ? new BenchmarkLoad(cluster, keys) : null) {
+                    SteadyWrites beside = new SteadyWrites(cluster, valueBytes, perSecond)) {
                 return run(cluster, stock, load, beside);
             }
         }
     }
 
-    private int run(ChaosCluster cluster, Stock stock, JedisLoad load, @Nullable BenchmarkLoad beside) {
+    private int run(ChaosCluster cluster, Stock stock, JedisLoad load, SteadyWrites beside) {
         double bytesPerKey = (double) stock.bytes() / keys;
         Moves moves = new Moves(cluster, load, () -> Arrays.stream(cluster.keyCounts())
                 .mapToDouble(count -> count * bytesPerKey)
                 .toArray());
         load.start();
-        if (beside != null) {
-            beside.start();
-        }
         moves.quiet("warm up", Duration.ofSeconds(beforeSeconds));
         load.forgetPhases();
         moves.quiet("before", Duration.ofSeconds(beforeSeconds));
@@ -94,10 +87,7 @@ final class Resize implements Callable<Integer> {
         if (timeline != null) {
             load.timeline().write(timeline);
         }
-        if (beside != null) {
-            beside.close();
-            System.out.println(beside);
-        }
+        System.out.println(beside.stop());
         return Lab.conclude(cluster, load, stock);
     }
 }

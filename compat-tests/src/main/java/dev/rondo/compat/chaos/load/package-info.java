@@ -1,5 +1,5 @@
 /**
- * Load for measurements: applications with ordinary clients, redis-benchmark, and large numbers of keys. It shows what
+ * Load for measurements: applications with ordinary clients, steady writes, and large numbers of keys. It shows what
  * users notice of a change or a fault: latencies, errors, pauses and lost writes.
  */
 @NullMarked

@@ -1,0 +1,194 @@
+package dev.rondo.compat.chaos.load;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.rondo.compat.bench.RedisBenchmark;
+import dev.rondo.compat.chaos.fault.ChaosCluster;
+import dev.rondo.compat.wire.Reply;
+import dev.rondo.compat.wire.RespConnection;
+import dev.rondo.server.keyspace.KeySlot;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a cluster busy with SET at a fixed rate, from a thread of its own. It makes up for requests that are late. It
+ * follows MOVED for the one slot, and repeats no request. So a few requests fail when a node closes its connections.
+ *
+ * <p>redis-benchmark can't produce this load. It has no limit for its rate, it writes only one slot of each node, and
+ * it may loop on a full core when a node has left.
+ */
+public final class SteadyWrites implements AutoCloseable {
+    private static final int CONNECTIONS_PER_NODE = 16;
+    private static final int KEYS = 100_000;
+    private static final int PEAK_KEYS = 1000;
+    private static final int PEAK_REQUESTS = 200_000;
+    private static final int PEAK_ROUNDS = 4;
+    private static final int TIMEOUT_MS = 10_000;
+    private static final long PAUSE_NS = 500_000;
+    /** Maximum number of requests without a reply. */
+    private static final int MAX_BATCH = 1000;
+
+    private final ChaosCluster cluster;
+    private final String value;
+    private final int perSecond;
+    private final int[] primaries; // the place of each slot's primary
+    private final Pipeline[][] pipelines; // by place
+    private final int[] turns; // by place
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final CompletableFuture<String> outcome;
+    private long redirected;
+    private long failed;
+    private volatile boolean isStopped;
+
+    /** Starts to write. Its keys are its own, because a write to a {@link Stock} could hide a loss. */
+    public SteadyWrites(ChaosCluster cluster, int valueBytes, int perSecond) {
+        this.cluster = cluster;
+        this.value = "x".repeat(valueBytes);
+        this.perSecond = perSecond;
+        primaries = cluster.owners().stream().mapToInt(owners -> owners.get(0)).toArray();
+        turns = new int[cluster.places()];
+        pipelines = new Pipeline[cluster.places()][CONNECTIONS_PER_NODE];
+        for (int place = 0; place < pipelines.length; place++) {
+            for (int i = 0; i < CONNECTIONS_PER_NODE; i++) {
+                pipelines[place][i] = new Pipeline(place);
+            }
+        }
+        outcome = CompletableFuture.supplyAsync(this::run, task -> new Thread(task, "steady-writes").start());
+    }
+
+    /** Returns the most SET per second that redis-benchmark reaches without pipelines. Needs a cluster without load. */
+    public static int peak(ChaosCluster cluster, int valueBytes) {
+        int port = cluster.network().port(cluster.members().get(0));
+        RedisBenchmark benchmark =
+                new RedisBenchmark(CONNECTIONS_PER_NODE * cluster.members().size(), valueBytes, PEAK_KEYS);
+        return IntStream.range(0, PEAK_ROUNDS)
+                .map(round ->
+                        (int) benchmark.run(port, true, "SET", 1, PEAK_REQUESTS).requestsPerSecond())
+                .max()
+                .orElseThrow();
+    }
+
+    private String run() {
+        long beginNs = System.nanoTime();
+        long sent = 0;
+        List<Pipeline> used = new ArrayList<>();
+        while (!isStopped) {
+            long due = (long) ((System.nanoTime() - beginNs) / 1e9 * perSecond) - sent;
+            for (long left = Math.min(due, MAX_BATCH); left > 0; left--, sent++) {
+                queueOne(used);
+            }
+            used.forEach(Pipeline::send);
+            used.forEach(Pipeline::receive);
+            used.clear();
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+        for (Pipeline[] ofNode : pipelines) {
+            List.of(ofNode).forEach(Pipeline::close);
+        }
+        return String.format(
+                Locale.ROOT,
+                "Further load: %d SET/s wanted, %.0f sent; %d redirected, %d failed",
+                perSecond,
+                sent * 1e9 / (System.nanoTime() - beginNs),
+                redirected,
+                failed);
+    }
+
+    private void queueOne(List<Pipeline> used) {
+        String key = "steady:" + random.nextInt(KEYS);
+        int place = primaries[KeySlot.of(key.getBytes(ISO_8859_1))];
+        turns[place] = (turns[place] + 1) % CONNECTIONS_PER_NODE;
+        Pipeline pipeline = pipelines[place][turns[place]];
+        if (pipeline.pending.isEmpty()) {
+            used.add(pipeline);
+        }
+        pipeline.pending.add(key);
+    }
+
+    /** Stops, and describes the load that was reached. */
+    public String stop() {
+        isStopped = true;
+        return outcome.join();
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+
+    /** A connection to a node, which is opened when it is needed. */
+    private final class Pipeline {
+        private final int place;
+        private final Queue<String> pending = new ArrayDeque<>();
+        private @Nullable RespConnection connection;
+
+        Pipeline(int place) {
+            this.place = place;
+        }
+
+        private RespConnection open() {
+            if (connection == null) {
+                connection = cluster.connect(place, TIMEOUT_MS);
+            }
+            return connection;
+        }
+
+        void send() {
+            try {
+                RespConnection open = open();
+                pending.forEach(key -> open.queue(List.of("SET", key, value)));
+                open.flush();
+            } catch (UncheckedIOException e) {
+                giveUp();
+            }
+        }
+
+        void receive() {
+            try {
+                while (!pending.isEmpty()) {
+                    note(open().read());
+                    pending.remove();
+                }
+            } catch (UncheckedIOException e) {
+                giveUp();
+            }
+        }
+
+        private void note(Reply reply) {
+            if (reply.asText().startsWith("MOVED ")) {
+                String[] words = reply.asText().split(" ");
+                int owner = cluster.placeOf(words[2]);
+                primaries[Integer.parseInt(words[1])] = owner < 0 ? place : owner;
+                redirected++;
+            } else if (reply.isError()) {
+                failed++;
+            }
+        }
+
+        /** Gives up a node that does not answer. Asks the next node for its slots, which answers MOVED. */
+        private void giveUp() {
+            failed += pending.size();
+            pending.clear();
+            close();
+            for (int slot = 0; slot < primaries.length; slot++) {
+                primaries[slot] = primaries[slot] == place ? (place + 1) % pipelines.length : primaries[slot];
+            }
+        }
+
+        void close() {
+            if (connection != null) {
+                connection.close();
+                connection = null;
+            }
+        }
+    }
+}

@@ -384,22 +384,21 @@ final class Coordinator {
         return diskPatienceNs > 0 && newest.epoch() == 0 && view.size() == 1 && seeds > 0;
     }
 
-    /**
-     * Whether there is a move that the reports do not show as finished. When all moves are finished, the next ones may
-     * start.
-     */
+    /** Whether a move can go on without a new table, as far as the reports show. */
     private boolean isMoving() {
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            if (newest.isMoving(slot) && !isMoved(slot)) {
+            if (newest.isMoving(slot) && !needsTable(slot)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean isMoved(int slot) {
+    /** Whether a move is finished or handed over. After a handover, replicas learn their primary from the table. */
+    private boolean needsTable(int slot) {
         List<Member> target = newest.target(slot);
-        for (int i = 0; i < target.size(); i++) {
+        boolean isHandover = !target.isEmpty() && !target.get(0).equals(newest.primary(slot));
+        for (int i = 0; i < (isHandover ? 1 : target.size()); i++) {
             Entry entry = reports.get(Identity.of(target.get(i)));
             Holdings holdings = entry == null ? Holdings.NONE : entry.report.holdings();
             if (i == 0 ? !holdings.isPrimary(slot) : !holdings.isInSync(slot)) {

@@ -4,6 +4,7 @@ import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.ReportSchedule;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
 import java.io.IOException;
@@ -36,14 +37,6 @@ final class Membership implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-    /** Delay before a report, so that it covers changes that come together. */
-    private static final long REPORT_DEBOUNCE_NS = 20_000_000;
-    /** Minimum time between two reports of changes, for each member of the cluster: one member reads them all. */
-    private static final long REPORT_PERIOD_PER_MEMBER_NS = 20_000_000;
-
-    private static final long MAX_REPORT_PERIOD_NS = 200_000_000;
-    /** Maximum time for which a report waits for a pause. After 800 ms, the coordinator would repeat its table. */
-    private static final long MAX_REPORT_DELAY_NS = 700_000_000;
     /** Delay before failed work is tried again. */
     private static final long RETRY_NS = 200_000_000;
 
@@ -65,6 +58,7 @@ final class Membership implements AutoCloseable {
     private final Bus bus;
     private final MembershipCheck membershipCheck;
     private final Mailbox mailbox;
+    private final ReportSchedule reportSchedule;
 
     // Read by all threads.
     private volatile Member self;
@@ -101,10 +95,6 @@ final class Membership implements AutoCloseable {
     private Map<String, String> toldSettings;
     private long answeredRound;
     private long reportNumber;
-    private long reportDueNs = NOT_DUE;
-    private volatile boolean isReportUrgent; // it has news of an operator, and must not wait for a pause
-    private long changedNs; // the first change that is not reported yet
-    private long reportedNs = System.nanoTime() - MAX_REPORT_PERIOD_NS;
     private @Nullable Future<?> alarm;
     private boolean refusedOnce;
 
@@ -122,6 +112,7 @@ final class Membership implements AutoCloseable {
         long aloneNs = config.heartbeatTimeoutMs() * ALONE_PER_HEARTBEAT_TIMEOUT_NS;
         this.membershipCheck = new MembershipCheck(identity, this::post, listener, this::apply, aloneNs);
         this.mailbox = new Mailbox(listener, membershipCheck, this::wake);
+        this.reportSchedule = new ReportSchedule(mailbox::takeHoldingsChanged, nowNs);
         this.executor = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, "rondo-membership-" + config.busPort());
             thread.setDaemon(true);
@@ -193,7 +184,7 @@ final class Membership implements AutoCloseable {
     }
 
     private void reportSoon() {
-        isReportUrgent = true;
+        reportSchedule.hurry();
         holdingsChanged();
     }
 
@@ -449,7 +440,6 @@ final class Membership implements AutoCloseable {
 
     /** Sends a report if one was requested or if there is news; returns the maximum time until the next report. */
     private long report() {
-        scheduleReport();
         Mailbox.Question question = mailbox.takeQuestion();
         if (question != null && !view.members().contains(question.from())) {
             // The sender has a view that this node will get soon, or that does not contain this node.
@@ -461,36 +451,19 @@ final class Membership implements AutoCloseable {
             boolean news =
                     question.request().newestEpoch() < coordinator.newest().epoch();
             sendReport(question.from(), news ? coordinator.newest() : SlotTable.NONE);
-        } else if (reportDueNs != NOT_DUE && nowNs >= reportDueNs) {
-            sendReport(view.members().isEmpty() ? identity : view.members().get(0), SlotTable.NONE);
+            return NOT_DUE;
         }
-        return reportDueNs == NOT_DUE ? NOT_DUE : reportDueNs - nowNs;
-    }
-
-    /**
-     * Sets when changes are reported. While they keep coming, for instance because slots are copied, the report waits
-     * for a pause. Each report and each plan walks through all slots, which would take time from the copies.
-     */
-    private void scheduleReport() {
-        if (reportDueNs == NOT_DUE) {
-            if (mailbox.takeHoldingsChanged()) {
-                long periodNs = Math.min(MAX_REPORT_PERIOD_NS, view.members().size() * REPORT_PERIOD_PER_MEMBER_NS);
-                reportDueNs = Math.max(nowNs + REPORT_DEBOUNCE_NS, reportedNs + periodNs);
-                changedNs = nowNs;
-            }
-        } else if (nowNs >= reportDueNs
-                && !isReportUrgent
-                && nowNs - changedNs < MAX_REPORT_DELAY_NS
-                && mailbox.takeHoldingsChanged()) {
-            reportDueNs = nowNs + REPORT_DEBOUNCE_NS;
+        long waitNs = reportSchedule.waitNs(view.members().size(), nowNs);
+        if (waitNs > 0) {
+            return waitNs;
         }
+        sendReport(view.members().isEmpty() ? identity : view.members().get(0), SlotTable.NONE);
+        return NOT_DUE;
     }
 
     private void sendReport(Identity to, SlotTable with) {
-        isReportUrgent = false;
+        reportSchedule.reporting(nowNs);
         mailbox.takeHoldingsChanged(); // this report has the changes until now
-        reportDueNs = NOT_DUE;
-        reportedNs = nowNs;
         if (to.equals(identity)) {
             reportToMyself();
         } else {

@@ -250,13 +250,13 @@ class CoordinatorTest {
     }
 
     /** A coordinator of a and b, who serve half of the slots each, and of c, to whom the first two slots move. */
-    private Coordinator coordinatorOfMoves() {
-        Coordinator coordinator = coordinator(alone().withReplicas(0).withMaxMovingSlots(2), halves());
+    private Coordinator coordinatorOfMoves(int replicas) {
+        Coordinator coordinator = coordinator(alone().withReplicas(replicas).withMaxMovingSlots(2), halves());
         coordinator.lead(9, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 0);
         answer(coordinator, a, halves(), 0);
         answer(coordinator, b, halves(), 0);
         answer(coordinator, c, SlotTable.NONE, 0);
-        assertEquals(2, moving(published(coordinator.step(0))).size());
+        assertEquals(2, handovers(published(coordinator.step(0))).size());
         return coordinator;
     }
 
@@ -267,21 +267,40 @@ class CoordinatorTest {
                 .toList();
     }
 
-    /** Everybody reports that these slots have been handed over to c. */
+    private List<Integer> handovers(SlotTable table) {
+        return moving(table).stream()
+                .filter(slot -> table.isTargetPrimary(c.id(), slot))
+                .toList();
+    }
+
+    /** Everybody reports that these slots have been handed over to c, and that all others have their copies. */
     private void handedOver(Coordinator coordinator, List<Integer> slots, long nowNs) {
         SlotTable table = coordinator.newest();
         for (Member member : List.of(a, b, c)) {
             BitSet primary = table.primarySlots(member.id());
             slots.forEach(slot -> primary.set(slot, member.equals(c)));
-            Holdings holdings = Holdings.of(primary, new BitSet(), slot -> 1);
+            BitSet inSync = new BitSet();
+            IntStream.range(0, SlotTable.SLOTS)
+                    .filter(slot -> table.target(slot).indexOf(member) > 0 && !slots.contains(slot))
+                    .forEach(inSync::set);
+            Holdings holdings = Holdings.of(primary, inSync, slot -> 1);
             SlotReport report = new SlotReport(member, table.epoch(), SlotTable.NONE, holdings);
             coordinator.report(Identity.of(member), report, coordinator.round(), ++number, nowNs);
         }
     }
 
     @Test
+    void whenOnlyReplicasOfHandedOverSlotsAreMissingTheTableFollowsAtOnce() {
+        Coordinator coordinator = coordinatorOfMoves(1);
+        SlotTable table = coordinator.newest();
+        List<Integer> handovers = handovers(table);
+        handedOver(coordinator, handovers, 1 * MS);
+        assertEquals(c, published(coordinator.step(21 * MS)).primary(handovers.get(0)));
+    }
+
+    @Test
     void whileSomeSlotsMoveTheProgressOfOthersWaitsForItsTime() {
-        Coordinator coordinator = coordinatorOfMoves();
+        Coordinator coordinator = coordinatorOfMoves(0);
         List<Integer> moving = moving(coordinator.newest());
         handedOver(coordinator, moving.subList(0, 1), 1 * MS);
         Coordinator.Step patient = coordinator.step(250 * MS);
@@ -294,7 +313,7 @@ class CoordinatorTest {
 
     @Test
     void whenAllSlotsHaveMovedTheNextOnesFollowAtOnce() {
-        Coordinator coordinator = coordinatorOfMoves();
+        Coordinator coordinator = coordinatorOfMoves(0);
         List<Integer> moving = moving(coordinator.newest());
         handedOver(coordinator, moving, 1 * MS);
         SlotTable next = published(coordinator.step(21 * MS));
@@ -304,7 +323,7 @@ class CoordinatorTest {
 
     @Test
     void whoComesOrGoesWhileSlotsMoveIsPlannedForAtOnce() {
-        Coordinator coordinator = coordinatorOfMoves();
+        Coordinator coordinator = coordinatorOfMoves(0);
         coordinator.lead(10, both, 1 * MS);
         answer(coordinator, a, halves(), 2 * MS);
         answer(coordinator, b, halves(), 2 * MS);

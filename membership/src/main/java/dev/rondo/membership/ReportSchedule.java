@@ -1,0 +1,69 @@
+package dev.rondo.membership;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Decides when a node reports that its slots have changed. Each report and each plan walks through all slots, which
+ * takes processor time from clients and copies. So while changes keep coming, a report waits for a pause. Confined to
+ * the membership thread, except where noted.
+ */
+public final class ReportSchedule {
+    static final long NOT_DUE = Long.MAX_VALUE;
+
+    /** Delay before a report, so that it covers changes that come together. */
+    static final long DEBOUNCE_NS = 20_000_000;
+    /** Maximum time for which a report waits for a pause. After 800 ms, the coordinator would repeat its table. */
+    static final long MAX_DELAY_NS = 700_000_000;
+
+    /** Minimum time between two reports, for each member of the cluster: one member reads them all. */
+    static final long PERIOD_PER_MEMBER_NS = 20_000_000;
+
+    private static final long MAX_PERIOD_NS = 200_000_000;
+
+    private final BooleanSupplier takeChange;
+    private volatile boolean isUrgent;
+    private long dueNs = NOT_DUE;
+    private long changedNs; // the first change that is not reported yet
+    private long reportedNs;
+
+    /**
+     * Starts with nothing to report. All times are those of {@link System#nanoTime}.
+     *
+     * @param takeChange whether the node's slots have changed since the last call
+     */
+    public ReportSchedule(BooleanSupplier takeChange, long nowNs) {
+        this.takeChange = takeChange;
+        this.reportedNs = nowNs - MAX_PERIOD_NS;
+    }
+
+    /** Keeps the next report from waiting for more changes, because it has an operator's change. Any thread. */
+    public void hurry() {
+        isUrgent = true;
+    }
+
+    /**
+     * Returns the time until the next report: 0 if it is due, or {@link Long#MAX_VALUE} if there is nothing to report.
+     *
+     * @param members the size of the view
+     */
+    public long waitNs(int members, long nowNs) {
+        if (dueNs == NOT_DUE) {
+            if (!takeChange.getAsBoolean()) {
+                return NOT_DUE;
+            }
+            long periodNs = Math.min(MAX_PERIOD_NS, members * PERIOD_PER_MEMBER_NS);
+            dueNs = Math.max(nowNs + DEBOUNCE_NS, reportedNs + periodNs);
+            changedNs = nowNs;
+        } else if (nowNs >= dueNs && !isUrgent && nowNs - changedNs < MAX_DELAY_NS && takeChange.getAsBoolean()) {
+            dueNs = nowNs + DEBOUNCE_NS;
+        }
+        return Math.max(0, dueNs - nowNs);
+    }
+
+    /** Must be called before each report, including those that were asked for. */
+    public void reporting(long nowNs) {
+        isUrgent = false;
+        dueNs = NOT_DUE;
+        reportedNs = nowNs;
+    }
+}

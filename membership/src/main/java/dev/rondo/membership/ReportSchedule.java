@@ -36,7 +36,7 @@ public final class ReportSchedule {
         this.reportedNs = nowNs - MAX_PERIOD_NS;
     }
 
-    /** Keeps the next report from waiting for more changes, because it has an operator's change. Any thread. */
+    /** Keeps the next report from waiting for more changes, because it has urgent news. Any thread. */
     public void hurry() {
         isUrgent = true;
     }

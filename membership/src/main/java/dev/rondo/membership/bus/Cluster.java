@@ -148,6 +148,11 @@ public final class Cluster implements AutoCloseable {
         membership.holdingsChanged();
     }
 
+    /** As {@link #holdingsChanged}, but the report does not wait until the changes pause. */
+    public void reportSoon() {
+        membership.reportSoon();
+    }
+
     /**
      * Asks another member to hand over its slots and to stop.
      *

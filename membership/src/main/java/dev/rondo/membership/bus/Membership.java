@@ -183,7 +183,7 @@ final class Membership implements AutoCloseable {
         reportSoon();
     }
 
-    private void reportSoon() {
+    void reportSoon() {
         reportSchedule.hurry();
         holdingsChanged();
     }

@@ -88,6 +88,8 @@ public final class ClusterInfo {
                 .field("sync_continued_slots", syncs.continuedSlots.sum())
                 .field("sync_sent_bytes", syncs.sentBytes.sum())
                 .field("sync_equal_bytes", syncs.equalBytes.sum())
+                .field("sync_large_values", syncs.largeValues.sum())
+                .field("sync_failed_slots", syncs.failedSlots.sum())
                 .field("commit_mode", commitMode.get())
                 .field("commit_held_batches", commits.held.sum())
                 .field("commit_refused_requests", commits.refused.sum())

@@ -552,6 +552,11 @@ public final class ClusterService implements AutoCloseable {
         }
 
         @Override
+        public void copiesLost() {
+            cluster.thenAccept(Cluster::reportSoon);
+        }
+
+        @Override
         public void handedOver(Slot slot) {
             roles.handedOver(slot);
         }

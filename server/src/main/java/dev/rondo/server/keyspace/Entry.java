@@ -118,7 +118,7 @@ public final class Entry extends HashTable.Node<Entry> {
     }
 
     /** The value if it is not packed; otherwise null. */
-    @Nullable Object unpacked() {
+    public @Nullable Object unpacked() {
         return value instanceof Packing ? null : value;
     }
 

@@ -5,6 +5,7 @@ import dev.rondo.server.type.HashValue;
 import dev.rondo.server.type.Limits;
 import dev.rondo.server.type.Listpack;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encodings of a hash: pairs of strings, or one string that is a listpack, ziplist or zipmap. Stateless.
@@ -182,6 +183,45 @@ final class HashCodec implements ValueCodec<HashValue> {
             }
             out.writeString(field);
             out.writeString(content);
+        });
+    }
+
+    /** A field with its value, and its expiry or {@link HashValue#NO_EXPIRY}. */
+    private record Field(byte[] name, byte[] value, long expireAtMs) {}
+
+    @Override
+    public ItemWriter itemWriter(HashValue hash) {
+        return new MemberItems<Field>(hash) {
+            @Override
+            long scan(long from) {
+                return hash.scan(from, (name, value) -> found(name, new Field(name, value, hash.expiryOf(name))));
+            }
+
+            @Override
+            @Nullable Field find(byte[] name) {
+                byte[] value = hash.get(name);
+                return value == null ? null : new Field(name, value, hash.expiryOf(name));
+            }
+
+            @Override
+            void write(Field field, RdbWriter out) {
+                out.writeString(field.name);
+                out.writeString(field.value);
+                out.writeLength(field.expireAtMs + 1);
+            }
+        };
+    }
+
+    @Override
+    public ItemReader itemReader(int type) {
+        HashValue hash = new HashValue();
+        return ItemReader.of(hash, in -> {
+            byte[] name = in.readStringBytes();
+            hash.put(name, in.readStringBytes(), Limits.DEFAULT);
+            long expireAtMs = in.readLength() - 1;
+            if (expireAtMs >= 0) {
+                hash.expireAt(name, expireAtMs);
+            }
         });
     }
 }

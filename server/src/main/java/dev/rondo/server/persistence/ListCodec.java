@@ -80,14 +80,57 @@ final class ListCodec implements ValueCodec<ListValue> {
     public void write(ListValue value, RdbWriter out) {
         out.writeLength(value.nodes());
         for (int i = 0; i < value.nodes(); i++) {
-            Listpack node = value.node(i);
-            if (ListValue.isLarge(node)) {
-                out.writeLength(PLAIN);
-                out.writeString(node.get(node.first()));
-            } else {
-                out.writeLength(PACKED);
-                out.writeListpack(node);
-            }
+            writeNode(value.node(i), out);
         }
+    }
+
+    private static void writeNode(Listpack node, RdbWriter out) {
+        if (ListValue.isLarge(node)) {
+            out.writeLength(PLAIN);
+            out.writeString(node.get(node.first()));
+        } else {
+            out.writeLength(PACKED);
+            out.writeListpack(node);
+        }
+    }
+
+    /** Each node is an item. */
+    @Override
+    public ItemWriter itemWriter(ListValue value) {
+        return new ItemWriter() {
+            private ListValue list = value;
+            private int next;
+
+            @Override
+            public boolean writeNext(RdbWriter out, int roomBytes) {
+                if (next == list.nodes()) {
+                    return false;
+                }
+                writeNode(list.node(next++), out);
+                return true;
+            }
+
+            @Override
+            public void detach() {
+                list = list.copy();
+            }
+        };
+    }
+
+    @Override
+    public ItemReader itemReader(int type) {
+        ListValue list = new ListValue();
+        return new ItemReader() {
+            @Override
+            public void readNext(RdbReader in) throws RdbFormatException {
+                list.addNode(readNode(in));
+            }
+
+            @Override
+            public Object finish() {
+                list.fit(Limits.DEFAULT);
+                return list;
+            }
+        };
     }
 }

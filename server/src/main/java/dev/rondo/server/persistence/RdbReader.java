@@ -42,7 +42,7 @@ public final class RdbReader {
     /** Size of the part of a source that is in memory. Larger values have more. */
     private static final int WINDOW_BYTES = 1 << 18;
 
-    private static final int MAX_ARRAY = Integer.MAX_VALUE - 16;
+    static final int MAX_ARRAY = Integer.MAX_VALUE - 16;
 
     /** Bytes that need not fit into memory together. */
     interface Source {

@@ -6,6 +6,7 @@ import dev.rondo.server.type.Limits;
 import dev.rondo.server.type.Listpack;
 import dev.rondo.server.type.SetValue;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The encodings of a set: strings, or one string that is a sorted array of integers or a listpack. Stateless. */
 final class SetCodec implements ValueCodec<SetValue> {
@@ -105,5 +106,31 @@ final class SetCodec implements ValueCodec<SetValue> {
             out.writeLittleEndian(integers.get(i), width);
         }
         return out.toByteArray();
+    }
+
+    @Override
+    public ItemWriter itemWriter(SetValue set) {
+        return new MemberItems<byte[]>(set) {
+            @Override
+            long scan(long from) {
+                return set.scan(from, member -> found(member, member));
+            }
+
+            @Override
+            byte @Nullable [] find(byte[] name) {
+                return set.contains(name) ? name : null;
+            }
+
+            @Override
+            void write(byte[] member, RdbWriter out) {
+                out.writeString(member);
+            }
+        };
+    }
+
+    @Override
+    public ItemReader itemReader(int type) {
+        SetValue set = new SetValue();
+        return ItemReader.of(set, in -> set.add(in.readStringBytes(), Limits.DEFAULT));
     }
 }

@@ -5,7 +5,9 @@ import dev.rondo.server.type.Limits;
 import dev.rondo.server.type.Listpack;
 import dev.rondo.server.type.ScoreText;
 import dev.rondo.server.type.SortedSetValue;
+import dev.rondo.server.type.SortedSetValue.Scored;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encodings of a sorted set: members with scores as text or binary, or one string that is a listpack or ziplist.
@@ -59,12 +61,16 @@ final class SortedSetCodec implements ValueCodec<SortedSetValue> {
     }
 
     private static void put(SortedSetValue set, byte[] member, double score) throws RdbFormatException {
+        if (!set.put(member, checked(score), Limits.DEFAULT)) {
+            throw repeated();
+        }
+    }
+
+    private static double checked(double score) throws RdbFormatException {
         if (Double.isNaN(score)) {
             throw new RdbFormatException("score that is no number");
         }
-        if (!set.put(member, score, Limits.DEFAULT)) {
-            throw repeated();
-        }
+        return score;
     }
 
     private static SortedSetValue fromElements(List<byte[]> elements) throws RdbFormatException {
@@ -112,5 +118,36 @@ final class SortedSetCodec implements ValueCodec<SortedSetValue> {
             out.writeDouble(score);
             return true;
         });
+    }
+
+    @Override
+    public ItemWriter itemWriter(SortedSetValue set) {
+        return new MemberItems<Scored>(set) {
+            @Override
+            long scan(long from) {
+                return set.scan(from, (member, score) -> {
+                    found(member, new Scored(member, score));
+                    return true;
+                });
+            }
+
+            @Override
+            @Nullable Scored find(byte[] name) {
+                double score = set.score(name);
+                return Double.isNaN(score) ? null : new Scored(name, score);
+            }
+
+            @Override
+            void write(Scored scored, RdbWriter out) {
+                out.writeString(scored.member());
+                out.writeDouble(scored.score());
+            }
+        };
+    }
+
+    @Override
+    public ItemReader itemReader(int type) {
+        SortedSetValue set = type == LISTPACK ? new SortedSetValue() : SortedSetValue.indexed();
+        return ItemReader.of(set, in -> set.put(in.readStringBytes(), checked(in.readDouble()), Limits.DEFAULT));
     }
 }

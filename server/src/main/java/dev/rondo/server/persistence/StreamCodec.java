@@ -38,6 +38,10 @@ final class StreamCodec implements ValueCodec<StreamValue> {
 
     private static final int ID_BYTES = 2 * Long.BYTES;
 
+    // The first byte of an item.
+    private static final int NODE_ITEM = 0;
+    private static final int LAST_ITEM = 1;
+
     @Override
     public DataType dataType() {
         return DataType.STREAM;
@@ -56,6 +60,12 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         for (int left = in.readCount(); left > 0; left--) {
             readNode(stream, in);
         }
+        readRest(type, stream, in);
+        return stream;
+    }
+
+    /** Reads what follows the nodes. */
+    private static void readRest(int type, StreamValue stream, RdbReader in) throws RdbFormatException {
         long length = in.readLength();
         stream.lastId(readNumbers(in));
         if (type == WITHOUT_COUNTERS) {
@@ -74,7 +84,6 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         if (type >= WITH_PRODUCERS) {
             skipProducers(in);
         }
-        return stream;
     }
 
     private static void skipProducers(RdbReader in) throws RdbFormatException {
@@ -173,11 +182,19 @@ final class StreamCodec implements ValueCodec<StreamValue> {
     public void write(StreamValue value, RdbWriter out) {
         out.writeLength(value.nodes());
         for (int i = 0; i < value.nodes(); i++) {
-            RdbWriter id = new RdbWriter(ID_BYTES);
-            writeId(value.nodeId(i), id);
-            out.writeString(id.toByteArray());
-            out.writeListpack(value.node(i));
+            writeNode(value, i, out);
         }
+        writeRest(value, out);
+    }
+
+    private static void writeNode(StreamValue value, int index, RdbWriter out) {
+        RdbWriter id = new RdbWriter(ID_BYTES);
+        writeId(value.nodeId(index), id);
+        out.writeString(id.toByteArray());
+        out.writeListpack(value.node(index));
+    }
+
+    private static void writeRest(StreamValue value, RdbWriter out) {
         out.writeLength(value.size());
         writeNumbers(value.lastId(), out);
         writeNumbers(value.firstId(), out);
@@ -225,5 +242,61 @@ final class StreamCodec implements ValueCodec<StreamValue> {
     private static void writeDelivery(PendingEntry entry, RdbWriter out) {
         out.writeLittleEndian(entry.deliveredAtMs(), Long.BYTES);
         out.writeLength(entry.deliveries());
+    }
+
+    // ---- in pieces ----
+
+    /** Each node is an item. The last item has the counters and the groups. */
+    @Override
+    public ItemWriter itemWriter(StreamValue value) {
+        return new ItemWriter() {
+            private StreamValue stream = value;
+            private int next;
+
+            @Override
+            public boolean writeNext(RdbWriter out, int roomBytes) {
+                if (next < stream.nodes()) {
+                    out.writeByte(NODE_ITEM);
+                    writeNode(stream, next, out);
+                } else if (next == stream.nodes()) {
+                    out.writeByte(LAST_ITEM);
+                    writeRest(stream, out);
+                } else {
+                    return false;
+                }
+                next++;
+                return true;
+            }
+
+            @Override
+            public void detach() {
+                stream = stream.copy();
+            }
+        };
+    }
+
+    @Override
+    public ItemReader itemReader(int type) {
+        StreamValue stream = new StreamValue();
+        return new ItemReader() {
+            private boolean isComplete;
+
+            @Override
+            public void readNext(RdbReader in) throws RdbFormatException {
+                check(!isComplete, "item after the end of a stream");
+                isComplete = in.readByte() == LAST_ITEM;
+                if (isComplete) {
+                    readRest(type, stream, in);
+                } else {
+                    readNode(stream, in);
+                }
+            }
+
+            @Override
+            public Object finish() throws RdbFormatException {
+                check(isComplete, "stream without its counters");
+                return stream;
+            }
+        };
     }
 }

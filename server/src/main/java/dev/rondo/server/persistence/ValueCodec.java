@@ -27,4 +27,10 @@ interface ValueCodec<V extends Value> {
     int typeOf(V value);
 
     void write(V value, RdbWriter out);
+
+    /** Begins to write a value in pieces; see {@link PieceWriter}. */
+    ItemWriter itemWriter(V value);
+
+    /** Begins to read the items of a value for which {@link #typeOf} has returned this type. */
+    ItemReader itemReader(int type);
 }

@@ -28,11 +28,15 @@ final class ValueCodecs {
     private ValueCodecs() {}
 
     static Value read(int type, RdbReader in) throws RdbFormatException {
-        ValueCodec<?> codec = BY_TYPE.get(type);
-        if (codec == null) {
-            throw new RdbFormatException(UNSUPPORTED.getOrDefault(type, "unknown type " + type % RdbReader.VALKEY));
-        }
-        return codec.read(type, in);
+        return codecOf(type).read(type, in);
+    }
+
+    static ItemReader itemReader(int type) throws RdbFormatException {
+        return codecOf(type).itemReader(type);
+    }
+
+    static ItemWriter itemWriter(Value value) {
+        return codecOf(value).itemWriter(value);
     }
 
     /**
@@ -65,6 +69,14 @@ final class ValueCodecs {
 
     static void write(Value value, RdbWriter out) {
         codecOf(value).write(value, out);
+    }
+
+    private static ValueCodec<?> codecOf(int type) throws RdbFormatException {
+        ValueCodec<?> codec = BY_TYPE.get(type);
+        if (codec == null) {
+            throw new RdbFormatException(UNSUPPORTED.getOrDefault(type, "unknown type " + type % RdbReader.VALKEY));
+        }
+        return codec;
     }
 
     @SuppressWarnings("unchecked") // each codec writes only values of its own data type and class

@@ -5,6 +5,8 @@ import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.Tombstones;
+import dev.rondo.server.replication.large.LargeValues;
+import dev.rondo.server.replication.large.PieceSender;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
@@ -19,6 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,12 +38,17 @@ final class Copies {
     private static final double BURST_NS = 2e6;
 
     private static final double NS_PER_SECOND = 1e9;
+    /** Copies to a peer ignore the rate while the changes that wait for pieces take this share of its limit. */
+    private static final int HURRY_SHARE = 16;
+    /** The same in bytes, for a higher limit or none. */
+    private static final long HURRY_BYTES = 16 << 20;
 
     private final ReplicationSettings settings;
     private final Feeds feeds;
     private final SlotStates states;
     private final BiConsumer<Slot, PeerStream> followed;
     private final Predicate<PeerStream> mustCatchUp;
+    private final PieceSender pieces;
     private final RecordWriter record = new RecordWriter();
     private final RecordWriter scratch = new RecordWriter();
     private final ScanPrefetcher prefetcher = new ScanPrefetcher();
@@ -78,6 +86,7 @@ final class Copies {
         this.feeds = feeds;
         this.states = states;
         this.followed = followed;
+        this.pieces = new PieceSender(settings.chunkBytes(), settings.backlogBytes(), bytesCopied, figures.largeValues);
         this.paidAtNs = settings.nanoTime().getAsLong();
     }
 
@@ -102,6 +111,11 @@ final class Copies {
         owedBytes = Math.max(owedBytes - (nowNs - paidAtNs) / NS_PER_SECOND * rate, -BURST_NS / NS_PER_SECOND * rate);
         paidAtNs = nowNs;
         return owedBytes > 0;
+    }
+
+    /** Whether a slow copy of a large value could fail, because too many changes would wait for it. */
+    private static boolean mustHurry(PeerStream stream) {
+        return stream.heldBytes() > Math.min(HURRY_BYTES, stream.limitBytes() / HURRY_SHARE);
     }
 
     /**
@@ -161,10 +175,10 @@ final class Copies {
 
     /** Sends one chunk to each peer that has room. Returns whether there was work. */
     boolean step() {
-        if (byPeer.isEmpty() || isOverRate()) {
+        if (byPeer.isEmpty()) {
             return false;
         }
-        long before = bytesCopied.sum();
+        boolean isOverRate = isOverRate();
         boolean progress = false;
         Iterator<Map.Entry<PeerStream, CopyQueue>> each = byPeer.entrySet().iterator();
         while (each.hasNext()) {
@@ -173,12 +187,15 @@ final class Copies {
             if (stream.isClosed() || peer.getValue().size() == 0) {
                 peer.getValue().dropAll();
                 each.remove();
-            } else if (stream.backlog() < settings.backlogBytes() && !mustCatchUp.test(stream)) {
+            } else if ((!isOverRate || mustHurry(stream))
+                    && stream.backlog() < settings.backlogBytes()
+                    && !mustCatchUp.test(stream)) {
+                long before = bytesCopied.sum();
                 progress |= step(peer.getValue());
+                owedBytes += isOverRate ? 0 : bytesCopied.sum() - before;
                 stream.wakeIfMessageIsFull();
             }
         }
-        owedBytes += bytesCopied.sum() - before;
         count();
         return progress;
     }
@@ -220,6 +237,7 @@ final class Copies {
                     copy.slot.index(),
                     copy.stream.peer().hex(),
                     e);
+            figures.failedSlots.increment();
             feeds.end(copy.slot.index(), peer -> peer.equals(copy.stream.peer()));
             return true;
         } finally {
@@ -240,19 +258,18 @@ final class Copies {
                     sendDeletions(slot, copy.stream, copy.tombstone, copy.lastTombstone, RecordKind.SYNC_ENTRIES);
             return false;
         }
-        BitSet buckets = copy.buckets;
-        if (buckets == null || !buckets.isEmpty()) {
-            copy.cursor = buckets == null
-                    ? sendChunk(slot, copy.stream, copy.cursor, RecordKind.SYNC_ENTRIES)
-                    : sendChunk(copy, buckets);
-            if (copy.cursor != 0) {
-                return false;
-            }
+        LargeValues large = Objects.requireNonNull(copy.feed.large);
+        if (!copy.isScanned) {
+            copy.cursor = sendChunk(copy, large);
+            copy.isScanned = copy.cursor == 0;
+        }
+        if (!copy.isScanned || !large.sendNext()) {
+            return false;
         }
         long end = append(copy.stream, record.begin(RecordKind.SYNC_END).number(slot.index()));
         slotsCopied.increment();
         copy.isComplete = true;
-        feeds.start(slot.index(), copy.stream, false, end);
+        feeds.start(slot.index(), copy.stream, end);
         followed.accept(slot, copy.stream);
         return true;
     }
@@ -306,12 +323,12 @@ final class Copies {
             record.number(slot.size());
         }
         long begin = append(copy.stream, record);
-        Feeds.Feed feed = feeds.start(slot.index(), copy.stream, !equal, begin);
         if (equal) {
+            feeds.start(slot.index(), copy.stream, begin);
             copy.isComplete = true;
             followed.accept(slot, copy.stream);
         } else {
-            copy.feed = feed;
+            copy.feed = feeds.startCopy(slot.index(), copy.stream, begin, new LargeValues(slot, copy.stream, pieces));
             copy.lastTombstone = deletions(slot); // later ones are sent as effects
         }
         return true;
@@ -326,7 +343,9 @@ final class Copies {
         Slot slot = copy.slot;
         SyncRequest request = copy.request;
         RecentChanges changes = state.changes();
-        if (changes != null && changes.beganAt(Objects.requireNonNull(request.term()), request.sequence())) {
+        if (changes != null
+                && changes.beganAt(Objects.requireNonNull(request.term()), request.sequence())
+                && changes.keys().stream().noneMatch(key -> isLarge(slot.find(key.bytes())))) {
             record.begin(RecordKind.SYNC_CHANGES)
                     .number(slot.index())
                     .number(request.number())
@@ -342,7 +361,7 @@ final class Copies {
             if (record.size() <= settings.chunkBytes()) {
                 long begin = append(copy.stream, record);
                 bytesCopied.add(record.size());
-                feeds.start(slot.index(), copy.stream, false, begin);
+                feeds.start(slot.index(), copy.stream, begin);
                 copy.isComplete = true;
                 followed.accept(slot, copy.stream);
                 return;
@@ -353,15 +372,28 @@ final class Copies {
                 record.begin(RecordKind.SYNC_COMPARE).number(slot.index()).number(request.number()));
     }
 
+    private boolean isLarge(@Nullable Entry entry) {
+        return entry != null && pieces.isLarge(entry);
+    }
+
+    /** Sends the next entries that the peer lacks, but no large ones. Returns the next cursor, 0 at the end. */
+    private long sendChunk(Copy copy, LargeValues large) {
+        BitSet buckets = copy.buckets;
+        if (buckets == null) {
+            return sendChunk(copy.slot, copy.stream, copy.cursor, RecordKind.SYNC_ENTRIES, large::postponeFound);
+        }
+        return buckets.isEmpty() ? 0 : sendDifferences(copy, buckets, large);
+    }
+
     /** Sends the next entries of the buckets that differ. Returns the next cursor, 0 at the end. */
-    private long sendChunk(Copy copy, BitSet buckets) {
+    private long sendDifferences(Copy copy, BitSet buckets, LargeValues large) {
         Comparison comparison = Objects.requireNonNull(copy.comparison);
         record.begin(RecordKind.SYNC_ENTRIES).number(copy.slot.index());
         int empty = record.size();
         Chunk chunk = new Chunk(settings.chunkBytes());
         long cursor = chunk.scan(copy.slot, copy.cursor, entry -> {
             int before = record.size();
-            if (buckets.get(comparison.bucketOf(entry.key()))) {
+            if (buckets.get(comparison.bucketOf(entry.key())) && !large.postponeFound(entry)) {
                 KeyState.write(record, entry);
             }
             return record.size() - before;
@@ -405,12 +437,20 @@ final class Copies {
         return next;
     }
 
-    /** Sends entries, starting at the cursor. Returns the next cursor, 0 at the end. The slot must be locked. */
-    long sendChunk(Slot slot, PeerStream stream, long from, RecordKind kind) {
+    /**
+     * Sends entries, starting at the cursor. Returns the next cursor, 0 at the end. The slot must be locked.
+     *
+     * @param postpone returns true for an entry that is sent later
+     */
+    long sendChunk(Slot slot, PeerStream stream, long from, RecordKind kind, Predicate<Entry> postpone) {
         record.begin(kind).number(slot.index());
         long cursor = from;
         int steps = 0;
-        Consumer<Entry> write = entry -> KeyState.write(record, entry);
+        Consumer<Entry> write = entry -> {
+            if (!postpone.test(entry)) {
+                KeyState.write(record, entry);
+            }
+        };
         do {
             if (steps++ % ScanPrefetcher.STEPS == 0) {
                 prefetcher.fetch(slot, cursor);

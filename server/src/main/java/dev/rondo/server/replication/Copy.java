@@ -1,6 +1,7 @@
 package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.replication.stream.PeerStream;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class Copy {
     long cursor;
     long tombstone;
     long lastTombstone;
+    boolean isScanned; // only large values are left
     boolean isComplete;
 
     @Nullable Comparison comparison;
@@ -42,13 +44,18 @@ final class Copy {
         return isKnown && !slot.isOccupied();
     }
 
-    /** Gives up the copy and closes its comparison. */
+    /** Gives up the copy, and releases what it keeps in memory. */
     void drop() {
-        Comparison open = comparison;
-        if (open != null) {
+        LargeValues large = feed == null || isComplete ? null : feed.large;
+        if (comparison != null || large != null) {
             slot.lock();
             try {
-                open.close();
+                if (comparison != null) {
+                    comparison.close();
+                }
+                if (large != null) {
+                    large.abandon();
+                }
             } finally {
                 slot.unlock();
             }

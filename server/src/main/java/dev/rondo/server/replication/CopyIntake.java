@@ -6,6 +6,7 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState.Phase;
+import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.Streams;
@@ -201,6 +202,7 @@ final class CopyIntake {
                         })
                         .tell(journal, slot);
             }
+            case SYNC_PIECE -> piece(from, state, record);
             case CONTINUE -> {
                 return goesOn(from, state, record);
             }
@@ -218,6 +220,22 @@ final class CopyIntake {
             default -> throw new IllegalArgumentException("unexpected record " + kind);
         }
         return true;
+    }
+
+    private void piece(NodeId from, SlotState state, RecordReader record) {
+        Slot slot = state.slot();
+        if (slot.isInSync()) { // as for other parts of a copy
+            return;
+        }
+        copied(from, state);
+        state.arriving = state.arriving == null ? new ArrivingValue() : state.arriving;
+        ArrivingValue.Whole whole = state.arriving.add(record);
+        if (whole != null) {
+            state.arriving = null;
+            KeyState.of(whole).applyTo(slot);
+            doubtful.came(slot, whole.key());
+            journal.replaced(slot, 0, List.of(whole.key()));
+        }
     }
 
     /** Asks again with a digest, because the primary can't continue from the position of this node's copy. */
@@ -422,6 +440,7 @@ final class CopyIntake {
             }
             KeyState key = KeyState.read(record);
             key.applyTo(slot);
+            doubtful.came(slot, key.key());
             replaced.add(key);
         }
         slot.sequence(sequence, version);

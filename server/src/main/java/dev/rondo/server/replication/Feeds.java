@@ -4,6 +4,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
@@ -26,6 +27,8 @@ final class Feeds {
         final PeerStream stream;
         /** Whether the peer is still receiving its copy, chunk by chunk. */
         final boolean copying;
+        /** The values of the copy that go in pieces; null unless the peer is still receiving its copy. */
+        final @Nullable LargeValues large;
         /**
          * The stream offset after the record with which this feed began. All records before that one belong to an older
          * feed.
@@ -39,10 +42,25 @@ final class Feeds {
         /** Set before the stream acknowledges a record that the peer read but did not apply. */
         private volatile boolean refused;
 
-        Feed(PeerStream stream, boolean copying, long startedAt) {
+        Feed(PeerStream stream, @Nullable LargeValues large, long startedAt) {
             this.stream = stream;
-            this.copying = copying;
+            this.copying = large != null;
+            this.large = large;
             this.startedAt = startedAt;
+        }
+
+        /** Sends a change of the (locked) slot. */
+        void send(RecordWriter change) {
+            if (large == null) {
+                stream.append(change);
+            } else {
+                large.send(change);
+            }
+        }
+
+        /** Whether the peer may lack keys of the (locked) slot when it reads the next change. */
+        boolean lacksKeys() {
+            return large != null && !large.isNothingMissing();
         }
 
         /** Whether the peer's acknowledgements no longer cover the slot. Any thread. */
@@ -148,18 +166,30 @@ final class Feeds {
     }
 
     /**
-     * Starts a feed, which replaces an existing one over the same stream. A feed over a closed stream ends at once.
+     * Starts a feed to a peer that has a complete copy. It replaces an existing one over the same stream. A feed over a
+     * closed stream ends at once.
      *
      * @param startedAt the stream offset after the record that tells the peer of the feed
      */
-    Feed start(int slot, PeerStream stream, boolean copying, long startedAt) {
+    void start(int slot, PeerStream stream, long startedAt) {
+        start(slot, new Feed(stream, null, startedAt));
+    }
+
+    /** As {@link #start(int, PeerStream, long)}, for a peer that is about to get a copy. */
+    Feed startCopy(int slot, PeerStream stream, long startedAt, LargeValues large) {
+        Feed feed = new Feed(stream, large, startedAt);
+        start(slot, feed);
+        return feed;
+    }
+
+    private void start(int slot, Feed feed) {
+        PeerStream stream = feed.stream;
         stop(slot, stream);
         Feed[] old = of(slot);
         Feed[] grown = Arrays.copyOf(old, old.length + 1);
-        Feed feed = new Feed(stream, copying, startedAt);
         grown[old.length] = feed;
         set(slot, grown);
-        if (!copying) {
+        if (!feed.copying) {
             stream.await(feed.startedAt);
             if (feed.isComplete()) {
                 completed.run();
@@ -168,7 +198,6 @@ final class Feeds {
         if (stream.isClosed()) { // a stream's feeds are stopped after it closes, maybe before this one was added
             stop(slot, stream);
         }
-        return feed;
     }
 
     /** Stops a feed without notifying the peer, because the stream is closed or the peer already knows. */
@@ -185,6 +214,9 @@ final class Feeds {
                 }
             }
             set(slot, rest);
+            if (stopped.large != null) {
+                stopped.large.close();
+            }
         }
     }
 

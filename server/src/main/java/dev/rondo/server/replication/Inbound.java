@@ -114,11 +114,14 @@ final class Inbound implements AutoCloseable {
 
     /** Notes that a part of a copy is arriving, if that is the kind of the incomplete record. */
     private void noteHalf(NodeId from, @Nullable RecordReader begun) {
-        if (begun == null || begun.remaining() < HEAD_BYTES || begun.kind() != RecordKind.SYNC_ENTRIES) {
+        if (begun == null || begun.remaining() < HEAD_BYTES) {
             return;
         }
-        SlotState state = states.of(begun.slot());
-        locked(state, () -> copies.arriving(state, from));
+        RecordKind kind = begun.kind();
+        if (kind == RecordKind.SYNC_ENTRIES || kind == RecordKind.SYNC_PIECE) {
+            SlotState state = states.of(begun.slot());
+            locked(state, () -> copies.arriving(state, from));
+        }
     }
 
     private void refuse(NodeId from, StreamReader reader, long streamId) {
@@ -158,6 +161,7 @@ final class Inbound implements AutoCloseable {
     /** Makes all copies from a node invalid, because its stream was interrupted and they may have missed effects. */
     private void forgetSource(NodeId from) {
         forEachSlot(state -> copies.sourceInterrupted(state, from));
+        listener.copiesLost();
     }
 
     private void forEachSlot(Consumer<SlotState> action) {

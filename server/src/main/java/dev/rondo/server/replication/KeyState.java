@@ -3,6 +3,7 @@ package dev.rondo.server.replication;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.RdbReader;
+import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.type.BorrowedString;
@@ -57,6 +58,15 @@ final class KeyState implements RecordReader.InPlace {
     static KeyState read(RecordReader record) {
         KeyState state = new KeyState();
         state.readNext(record);
+        return state;
+    }
+
+    static KeyState of(ArrivingValue.Whole whole) {
+        KeyState state = new KeyState();
+        state.key = whole.key();
+        state.version = whole.version();
+        state.expireAtMs = whole.expireAtMs();
+        state.value = whole.value();
         return state;
     }
 

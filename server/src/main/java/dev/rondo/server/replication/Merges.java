@@ -146,7 +146,7 @@ final class Merges {
                 merge.tombstone =
                         copies.sendDeletions(slot, stream, merge.tombstone, lastTombstone, RecordKind.MERGE_ENTRIES);
             } else {
-                merge.cursor = copies.sendChunk(slot, stream, merge.cursor, RecordKind.MERGE_ENTRIES);
+                merge.cursor = copies.sendChunk(slot, stream, merge.cursor, RecordKind.MERGE_ENTRIES, entry -> false);
                 if (merge.cursor == 0) {
                     end.begin(RecordKind.MERGE_END).number(slot.index()).number(merge.number);
                     end.end();

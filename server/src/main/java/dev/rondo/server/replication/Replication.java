@@ -268,6 +268,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 slot.unlock();
             }
         }
+        listener.copiesLost();
     }
 
     // ---- slots ----

@@ -12,6 +12,12 @@ public interface ReplicationListener {
      */
     void holdingsChanged();
 
+    /**
+     * Called when a stream from or to this node has ended, so that the copies that followed it are invalid. This must
+     * be reported soon: until then, the planner may give up other copies in their favor. No slot is locked.
+     */
+    void copiesLost();
+
     /** Called when another node has taken the (locked) slot over. This node has a copy of it, or will get one. */
     void handedOver(Slot slot);
 

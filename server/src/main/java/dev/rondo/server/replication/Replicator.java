@@ -2,11 +2,16 @@ package dev.rondo.server.replication;
 
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
+import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +72,7 @@ final class Replicator implements Journal {
         }
         record.end();
         for (Feeds.Feed feed : followers) {
-            feed.stream.append(record);
+            feed.send(record);
         }
     }
 
@@ -92,54 +97,63 @@ final class Replicator implements Journal {
         }
         Feeds.Feed[] followers = feeds.of(slot.index());
         if (followers.length > 0) {
-            append(slot, effects, nowMs, followers);
+            append(effects, nowMs, followers);
         }
     }
 
-    private void append(Slot slot, Effects effects, long nowMs, Feeds.Feed[] followers) {
+    private void append(Effects effects, long nowMs, Feeds.Feed[] followers) {
         RecordWriter record = writers.get();
-        boolean copying = false;
-        boolean encoded = false;
+        boolean isEncoded = false;
         for (Feeds.Feed feed : followers) {
-            if (feed.copying && readsOtherKeys(effects)) {
-                copying = true;
-                continue;
-            }
-            if (!encoded) {
+            if (feed.lacksKeys() && needsAllKeys(effects)) {
+                writeStates(record, effects, Objects.requireNonNull(feed.large));
+                isEncoded = false;
+            } else if (!isEncoded) {
                 EffectsRecord.write(record, effects, nowMs);
-                encoded = true;
+                isEncoded = true;
             }
-            feed.stream.append(record);
-        }
-        if (copying) {
-            writeStates(record, slot, effects);
-            for (Feeds.Feed feed : followers) {
-                if (feed.copying) {
-                    feed.stream.append(record);
-                }
-            }
+            feed.send(record);
         }
     }
 
     /**
-     * Whether the effects may need keys that an incomplete copy does not have yet. This is possible for a batch, and
-     * for a command with several keys. A command with one key may also fail on an incomplete copy, but then the state
-     * of that key is still to come.
+     * Whether the effects could leave an incomplete copy wrong for good. This is possible in two cases:
+     *
+     * <ul>
+     *   <li>A batch, or a command with several keys, may write what it has read from a key that is not copied yet.
+     *   <li>A command has removed its key, for example with the last member. The copy may have other members.
+     * </ul>
+     *
+     * <p>Any other command may also fail or go wrong on an incomplete copy, but then the state of its key is still to
+     * come.
      */
-    private boolean readsOtherKeys(Effects effects) {
-        return effects.size() > 1 || keysOf.apply(effects.command(0)).length != 1;
+    private boolean needsAllKeys(Effects effects) {
+        if (effects.size() > 1) {
+            return true;
+        }
+        byte[][] keys = keysOf.apply(effects.command(0));
+        return keys.length != 1 || effects.slot().find(keys[0]) == null;
     }
 
-    private void writeStates(RecordWriter record, Slot slot, Effects effects) {
+    private void writeStates(RecordWriter record, Effects effects, LargeValues large) {
+        Slot slot = effects.slot();
         EffectsRecord.begin(record, RecordKind.STATES, slot);
+        Set<Key> used = new LinkedHashSet<>();
         for (int i = 0; i < effects.size(); i++) {
             byte[][] keys = keysOf.apply(effects.command(i));
             if (keys.length == 0) { // the slot was emptied
                 record.put(StateMark.CLEAR);
+                large.slotEmptied();
+                used.clear();
             }
             for (byte[] key : keys) {
+                used.add(new Key(key));
+            }
+        }
+        for (Key key : used) {
+            if (!large.postponeUsed(key)) {
                 record.put(StateMark.KEY);
-                KeyState.writeAsIn(slot, key, record);
+                KeyState.writeAsIn(slot, key.bytes(), record);
             }
         }
         record.end();

@@ -6,6 +6,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
+import dev.rondo.server.replication.large.ArrivingValue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -96,6 +97,9 @@ public final class SlotState {
     private @Nullable Identity origin;
     private boolean hasOldEntries;
     long copiedAtNs; // when the last part of a copy arrived
+
+    @Nullable ArrivingValue arriving; // null unless some pieces of a large value have arrived
+
     Requests.@Nullable Request request; // the newest request for a copy
     SyncRequest.@Nullable Form nextForm; // the form of the next request; null for the cheapest
     private long requestedAtNs;
@@ -192,6 +196,7 @@ public final class SlotState {
         }
         phase(next);
         source = newSource;
+        arriving = null;
         isRestored &= next == Phase.MISSING;
         if (!next.isCopy()) {
             forgetRequest();

@@ -16,6 +16,12 @@ public final class SyncFigures {
     /** Slots that needed no comparison, because the position of the replica's copy was known. */
     public final LongAdder continuedSlots = new LongAdder();
 
+    /** Values that were sent in pieces. */
+    public final LongAdder largeValues = new LongAdder();
+
+    /** Copies that were given up because of an error. Their replicas ask again. */
+    public final LongAdder failedSlots = new LongAdder();
+
     /** Counts a complete copy. */
     void synced(Copy copy) {
         Comparison comparison = copy.comparison;

@@ -171,7 +171,7 @@ final class Takeovers {
         state.newOwner(null);
         PeerStream back = streams.to(from);
         if (back != null) {
-            feeds.start(slot.index(), back, false, back.end());
+            feeds.start(slot.index(), back, back.end());
         }
         listener.holdingsChanged();
         return true;

@@ -126,6 +126,7 @@ public final class HashValue extends Value {
 
     /** As {@link #put}, but keeps the expiry of the field. */
     public boolean change(byte[] field, byte[] value, Limits limits) {
+        changing(field);
         if (pack != null && (field.length > limits.hashValueBytes() || value.length > limits.hashValueBytes())) {
             toTable();
         }
@@ -165,6 +166,7 @@ public final class HashValue extends Value {
 
     /** Removes a field and returns whether there was one. */
     public boolean remove(byte[] field) {
+        changing(field);
         persist(field);
         if (pack == null) {
             Field removed = table().remove(field);
@@ -187,6 +189,7 @@ public final class HashValue extends Value {
 
     /** Sets the expiry of a field that is present. Takes ownership of the array. */
     public void expireAt(byte[] field, long atMs) {
+        changing(field);
         if (expiries == null) {
             expiries = new FieldExpiries();
         }
@@ -195,6 +198,7 @@ public final class HashValue extends Value {
 
     /** Removes the expiry of a field and returns whether it had one. */
     public boolean persist(byte[] field) {
+        changing(field);
         boolean removed = expiries != null && expiries.remove(field);
         if (removed && expiries != null && expiries.size() == 0) {
             expiries = null;

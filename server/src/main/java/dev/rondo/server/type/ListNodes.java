@@ -173,7 +173,7 @@ final class ListNodes {
     ListNodes copy() {
         ListNodes copy = new ListNodes();
         for (int i = 0; i < count; i++) {
-            copy.addLast(get(i).copy());
+            copy.addLast(get(i).share());
         }
         return copy;
     }

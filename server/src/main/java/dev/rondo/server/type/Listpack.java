@@ -219,7 +219,7 @@ public final class Listpack implements Packing.Elements {
     /** Makes sure that the array may be changed, and that a new one has room for {@code more} bytes. Offsets stay. */
     private void own(int more) {
         if (isBorrowed) {
-            bytes = Arrays.copyOf(bytes, Math.addExact(end, more));
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length, Math.addExact(end, more)));
             isBorrowed = false;
         }
     }
@@ -446,6 +446,14 @@ public final class Listpack implements Packing.Elements {
 
     public Listpack copy() {
         return new Listpack(Arrays.copyOfRange(bytes, begin, end), 0, end - begin, count);
+    }
+
+    /** A copy that takes constant time. Both listpacks use the same array, and each copies it before a change. */
+    public Listpack share() {
+        Listpack other = new Listpack(bytes, begin, end, count);
+        other.isBorrowed = true;
+        isBorrowed = true;
+        return other;
     }
 
     @Override

@@ -119,6 +119,7 @@ public final class SetValue extends Value {
 
     /** Adds a member and returns whether it is new. Takes ownership of the array. */
     public boolean add(byte[] member, Limits limits) {
+        changing(member);
         if (integers != null) {
             return addToIntegers(integers, member, limits);
         }
@@ -183,6 +184,7 @@ public final class SetValue extends Value {
 
     /** Removes a member and returns whether it was present. */
     public boolean remove(byte[] member) {
+        changing(member);
         if (integers != null) {
             return Ascii.isLong(member) && integers.remove(Ascii.toLong(member));
         }

@@ -107,6 +107,7 @@ public final class SortedSetValue extends Value {
 
     /** Sets the score of a member and returns whether the member is new. Takes ownership of the array. */
     public boolean put(byte[] member, double score, Limits limits) {
+        changing(member);
         double present = members.score(member);
         if (!Double.isNaN(present)) {
             if (present != score) {
@@ -125,11 +126,19 @@ public final class SortedSetValue extends Value {
     }
 
     public boolean remove(byte[] member) {
+        changing(member);
         return members.remove(member);
     }
 
     /** Removes {@code count} members, starting at a rank. All of them must be present. */
     public void removeRange(int from, int count) {
+        if (isObserved() && count > 0) {
+            int[] left = {count};
+            forEach(from, false, (member, score) -> {
+                changing(member);
+                return --left[0] > 0;
+            });
+        }
         members.removeRange(from, count);
     }
 

@@ -1,5 +1,7 @@
 package dev.rondo.server.type;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +13,14 @@ import org.jspecify.annotations.Nullable;
  * empty.
  */
 public abstract class Value {
+    /** Is told of each change of a hash, set or sorted set. Lists and streams tell nothing. */
+    public interface MemberObserver {
+        /** Called before a field or member may be added, changed or removed. The array never changes. */
+        void changing(byte[] member);
+    }
+
     private long accountedBytes;
+    private @Nullable List<MemberObserver> observers; // null while there are none
 
     public abstract DataType type();
 
@@ -62,4 +71,32 @@ public abstract class Value {
 
     /** Changes to the encoding that Redis would use under these limits. For values that were created elsewhere. */
     public abstract void fit(Limits limits);
+
+    /** Tells the observer of all changes, until {@link #unobserve}. Copies of the value have no observers. */
+    public final void observe(MemberObserver observer) {
+        if (observers == null) {
+            observers = new ArrayList<>(1);
+        }
+        observers.add(observer);
+    }
+
+    /** Does nothing if the observer is not present. */
+    public final void unobserve(MemberObserver observer) {
+        if (observers != null && observers.remove(observer) && observers.isEmpty()) {
+            observers = null;
+        }
+    }
+
+    final boolean isObserved() {
+        return observers != null;
+    }
+
+    /** Must be called before each change of a field or member. */
+    final void changing(byte[] member) {
+        if (observers != null) {
+            for (MemberObserver observer : observers) {
+                observer.changing(member);
+            }
+        }
+    }
 }

@@ -99,26 +99,29 @@ class CopyRateTest {
         return ms;
     }
 
-    /** Copies slots with one value of this length each. Returns the milliseconds that this takes. */
-    private int copyMs(int valueBytes) {
+    /** Copies slots with this many values of this length each. Returns the milliseconds that this takes. */
+    private int copyMs(int values, int valueBytes) {
         begin();
         for (int slot = 0; slot < SLOTS; slot++) {
-            write(slot, "k", valueBytes);
+            for (int key = 0; key < values; key++) {
+                write(slot, "k" + key, valueBytes);
+            }
         }
         return msUntilCopiedFrom(0);
     }
 
     @Test
     void ofSmallSlotsManyAreCopiedInTheTimeThatTheLoopSleeps() {
-        int ms = copyMs(10);
+        int ms = copyMs(1, 10);
         assertTrue(ms < SLOTS / 4, ms + " ms for " + SLOTS + " slots of one small key");
     }
 
     @Test
     void theRateIsKept() {
-        int valueBytes = 2000;
-        int ms = copyMs(valueBytes);
-        int least = SLOTS * valueBytes / 1000; // at 1000 bytes per millisecond
+        int values = 4;
+        int valueBytes = 500; // not in pieces: they are tiny here, and their headers would count too
+        int ms = copyMs(values, valueBytes);
+        int least = SLOTS * values * valueBytes / 1000; // at 1000 bytes per millisecond
         assertTrue(ms >= least * 0.95 && ms <= least * 1.2, ms + " ms, where " + least + " are due");
     }
 

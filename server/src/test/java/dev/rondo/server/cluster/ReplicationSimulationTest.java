@@ -14,6 +14,7 @@ class ReplicationSimulationTest {
         long partial = 0;
         long equalBytes = 0;
         long continued = 0;
+        long large = 0;
         long first = SCHEDULE == 0 ? 1 : SCHEDULE;
         int schedules = faults == Faults.OUTAGES ? SCHEDULES / 3 : SCHEDULES; // they take longer
         long last = SCHEDULE == 0 ? schedules : SCHEDULE;
@@ -25,12 +26,14 @@ class ReplicationSimulationTest {
                 partial += simulation.sum(figures -> figures.partialSlots);
                 equalBytes += simulation.sum(figures -> figures.equalBytes);
                 continued += simulation.sum(figures -> figures.continuedSlots);
+                large += simulation.sum(figures -> figures.largeValues);
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
             }
         }
         if (SCHEDULE == 0) {
             assertTrue(continued > schedules / 4, "only " + continued + " copies were continued where they ended");
+            assertTrue(large > schedules / 4, "only " + large + " values were copied in pieces");
         }
         if (SCHEDULE == 0
                 && faults != Faults.CRASHES

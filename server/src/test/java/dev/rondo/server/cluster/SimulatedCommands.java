@@ -8,6 +8,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.DumpPayload;
 import dev.rondo.server.persistence.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.type.Packing;
 import dev.rondo.server.type.StringValue;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,7 +29,7 @@ final class SimulatedCommands {
 
     static byte[][] keysOf(byte[][] command) {
         return switch (name(command)) {
-            case "SET", "APPEND", "EXPIRE" -> new byte[][] {command[1]};
+            case "SET", "APPEND", "EXPIRE", "DELIFEQ" -> new byte[][] {command[1]};
             case "RENAME" -> new byte[][] {command[1], command[2]};
             case "DEL" -> Arrays.copyOfRange(command, 1, command.length);
             default -> new byte[][] {};
@@ -115,6 +116,13 @@ final class SimulatedCommands {
                     }
                 }
             }
+            case "DELIFEQ" -> { // like the removal of members, which deletes the key only if they were the last ones
+                Entry entry = slot.find(command[1]);
+                if (entry != null && text(entry).equals(Ascii.string(command[2]))) {
+                    slot.remove(command[1], version);
+                    slot.touched(command[1]);
+                }
+            }
             case "FLUSH" -> slot.flush(version, false);
             default -> throw new IllegalArgumentException(name(command));
         }
@@ -171,9 +179,14 @@ final class SimulatedCommands {
             case 1 -> command("DEL", key);
             case 2 -> command("DEL", key, key(random), key(random));
             case 3 -> random.nextInt(8) == 0 ? command("FLUSH") : command("EXPIRE", key, "" + (1L << 40) + unique);
-            case 4, 5, 6 -> command("SET", key, "v" + unique + "x".repeat(random.nextInt(60)));
+            case 4, 5, 6 -> command("SET", key, "v" + unique + "x".repeat(length(random)));
             default -> command("APPEND", key, "," + unique);
         };
+    }
+
+    /** Some values are so long that they are copied in pieces. */
+    private static int length(Random random) {
+        return random.nextInt(16) == 0 ? Packing.MAX_BYTES + random.nextInt(300) : random.nextInt(60);
     }
 
     private static String key(Random random) {

@@ -60,6 +60,7 @@ final class SimulatedNode {
     @Nullable SlotTable nextTable;
 
     boolean hasNews;
+    int urgentReports;
     private final List<Loops.Loop> loops = new ArrayList<>();
     private final SimulationTrace trace;
 
@@ -269,6 +270,12 @@ final class SimulatedNode {
         @Override
         public void holdingsChanged() {
             hasNews = true;
+        }
+
+        @Override
+        public void copiesLost() {
+            hasNews = true;
+            urgentReports++;
         }
 
         @Override

@@ -199,6 +199,21 @@ class StaleCopyTest {
         assertEquals(2, entries(second));
     }
 
+    @Test
+    void bothEndsOfABrokenStreamReportAtOnce() {
+        firstWithReplica();
+        int ofPrimary = first.urgentReports;
+        int ofReplica = second.urgentReports;
+        for (int written = 0; written < 2 * SimulatedNode.STREAM_LIMIT_BYTES; written += 100) {
+            write("SET k " + "x".repeat(100));
+        }
+        first.stepAll();
+        assertEquals(1, first.replication.brokenStreams());
+        assertTrue(first.urgentReports > ofPrimary);
+        pass(200);
+        assertTrue(second.urgentReports > ofReplica);
+    }
+
     /** After a split, both sides can have counted equally far while each has deleted other keys. */
     @Test
     void anEmptyCopyGetsTheDeletionsOfAPrimaryWithTheSamePosition() {

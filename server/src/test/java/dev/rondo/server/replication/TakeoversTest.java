@@ -35,6 +35,9 @@ class TakeoversTest {
         public void holdingsChanged() {}
 
         @Override
+        public void copiesLost() {}
+
+        @Override
         public void handedOver(Slot slot) {}
 
         @Override

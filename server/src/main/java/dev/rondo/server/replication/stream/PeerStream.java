@@ -2,6 +2,7 @@ package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.NodeId;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,7 @@ public final class PeerStream implements AutoCloseable {
     private final BreakListener breakListener;
     private final StreamSettings settings;
     private final NodeId peer;
+    private final AtomicLong heldBytes = new AtomicLong();
     private @Nullable Runnable wake; // set before other threads know the stream
 
     // Guarded by this.
@@ -122,11 +124,31 @@ public final class PeerStream implements AutoCloseable {
         return peer;
     }
 
+    /** The maximum number of bytes that may wait for the peer. */
+    public long limitBytes() {
+        return limitBytes;
+    }
+
+    /** The bytes of records that others keep, to append them later. */
+    public long heldBytes() {
+        return heldBytes.get();
+    }
+
+    /** Changes {@link #heldBytes}. */
+    public void countHeld(long moreBytes) {
+        heldBytes.addAndGet(moreBytes);
+    }
+
     /** Appends a record and returns the stream's offset after it. If there is not enough memory, the stream breaks. */
     public long append(RecordWriter record) {
+        return append(record.array(), record.size());
+    }
+
+    /** As {@link #append(RecordWriter)}, for the record in {@code bytes[0..length)}. */
+    public long append(byte[] bytes, int length) {
         long end;
         try {
-            end = append(record.array(), record.size());
+            end = enqueue(bytes, length);
         } catch (OutOfMemoryError e) { // a part of the record may be in the stream
             refused = true;
             end = end();
@@ -137,7 +159,7 @@ public final class PeerStream implements AutoCloseable {
         return end;
     }
 
-    private synchronized long append(byte[] bytes, int length) {
+    private synchronized long enqueue(byte[] bytes, int length) {
         appended += length;
         if (closed || overflowed) {
             return appended;

@@ -20,6 +20,11 @@ public enum RecordKind {
     SYNC_BEGIN(4),
     /** Slot, states of keys. This is a part of the copy. */
     SYNC_ENTRIES(5),
+    /**
+     * Slot, number of the piece, bytes. This is a part of a large value in a copy. The last piece of a value also has
+     * its key, version and expiry. No other record for the slot comes between the pieces, unless it ends the copy.
+     */
+    SYNC_PIECE(21),
     /** Slot. The copy is complete. */
     SYNC_END(6),
     /**
@@ -71,7 +76,7 @@ public enum RecordKind {
     /** Id and incarnation of a node that is away, milliseconds. Within this time, the node may return with old data. */
     MISSED(18);
 
-    private static final RecordKind[] BY_CODE = new RecordKind[21];
+    private static final RecordKind[] BY_CODE = new RecordKind[22];
 
     static {
         for (RecordKind kind : values()) {
@@ -92,6 +97,7 @@ public enum RecordKind {
                     STATES,
                     SYNC_BEGIN,
                     SYNC_ENTRIES,
+                    SYNC_PIECE,
                     SYNC_END,
                     CONTINUE,
                     SYNC_DIFFERENCES,

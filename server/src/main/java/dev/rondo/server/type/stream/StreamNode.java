@@ -157,7 +157,7 @@ final class StreamNode {
     }
 
     StreamNode copy() {
-        return new StreamNode(id, pack.copy(), headFields);
+        return new StreamNode(id, pack.share(), headFields);
     }
 
     /** Releases spare memory, because the node is full. */

@@ -1,0 +1,17 @@
+package dev.rondo.server.persistence;
+
+/** Writes one value as a series of items, such as the members of a set or the nodes of a list. Not thread-safe. */
+interface ItemWriter {
+    /**
+     * Writes the next item. Returns false if there is none.
+     *
+     * @param roomBytes the size of the item, if the writer can choose it; at least 1
+     */
+    boolean writeNext(RdbWriter out, int roomBytes);
+
+    /** Makes sure that changes of the value do not affect the remaining items. Called at most once. */
+    void detach();
+
+    /** Must be called if the writer is given up before the last item. */
+    default void close() {}
+}

@@ -1,0 +1,84 @@
+package dev.rondo.server.persistence;
+
+import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.Value;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a hash, set or sorted set as items. A scan finds the members that do not change. Any other member is
+ * taken just before its first change, and the scan skips it. So each change costs constant time, whatever the size of
+ * the value. The reader must accept a member twice.
+ *
+ * @param <M> a member with all that belongs to it; it never changes
+ */
+abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
+    private static final class Name extends HashTable.Node<Name> {
+        Name(byte[] name) {
+            super(name);
+        }
+    }
+
+    private final Value value;
+    private final ArrayDeque<M> taken = new ArrayDeque<>();
+    private final HashTable<Name> changed = new HashTable<>();
+    private long cursor;
+    private boolean isScanned;
+
+    MemberItems(Value value) {
+        this.value = value;
+    }
+
+    /** Passes a few members from the cursor on to {@link #found}. Returns the next cursor, 0 at the end. */
+    abstract long scan(long from);
+
+    /** The member as it is now; null if there is none with this name. */
+    abstract @Nullable M find(byte[] name);
+
+    abstract void write(M member, RdbWriter out);
+
+    final void found(byte[] name, M member) {
+        if (changed.find(name) == null) {
+            taken.add(member);
+        }
+    }
+
+    @Override
+    public final boolean writeNext(RdbWriter out, int roomBytes) {
+        while (taken.isEmpty() && !isScanned) {
+            cursor = scan(cursor);
+            if (cursor == 0) {
+                isScanned = true;
+                close();
+            }
+        }
+        M next = taken.poll();
+        if (next != null) {
+            write(next, out);
+        }
+        return next != null;
+    }
+
+    @Override
+    public final void detach() {
+        if (!isScanned) {
+            value.observe(this);
+        }
+    }
+
+    @Override
+    public final void changing(byte[] name) {
+        if (changed.find(name) == null) {
+            M member = find(name);
+            if (member != null) {
+                taken.add(member);
+            }
+            changed.add(new Name(name));
+        }
+    }
+
+    @Override
+    public final void close() {
+        value.unobserve(this);
+    }
+}

@@ -1,0 +1,137 @@
+package dev.rondo.server.replication.large;
+
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.stream.PeerStream;
+import dev.rondo.server.replication.stream.RecordWriter;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The large values of one slot's copy to one peer. They are postponed until all other keys are copied, and then sent in
+ * {@linkplain Batch batches}:
+ *
+ * <ol>
+ *   <li>Each value that the scan of the slot has found is a batch of its own. So few changes wait for each batch.
+ *   <li>The values that a transaction or a command with several keys has used meanwhile are the last batch. One by
+ *       one, they might never end: while the copy lacks any key, each such command postpones its values again.
+ * </ol>
+ *
+ * <p>Every method needs the slot's lock, and may be called on any thread.
+ */
+public final class LargeValues {
+    private final Slot slot;
+    private final PeerStream stream;
+    private final PieceSender sender;
+    private final Set<Key> found = new LinkedHashSet<>();
+    private final Set<Key> used = new LinkedHashSet<>();
+    private @Nullable Batch batch;
+    private boolean hasLastBatchBegun;
+
+    public LargeValues(Slot slot, PeerStream stream, PieceSender sender) {
+        this.slot = slot;
+        this.stream = stream;
+        this.sender = sender;
+    }
+
+    /** Postpones an entry that the scan has found, if it is large. Otherwise returns false. */
+    public boolean postponeFound(Entry entry) {
+        if (!sender.isLarge(entry)) {
+            return false;
+        }
+        Key key = new Key(entry.key());
+        if (!used.contains(key)) {
+            found.add(key);
+        }
+        return true;
+    }
+
+    /**
+     * Postpones a key whose state is needed in place of a command, or returns false. During a batch, only tiny states
+     * are sent, because they wait in memory, once for each command.
+     */
+    public boolean postponeUsed(Key key) {
+        Entry entry = slot.find(key.bytes());
+        if (entry == null) {
+            found.remove(key);
+            used.remove(key);
+            return false;
+        }
+        boolean isPostponed = batch == null ? sender.isLarge(entry) : entry.unpacked() != null;
+        if (isPostponed) {
+            found.remove(key);
+            used.add(key);
+        }
+        return isPostponed;
+    }
+
+    /** Called when the peer is told that the slot was emptied, before the states of all keys that it has now. */
+    public void slotEmptied() {
+        found.clear();
+        used.clear();
+    }
+
+    /** Whether the peer will have all keys when it reads the next change. Then it can apply any command. */
+    public boolean isNothingMissing() {
+        return hasLastBatchBegun;
+    }
+
+    /** Sends a change of the slot, or holds it back until the pieces of the present batch are sent. */
+    public void send(RecordWriter change) {
+        if (batch == null) {
+            stream.append(change);
+        } else {
+            batch.hold(change);
+        }
+    }
+
+    /**
+     * Sends the next piece, or changes that have waited. Call this only when the scan has ended.
+     *
+     * @return whether everything is sent
+     * @throws IllegalStateException if the copy can't be completed, because memory was short
+     */
+    public boolean sendNext() {
+        if (batch == null && isNothingPostponed()) {
+            return true;
+        }
+        Batch present = batch == null ? beginBatch() : batch;
+        if (!present.sendNext()) {
+            return false;
+        }
+        close();
+        return isNothingPostponed();
+    }
+
+    private boolean isNothingPostponed() {
+        return found.isEmpty() && used.isEmpty();
+    }
+
+    private Batch beginBatch() {
+        List<Key> keys =
+                found.isEmpty() ? List.copyOf(used) : List.of(found.iterator().next());
+        Batch next = new Batch(slot, keys, stream, sender);
+        batch = next;
+        keys.forEach(found.isEmpty() ? used::remove : found::remove);
+        hasLastBatchBegun = isNothingPostponed();
+        return next;
+    }
+
+    /** Gives up the present batch, because nobody will call {@link #sendNext} again. Later changes are dropped. */
+    public void abandon() {
+        if (batch != null) {
+            batch.fail("the copy was given up");
+        }
+    }
+
+    /** Ends the present batch. Unless it is sent, no further change may be sent either. */
+    public void close() {
+        if (batch != null) {
+            batch.close();
+            batch = null;
+        }
+    }
+}

@@ -21,6 +21,8 @@ final class ReplicaBalance {
     /** Existing copies move for a better spread only if at least one in this many replicas benefits. */
     private static final int CLUSTERED_PARTS = 16;
 
+    private static final int[] NONE = {};
+
     private final int members;
     private final int[] weights;
     private final int[] zones;
@@ -34,7 +36,9 @@ final class ReplicaBalance {
     private final ReplicaShares shares;
     private final int[] otherWeight;
 
-    private int[][] chosen = new int[0][];
+    private int[][] chosen = new int[0][]; // the lists never change, so neighbours can share one
+    private int[] lastOld = {}; // the last list that got a replica
+    private int[] lastGrown = {};
     private int[] load = new int[0];
     /** Number of slots of primary i that have a replica on j, at {@code i * members + j}. */
     private short[] pairs = new short[0];
@@ -83,9 +87,8 @@ final class ReplicaBalance {
 
     int[][] balance() {
         if (copies == 0) {
-            int[][] none = new int[SlotTable.SLOTS][];
-            Arrays.fill(none, new int[0]);
-            return none;
+            clear();
+            return chosen;
         }
         boolean complete = loadPrevious();
         long[] before = complete ? faults() : new long[0];
@@ -93,9 +96,7 @@ final class ReplicaBalance {
         if (complete && isZero(before)) {
             return previous;
         }
-        chosen = new int[SlotTable.SLOTS][0];
-        load = new int[members];
-        pairs = new short[members * members];
+        clear();
         keep();
         for (int rank = 0; rank < copies; rank++) {
             fill(rank);
@@ -103,6 +104,13 @@ final class ReplicaBalance {
         even();
         chain();
         return complete && Arrays.compare(faults(), before) >= 0 ? previous : chosen;
+    }
+
+    private void clear() {
+        chosen = new int[SlotTable.SLOTS][];
+        Arrays.fill(chosen, NONE);
+        load = new int[members];
+        pairs = new short[members * members];
     }
 
     private static boolean isZero(long[] values) {
@@ -115,14 +123,11 @@ final class ReplicaBalance {
      * equally good.
      */
     private boolean loadPrevious() {
-        chosen = new int[SlotTable.SLOTS][];
-        load = new int[members];
-        pairs = new short[members * members];
+        clear();
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             if (primary[slot] != oldPrimary[slot] || holders[slot].length <= copies) {
                 return false;
             }
-            chosen[slot] = new int[0];
             for (int holder : holders[slot]) {
                 if (holder != primary[slot] && chosen[slot].length < copies) {
                     add(slot, holder);
@@ -167,15 +172,19 @@ final class ReplicaBalance {
 
     private void add(int slot, int member) {
         int[] old = chosen[slot];
-        int[] grown = Arrays.copyOf(old, old.length + 1);
-        grown[old.length] = member;
-        chosen[slot] = grown;
+        if (old != lastOld || lastGrown[old.length] != member) {
+            lastOld = old;
+            lastGrown = Arrays.copyOf(old, old.length + 1);
+            lastGrown[old.length] = member;
+        }
+        chosen[slot] = lastGrown;
         load[member]++;
         pairs[primary[slot] * members + member]++;
     }
 
     private void replace(int slot, int at, int member) {
         int before = chosen[slot][at];
+        chosen[slot] = chosen[slot].clone();
         chosen[slot][at] = member;
         load[before]--;
         load[member]++;

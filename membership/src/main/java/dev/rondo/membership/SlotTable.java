@@ -256,8 +256,19 @@ public final class SlotTable {
     public boolean sameOwners(SlotTable other) {
         return members.equals(other.members)
                 && lost.equals(other.lost)
-                && Arrays.equals(owners, other.owners)
-                && Arrays.equals(target, other.target);
+                && areEqual(owners, other.owners)
+                && areEqual(target, other.target);
+    }
+
+    /** Compares each run of slots with the same lists only once. */
+    private static boolean areEqual(List<Member>[] one, List<Member>[] other) {
+        for (int slot = 0; slot < SLOTS; slot++) {
+            boolean isRepeated = slot > 0 && one[slot] == one[slot - 1] && other[slot] == other[slot - 1];
+            if (!isRepeated && !one[slot].equals(other[slot])) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Writes the compact binary form: members, distinct owner lists, runs of slots. */

@@ -57,9 +57,9 @@ final class Comparison {
     /** Prints a Markdown table of medians. Where a cell has two figures, the first is that of the peer. */
     static void print(PrintStream out, String title, Contender peer, Contender rondo, List<Comparison> rows) {
         out.printf(
-                "| %s | depth | %s req/s | %s req/s | ratio | p50 ms | p99 ms | server time, us | its ratio |%n",
+                "| %s | depth | %s req/s | %s req/s | ratio | p50 ms | p99 ms | server time, us | its ratio | load, cores |%n",
                 title, peer.name(), rondo.name());
-        out.println("|---|---|---|---|---|---|---|---|---|");
+        out.println("|---|---|---|---|---|---|---|---|---|---|");
         rows.forEach(row -> out.println(row.line(peer, rondo)));
         out.println();
     }
@@ -67,7 +67,7 @@ final class Comparison {
     String line(Contender peer, Contender rondo) {
         return String.format(
                 Locale.ROOT,
-                "| %s | %d | %,.0f | %,.0f | **%.2f** | %s | %s | %s | **%.2f** |",
+                "| %s | %d | %,.0f | %,.0f | **%.2f** | %s | %s | %s | **%.2f** | %s |",
                 label,
                 load.depth(),
                 median(peer, result -> result.measurement().requestsPerSecond()),
@@ -76,7 +76,8 @@ final class Comparison {
                 pair(peer, rondo, result -> result.measurement().p50Ms()),
                 pair(peer, rondo, result -> result.measurement().p99Ms()),
                 pair(peer, rondo, Result::serverUs),
-                ratio(rondo, peer, Result::serverUs));
+                ratio(rondo, peer, Result::serverUs),
+                pair(peer, rondo, Result::loadCores));
     }
 
     private String pair(Contender peer, Contender rondo, ToDoubleFunction<Result> figure) {

@@ -23,8 +23,9 @@ record Contender(String name, List<ServerProcess> processes) {
      * The result of one run.
      *
      * @param serverUs processor time of all nodes for each request, in microseconds
+     * @param loadCores the number of cores that the load generator has used
      */
-    record Result(Measurement measurement, double serverUs) {}
+    record Result(Measurement measurement, double serverUs, double loadCores) {}
 
     Contender(String name, ServerProcess process) {
         this(name, List.of(process));
@@ -51,9 +52,14 @@ record Contender(String name, List<ServerProcess> processes) {
 
     private Result measure(Workload load, Supplier<Measurement> run) {
         double beforeSeconds = ProcessorTime.secondsOf(processes);
+        double loadBeforeSeconds = ProcessorTime.secondsOfLoad();
         Measurement measurement = run.get();
+        double loadSeconds = ProcessorTime.secondsOfLoad() - loadBeforeSeconds;
         double seconds = ProcessorTime.secondsOf(processes) - beforeSeconds;
-        return new Result(measurement, seconds / load.requests() * US_PER_S);
+        return new Result(
+                measurement,
+                seconds / load.requests() * US_PER_S,
+                loadSeconds / load.requests() * measurement.requestsPerSecond());
     }
 
     /** Replaces all keys by those of a workload, so that GET finds values of the right size. */

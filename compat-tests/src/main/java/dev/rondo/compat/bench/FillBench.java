@@ -147,7 +147,7 @@ final class FillBench implements Callable<Integer> {
                 (System.nanoTime() - beginNs) / 1e9, ProcessorTime.secondsOf(servers) - secondsBefore, clients.stop());
     }
 
-    /** Returns the number of keys. */
+    /** Returns the number of keys, when the server is idle again. */
     private int write(ServerProcess server, int bytes) {
         int keys = Math.toIntExact(megabytes * 1_000_000L / bytes);
         int depth = Math.max(1, PIPELINE_BYTES / bytes);
@@ -159,6 +159,7 @@ final class FillBench implements Callable<Integer> {
             int from = number % depth;
             return List.of("SET", "key:" + number, text.substring(from, from + bytes));
         });
+        ProcessorTime.awaitIdle(List.of(server));
         return keys;
     }
 }

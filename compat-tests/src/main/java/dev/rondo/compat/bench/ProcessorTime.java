@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.awaitility.Awaitility;
 
 /** The processor time that processes have used so far, as Linux counts it. Stateless. */
 final class ProcessorTime {
@@ -19,7 +21,24 @@ final class ProcessorTime {
     private static final int USER_OF_CHILDREN = 16;
     private static final int SYSTEM_OF_CHILDREN = 17;
 
+    private static final Duration IDLE_PERIOD = Duration.ofMillis(500);
+    /** Servers are idle if they use less than this share of one core. */
+    private static final double IDLE_SHARE = 0.15;
+
     private ProcessorTime() {}
+
+    /** Waits until the servers are idle. After many writes, a JVM may go on collecting garbage for a while. */
+    static void awaitIdle(List<ServerProcess> servers) {
+        double[] last = {secondsOf(servers)};
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(5))
+                .pollInterval(IDLE_PERIOD)
+                .until(() -> {
+                    double before = last[0];
+                    last[0] = secondsOf(servers);
+                    return last[0] - before < IDLE_SHARE * IDLE_PERIOD.toMillis() / 1000;
+                });
+    }
 
     /** The time of the servers, and of their children that have ended. redis-server forks to write its files. */
     static double secondsOf(List<ServerProcess> servers) {

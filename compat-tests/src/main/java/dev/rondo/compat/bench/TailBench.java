@@ -60,6 +60,7 @@ final class TailBench implements Callable<Integer> {
     private void fill(ServerProcess server) {
         String value = "x".repeat(DATA_BYTES);
         Pipelines.fill(server, keys, PIPELINE, number -> List.of("SET", Pipelines.padded("key:", number, 16), value));
+        ProcessorTime.awaitIdle(List.of(server)); // otherwise the other server would be disturbed too
     }
 
     private void compare(ServerProcess redis, ServerProcess rondo, int perSecond) throws IOException {

@@ -16,7 +16,7 @@ class ComparisonTest {
     private final Contender rondo = new Contender("Rondo", List.of());
 
     private static Contender.Result result(double requestsPerSecond, double serverUs) {
-        return new Contender.Result(new Measurement(requestsPerSecond, 1, 2), serverUs);
+        return new Contender.Result(new Measurement(requestsPerSecond, 1, 2), serverUs, 0.5);
     }
 
     /** The speed of a machine drifts, so only results of the same round are compared. */
@@ -30,7 +30,7 @@ class ComparisonTest {
         row.add(peer, result(4000, 5));
         row.add(rondo, result(6000, 4));
         assertEquals(
-                "| SET | 16 | 2,000 | 2,000 | **1.50** | 1.00 / 1.00 | 2.00 / 2.00 | 4.00 / 3.00 | **0.80** |",
+                "| SET | 16 | 2,000 | 2,000 | **1.50** | 1.00 / 1.00 | 2.00 / 2.00 | 4.00 / 3.00 | **0.80** | 0.50 / 0.50 |",
                 row.line(peer, rondo));
     }
 

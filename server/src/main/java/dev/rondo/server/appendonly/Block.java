@@ -23,6 +23,9 @@ final class Block {
     /** Minimum length of the arguments that are not copied. */
     private static final int LARGE_BYTES = 64 * 1024;
 
+    private static final byte[] SELECT = Ascii.bytes("SELECT");
+    private static final byte[][] MULTI = {Ascii.bytes("MULTI")};
+    private static final byte[][] EXEC = {Ascii.bytes("EXEC")};
     private static final byte[] NOTE = Ascii.bytes(SlotNote.PREFIX);
 
     private static final int MAX_LINE_BYTES = 1 + Ascii.MAX_LONG_DIGITS + 2;
@@ -34,10 +37,10 @@ final class Block {
         }
     }
 
-    private final byte[] first = new byte[CHUNK_BYTES]; // the header gets the place before the first segment
+    private final byte[] first; // the header gets the place before the first segment
     private final List<Segment> segments = new ArrayList<>();
     private long segmentBytes;
-    private byte[] chunk = first;
+    private byte[] chunk;
     private int from = BlockHeader.MAX_BYTES; // the bytes chunk[from..at) are not in a segment yet
     private int at = BlockHeader.MAX_BYTES;
     private long complete;
@@ -45,6 +48,16 @@ final class Block {
     private long end;
     private @Nullable LogFile next;
     private @Nullable Throwable loss;
+
+    Block() {
+        this(CHUNK_BYTES);
+    }
+
+    /** Creates a block that allocates more memory only for more than about this many bytes. */
+    Block(int bytes) {
+        first = new byte[bytes];
+        chunk = first;
+    }
 
     /** Size in bytes of the complete units. A unit is a command or a transaction. */
     long size() {
@@ -56,8 +69,53 @@ final class Block {
         return complete == 0 && next == null && loss == null;
     }
 
-    /** Adds a command to the unit that {@link #completeUnit} will complete. */
-    void add(byte[][] command) {
+    /**
+     * Adds a unit. Only complete units are written, so an exception leaves the block valid.
+     *
+     * @param database the database that is selected before the unit
+     * @return the database that is selected after it
+     */
+    int add(LogUnit unit, int database) {
+        int selected = database;
+        SlotNote note = unit.note();
+        if (note != null) {
+            note(note);
+        }
+        boolean isTransaction = unit.size() > 1 || unit.size() == 1 && unit.version(0) != 0;
+        if (isTransaction) {
+            add(MULTI);
+        }
+        for (int i = 0; i < unit.size(); i++) {
+            int next = unit.database(i);
+            if (next != selected) {
+                add(new byte[][] {SELECT, Ascii.decimal(next)});
+                selected = next;
+            }
+            if (unit.version(i) != 0) {
+                version(unit.version(i));
+            }
+            add(unit.command(i));
+        }
+        if (isTransaction) {
+            add(EXEC);
+        }
+        completeUnit();
+        return selected;
+    }
+
+    /** Adds a copy of the units of a small block, which has not outgrown its first array. */
+    void add(Block small) {
+        if (!small.segments.isEmpty()) {
+            throw new IllegalArgumentException("the block is not small");
+        }
+        int length = small.at - small.from;
+        ensure(length);
+        System.arraycopy(small.chunk, small.from, chunk, at, length);
+        at += length;
+        completeUnit();
+    }
+
+    private void add(byte[][] command) {
         line('*', command.length);
         for (byte[] argument : command) {
             line('$', argument.length);
@@ -75,7 +133,7 @@ final class Block {
     }
 
     /** Adds a note to the unit, before its commands. */
-    void note(SlotNote note) {
+    private void note(SlotNote note) {
         String term = note.term() == null ? "" : " " + note.term();
         ensure(NOTE.length + 4 * (Ascii.MAX_LONG_DIGITS + 1) + term.length() + 2);
         System.arraycopy(NOTE, 0, chunk, at, NOTE.length);
@@ -95,7 +153,7 @@ final class Block {
     }
 
     /** Adds a comment with the version of the next command. */
-    void version(long version) {
+    private void version(long version) {
         ensure(UnitParser.VERSION.length() + MAX_LINE_BYTES);
         for (int i = 0; i < UnitParser.VERSION.length(); i++) {
             chunk[at++] = (byte) UnitParser.VERSION.charAt(i);
@@ -138,11 +196,8 @@ final class Block {
         segmentBytes += segment.length();
     }
 
-    /** Completes a unit. Only complete units are written. Returns the size of the unit in bytes. */
-    long completeUnit() {
-        long before = complete;
+    private void completeUnit() {
         complete = segmentBytes + at - from;
-        return complete - before;
     }
 
     /** Sets the log position after the block. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.appendonly;
 
-import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.Durations;
 import dev.rondo.server.stats.Guard;
 import java.io.IOException;
@@ -25,9 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class LogWriter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
 
-    private static final byte[] SELECT = Ascii.bytes("SELECT");
-    private static final byte[][] MULTI = {Ascii.bytes("MULTI")};
-    private static final byte[][] EXEC = {Ascii.bytes("EXEC")};
     private static final int NO_DATABASE = -1;
 
     private static final int MAX_SPARE_BLOCKS = 16;
@@ -41,6 +37,7 @@ public final class LogWriter implements AutoCloseable {
     private final long maxUnwrittenBytes;
     private final long periodNs;
     private final Runnable listener;
+    private final Drafts drafts = new Drafts();
     private final Thread thread = new Thread(this::run, "append-only-log");
     private volatile SyncPolicy policy;
     private volatile long appended; // changed under the lock
@@ -106,13 +103,14 @@ public final class LogWriter implements AutoCloseable {
      * @return the log position after the commands. They are safe on disk as soon as {@link #synced} has reached it
      */
     public long append(LogUnit unit) {
+        Block draft = draftOf(unit);
         synchronized (lock) {
             if (isDiscarding) {
                 return ++appended;
             }
             if (unit.size() > 0 || unit.note() != null) {
                 try {
-                    appended += add(unit);
+                    appended += add(unit, draft);
                     if (current.size() >= Block.FULL_BYTES) {
                         endBlock();
                     }
@@ -147,33 +145,23 @@ public final class LogWriter implements AutoCloseable {
         });
     }
 
+    private @Nullable Block draftOf(LogUnit unit) {
+        try {
+            return drafts.of(unit);
+        } catch (RuntimeException | Error e) { // the unit is encoded again under the lock, which handles a fault
+            return null;
+        }
+    }
+
     /** Returns the size of the unit in bytes. */
-    private long add(LogUnit unit) {
-        int selected = database;
-        SlotNote note = unit.note();
-        if (note != null) {
-            current.note(note);
+    private long add(LogUnit unit, @Nullable Block draft) {
+        long before = current.size();
+        if (draft != null && unit.database(0) == database) {
+            current.add(draft);
+        } else {
+            database = current.add(unit, database);
         }
-        boolean isTransaction = unit.size() > 1 || unit.size() == 1 && unit.version(0) != 0;
-        if (isTransaction) {
-            current.add(MULTI);
-        }
-        for (int i = 0; i < unit.size(); i++) {
-            int next = unit.database(i);
-            if (next != selected) {
-                current.add(new byte[][] {SELECT, Ascii.decimal(next)});
-                selected = next;
-            }
-            if (unit.version(i) != 0) {
-                current.version(unit.version(i));
-            }
-            current.add(unit.command(i));
-        }
-        if (isTransaction) {
-            current.add(EXEC);
-        }
-        database = selected;
-        return current.completeUnit();
+        return current.size() - before;
     }
 
     private void endBlock() {

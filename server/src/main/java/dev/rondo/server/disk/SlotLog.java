@@ -91,7 +91,7 @@ public final class SlotLog implements Journal, BaseListener {
         this.halfDone = noLists();
         this.keysOf = keysOf;
         this.history = history;
-        keyspace.keepRemoved();
+        keyspace.keepRemoved(log::isOn); // when the log is switched on, its base file lacks the keys removed before
         log.onNewBase(this);
     }
 
@@ -270,9 +270,12 @@ public final class SlotLog implements Journal, BaseListener {
         int index = slot.index();
         String term = log.hasBase(neededBase[index]) ? history.termOf(slot) : null;
         String text = term == null ? SlotNote.UNKNOWN : term;
-        boolean isNews = notedAfter[index] != log.beginnings() || !text.equals(noted[index]);
-        noted[index] = text;
-        notedAfter[index] = log.beginnings();
+        int base = log.beginnings();
+        boolean isNews = notedAfter[index] != base || !text.equals(noted[index]);
+        if (isNews) { // other event loops read the neighbours in these arrays
+            noted[index] = text;
+            notedAfter[index] = base;
+        }
         return new SlotNote(index, isNews ? text : null, slot.sequence(), slot.lastVersion(), nowMs);
     }
 

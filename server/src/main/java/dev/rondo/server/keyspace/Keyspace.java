@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -77,12 +78,12 @@ public final class Keyspace {
         }
     }
 
-    /** Makes all slots keep the keys that are removed together; see {@link Slot#takeRemoved}. */
-    public void keepRemoved() {
+    /** Makes all slots keep the keys that are removed together; see {@link Slot#keepRemoved}. */
+    public void keepRemoved(BooleanSupplier isWanted) {
         for (Slot slot : slots) {
             slot.lock();
             try {
-                slot.keepRemoved();
+                slot.keepRemoved(isWanted);
             } finally {
                 slot.unlock();
             }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -72,7 +73,7 @@ public final class Slot {
     private @Nullable Waitlist parked;
     private @Nullable Tombstones tombstones; // null if no other node can have a copy of a deleted key
     private long flushedAt;
-    private boolean keepsRemoved;
+    private @Nullable BooleanSupplier keepsRemoved; // null if nobody calls takeRemoved
     private @Nullable List<byte[]> removed; // since the last takeRemoved; null if the slot was not emptied since then
     private Image[] images = NO_IMAGES; // of the files that are being written; the array never changes
     private final MemoryUse memory;
@@ -603,15 +604,19 @@ public final class Slot {
         flushedAt = version;
     }
 
-    /** Makes the slot keep the keys that are removed together, until {@link #takeRemoved}. */
-    public void keepRemoved() {
+    /**
+     * Makes the slot keep the keys that are removed together, until {@link #takeRemoved}.
+     *
+     * @param isWanted asked before each such removal, because keeping takes time for each key
+     */
+    public void keepRemoved(BooleanSupplier isWanted) {
         assert isLockedByMe();
-        keepsRemoved = true;
+        keepsRemoved = isWanted;
     }
 
     /**
      * Returns the keys that were removed together since the last call, because the slot was emptied or flushed; null if
-     * it was not. They may have been written again since then.
+     * it was not. They may have been written again since then. Keys are missing that were not wanted at their removal.
      */
     public @Nullable List<byte[]> takeRemoved() {
         assert isLockedByMe();
@@ -620,8 +625,12 @@ public final class Slot {
         return taken;
     }
 
+    private boolean areRemovedWanted() {
+        return keepsRemoved != null && keepsRemoved.getAsBoolean();
+    }
+
     private void noteRemoved(Entry[] all) {
-        if (keepsRemoved) {
+        if (keepsRemoved != null) {
             removed = removed == null ? new ArrayList<>(all.length) : removed;
             for (Entry entry : all) {
                 removed.add(entry.key());
@@ -635,7 +644,7 @@ public final class Slot {
         Entry[] older = Arrays.stream(snapshot())
                 .filter(entry -> entry.version < version)
                 .toArray(Entry[]::new);
-        noteRemoved(older);
+        noteRemoved(areRemovedWanted() ? older : NO_ENTRIES);
         for (Entry entry : older) {
             byte[] key = entry.key();
             takeOut(key);
@@ -807,7 +816,7 @@ public final class Slot {
         if (queues != null) {
             queues.cleared();
         }
-        noteRemoved(keepsRemoved ? snapshot() : NO_ENTRIES);
+        noteRemoved(areRemovedWanted() ? snapshot() : NO_ENTRIES);
         for (Image image : images) {
             image.clearing(snapshot());
         }

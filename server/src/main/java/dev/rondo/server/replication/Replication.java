@@ -394,7 +394,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     @Override
     public @Nullable String termOf(Slot slot) {
-        return states.of(slot).termText();
+        return states.termText(slot);
     }
 
     @Override

@@ -89,6 +89,7 @@ public final class SlotState {
 
     private final Slot slot;
     private final SlotSet unsettled;
+    private final @Nullable String[] termTexts;
     private volatile Phase phase;
 
     // This node's copy.
@@ -109,7 +110,6 @@ public final class SlotState {
 
     // The position of the slot's contents in its history: the term, and the slot's sequence number.
     private @Nullable Term term;
-    private @Nullable String termText; // of the term; null until it is needed
     private boolean isRestored; // the copy is from the disk, and was not compared with any other
     private @Nullable Term nextTerm; // the new primary's term, during a handover
     private volatile @Nullable RecentChanges changes; // null unless this node serves the slot
@@ -129,8 +129,14 @@ public final class SlotState {
     private volatile long appliedEpoch;
     private volatile boolean isPostponed;
 
-    /** @param unsettled gets the slot before each change after which {@link #isSettled} is false */
-    SlotState(Slot slot, SlotSet unsettled) {
+    /**
+     * Starts in the phase that suits the slot's role.
+     *
+     * @param unsettled gets the slot before each change after which {@link #isSettled} is false
+     * @param termTexts the terms of all slots as texts; the element of this slot becomes null when its term changes
+     */
+    SlotState(Slot slot, SlotSet unsettled, @Nullable String[] termTexts) {
+        this.termTexts = termTexts;
         this.slot = slot;
         this.unsettled = unsettled;
         this.phase = switch (slot.role()) {
@@ -231,18 +237,9 @@ public final class SlotState {
         return term;
     }
 
-    /** The term as a text; null if the slot never had exactly these contents. */
-    @Nullable String termText() {
-        Term present = slot.wasComplete() ? term : null;
-        if (present != null && termText == null) {
-            termText = present.text();
-        }
-        return present == null ? null : termText;
-    }
-
     private void begin(@Nullable Term newTerm) {
         term = newTerm;
-        termText = null;
+        termTexts[slot.index()] = null;
     }
 
     /** Takes over a copy from disk, which was complete at its present sequence number in this term. */

@@ -13,11 +13,13 @@ public final class SlotStates {
     private final SlotSet unsettled = new SlotSet();
     private final List<SlotState> all;
     private final SlotState[] states = new SlotState[KeySlot.SLOTS];
+    /** Null where it was not needed yet. The log asks for each write, and unlike the states, this fits in the cache. */
+    private final @Nullable String[] termTexts = new String[KeySlot.SLOTS];
 
     SlotStates(Keyspace keyspace) {
         this.keyspace = keyspace;
         all = keyspace.slots().stream()
-                .map(slot -> new SlotState(slot, unsettled))
+                .map(slot -> new SlotState(slot, unsettled, termTexts))
                 .toList();
         all.forEach(state -> states[state.slot().index()] = state);
     }
@@ -48,5 +50,17 @@ public final class SlotStates {
 
     public SlotState of(int slot) {
         return states[slot];
+    }
+
+    /** The term of a locked slot as a text; null if the slot never had exactly these contents. */
+    @Nullable String termText(Slot slot) {
+        if (!slot.wasComplete()) {
+            return null;
+        }
+        if (termTexts[slot.index()] == null) {
+            Term term = of(slot).term();
+            termTexts[slot.index()] = term == null ? null : term.text();
+        }
+        return termTexts[slot.index()];
     }
 }

@@ -9,7 +9,29 @@ public final class Ascii {
 
     private static final byte[] MIN_LONG = bytes("-9223372036854775808");
 
+    /** 1, 10, 100 and so on, as far as they fit into a long. */
+    private static final long[] POWERS_OF_TEN = powersOfTen();
+    /** "00", "01" and so on up to "99", back to back. */
+    private static final byte[] PAIRS = pairs();
+
     private Ascii() {}
+
+    private static long[] powersOfTen() {
+        long[] powers = new long[MAX_LONG_DIGITS - 1];
+        for (int i = 0; i < powers.length; i++) {
+            powers[i] = i == 0 ? 1 : 10 * powers[i - 1];
+        }
+        return powers;
+    }
+
+    private static byte[] pairs() {
+        byte[] pairs = new byte[2 * 100];
+        for (int i = 0; i < 100; i++) {
+            pairs[2 * i] = (byte) ('0' + i / 10);
+            pairs[2 * i + 1] = (byte) ('0' + i % 10);
+        }
+        return pairs;
+    }
 
     /** The Latin-1 bytes of {@code text}: one byte for each char. */
     public static byte[] bytes(String text) {
@@ -53,13 +75,10 @@ public final class Ascii {
         if (value == Long.MIN_VALUE) {
             return MAX_LONG_DIGITS;
         }
-        int length = value < 0 ? 2 : 1;
-        long rest = Math.abs(value);
-        while (rest >= 10) {
-            rest /= 10;
-            length++;
-        }
-        return length;
+        long size = Math.abs(value) | 1; // 0 has one digit too; no power of ten is passed by this
+        // 1233 / 4096 is about the logarithm of 2. So this is the number of digits, or one less.
+        int digits = (Long.SIZE - Long.numberOfLeadingZeros(size)) * 1233 >>> 12;
+        return digits + (size >= POWERS_OF_TEN[digits] ? 1 : 0) + (value < 0 ? 1 : 0);
     }
 
     /** Writes the decimal form of {@code value} at {@code offset} and returns the offset behind it. */
@@ -71,11 +90,16 @@ public final class Ascii {
         int end = offset + length(value);
         int at = end;
         long rest = Math.abs(value);
-        do {
-            long quotient = rest / 10;
-            target[--at] = (byte) ('0' + (int) (rest - quotient * 10));
+        while (rest >= 10) {
+            long quotient = rest / 100;
+            int pair = 2 * (int) (rest - quotient * 100);
+            target[--at] = PAIRS[pair + 1];
+            target[--at] = PAIRS[pair];
             rest = quotient;
-        } while (rest != 0);
+        }
+        if (rest > 0 || value == 0) {
+            target[--at] = (byte) ('0' + (int) rest);
+        }
         if (value < 0) {
             target[--at] = '-';
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.resp.Ascii;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -184,5 +185,20 @@ class SlotTest {
         slot.touched(key);
         assertThrows(IllegalStateException.class, slot::unlock);
         assertFalse(slot.isLockedByMe());
+    }
+
+    @Test
+    void removedKeysAreKeptOnlyWhileTheyAreWanted() {
+        boolean[] isWanted = {false};
+        slot.keepRemoved(() -> isWanted[0]);
+        slot.add(Ascii.bytes("a"), new byte[1]);
+        slot.clear();
+        assertEquals(List.of(), slot.takeRemoved());
+
+        isWanted[0] = true;
+        slot.add(Ascii.bytes("b"), new byte[1]);
+        slot.clear();
+        assertEquals(
+                List.of("b"), slot.takeRemoved().stream().map(Ascii::string).toList());
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
@@ -22,7 +23,7 @@ class SlotStateTest {
     private static final NodeId PEER = new NodeId("1".repeat(40));
 
     private final Slot slot = Locked.slot(7);
-    private final SlotState state = new SlotState(slot, new SlotSet());
+    private final SlotState state = new SlotState(slot, new SlotSet(), new String[KeySlot.SLOTS]);
 
     private void go(Phase next) {
         if (next == Phase.COPYING || next == Phase.IN_SYNC || next == Phase.HANDING_OVER) {

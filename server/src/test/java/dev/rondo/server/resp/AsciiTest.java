@@ -48,6 +48,18 @@ class AsciiTest {
         assertFalse(Ascii.isLong(new byte[0]));
     }
 
+    @Example
+    void numbersAroundPowersHaveTheRightLength() {
+        for (long base : new long[] {2, 10}) {
+            for (long power = 1; power <= Long.MAX_VALUE / base; power *= base) {
+                for (long number = power * base - 2; number <= power * base + 1; number++) {
+                    numbersGoThereAndBack(number);
+                    numbersGoThereAndBack(-number);
+                }
+            }
+        }
+    }
+
     @Property
     void bytesSurviveBeingText(@ForAll byte[] bytes) {
         assertArrayEquals(bytes, Ascii.bytes(Ascii.string(bytes)));

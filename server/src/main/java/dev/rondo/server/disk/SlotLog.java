@@ -272,7 +272,7 @@ public final class SlotLog implements Journal, BaseListener {
         String text = term == null ? SlotNote.UNKNOWN : term;
         int base = log.beginnings();
         boolean isNews = notedAfter[index] != base || !text.equals(noted[index]);
-        if (isNews) { // other event loops read the neighbours in these arrays
+        if (isNews) { // written only on change, against false sharing
             noted[index] = text;
             notedAfter[index] = base;
         }

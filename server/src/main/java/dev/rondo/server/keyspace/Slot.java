@@ -616,7 +616,8 @@ public final class Slot {
 
     /**
      * Returns the keys that were removed together since the last call, because the slot was emptied or flushed; null if
-     * it was not. They may have been written again since then. Keys are missing that were not wanted at their removal.
+     * it was not. They may have been written again since then. The list omits keys that were removed while
+     * {@code isWanted} returned false.
      */
     public @Nullable List<byte[]> takeRemoved() {
         assert isLockedByMe();

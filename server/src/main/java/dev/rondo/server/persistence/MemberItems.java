@@ -24,6 +24,7 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
     private final HashTable<Name> changed = new HashTable<>();
     private long cursor;
     private boolean isScanned;
+    private boolean isOutOfMemory;
 
     MemberItems(Value value) {
         this.value = value;
@@ -45,12 +46,11 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
 
     @Override
     public final boolean writeNext(RdbWriter out, int roomBytes) {
+        if (isOutOfMemory) {
+            throw new IllegalStateException("there is not enough memory to keep the old members of a value");
+        }
         while (taken.isEmpty() && !isScanned) {
-            cursor = scan(cursor);
-            if (cursor == 0) {
-                isScanned = true;
-                close();
-            }
+            scanNext();
         }
         M next = taken.poll();
         if (next != null) {
@@ -59,8 +59,19 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
         return next != null;
     }
 
+    private void scanNext() {
+        cursor = scan(cursor);
+        if (cursor == 0) {
+            isScanned = true;
+            close();
+        }
+    }
+
     @Override
     public final void detach() {
+        while (!isScanned && value.pieces() <= 1) { // in a compact encoding, clients see the order of the members
+            scanNext();
+        }
         if (!isScanned) {
             value.observe(this);
         }
@@ -68,12 +79,19 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
 
     @Override
     public final void changing(byte[] name) {
-        if (changed.find(name) == null) {
+        if (isOutOfMemory || changed.find(name) != null) {
+            return;
+        }
+        try {
             M member = find(name);
             if (member != null) {
                 taken.add(member);
             }
             changed.add(new Name(name));
+        } catch (OutOfMemoryError e) { // the copy fails, and not the client's command
+            isOutOfMemory = true;
+            taken.clear();
+            changed.clear();
         }
     }
 

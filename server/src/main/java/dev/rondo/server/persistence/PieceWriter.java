@@ -24,6 +24,7 @@ public final class PieceWriter {
      * Writes the next piece, and returns whether another one follows.
      *
      * @param pieceBytes the size of the piece; its last item can make it larger
+     * @throws IllegalStateException if there was not enough memory to keep the value as it was
      */
     public boolean writeNext(RdbWriter out, int pieceBytes) {
         if (!hasBegun) {

@@ -86,7 +86,8 @@ final class Copies {
         this.feeds = feeds;
         this.states = states;
         this.followed = followed;
-        this.pieces = new PieceSender(settings.chunkBytes(), settings.backlogBytes(), bytesCopied, figures.largeValues);
+        this.pieces =
+                new PieceSender(settings.chunkBytes(), settings.largeValueBytes(), bytesCopied, figures.largeValues);
         this.paidAtNs = settings.nanoTime().getAsLong();
     }
 
@@ -263,7 +264,7 @@ final class Copies {
             copy.cursor = sendChunk(copy, large);
             copy.isScanned = copy.cursor == 0;
         }
-        if (!copy.isScanned || !large.sendNext()) {
+        if (!copy.isScanned || large.sendNext()) {
             return false;
         }
         long end = append(copy.stream, record.begin(RecordKind.SYNC_END).number(slot.index()));

@@ -435,6 +435,7 @@ final class CopyIntake {
         while (record.hasMore()) {
             if (record.next() == Replicator.StateMark.CLEAR) {
                 slot.flush(version, false);
+                doubtful.clear(slot);
                 cleared = true;
                 continue;
             }

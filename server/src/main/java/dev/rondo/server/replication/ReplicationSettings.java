@@ -9,8 +9,7 @@ import java.util.function.LongSupplier;
  *
  * @param journal receives every change of a slot, as the replicas do
  * @param chunkBytes approximate number of bytes that are copied under one hold of a slot's lock
- * @param backlogBytes a peer with this many bytes to apply gets no more chunks until it has caught up. A larger value
- *     is copied in pieces
+ * @param backlogBytes a peer with this many bytes to apply gets no more chunks until it has caught up
  * @param handoverBacklogBytes a peer with more bytes to apply gets no slots handed over until it has caught up
  * @param bucketEntries approximate number of entries in each bucket of a {@link Digest}. Fewer entries make digests
  *     longer. With more entries, more equal ones are copied along with one that differs.
@@ -35,6 +34,11 @@ public record ReplicationSettings(
     public ReplicationSettings with(Journal other, int threads) {
         return new ReplicationSettings(
                 streams, other, chunkBytes, backlogBytes, handoverBacklogBytes, bucketEntries, maxParked, threads);
+    }
+
+    /** A key's value above this size is copied in pieces, because it alone would fill the backlog. */
+    public long largeValueBytes() {
+        return backlogBytes;
     }
 
     /** The clock for timeouts. */

@@ -105,8 +105,7 @@ final class Replicator implements Journal {
         RecordWriter record = writers.get();
         boolean isEncoded = false;
         for (Feeds.Feed feed : followers) {
-            if (feed.lacksKeys() && needsAllKeys(effects)) {
-                writeStates(record, effects, Objects.requireNonNull(feed.large));
+            if (feed.lacksKeys() && isReplaced(record, effects, Objects.requireNonNull(feed.large))) {
                 isEncoded = false;
             } else if (!isEncoded) {
                 EffectsRecord.write(record, effects, nowMs);
@@ -117,22 +116,29 @@ final class Replicator implements Journal {
     }
 
     /**
-     * Whether the effects could leave an incomplete copy wrong for good. This is possible in two cases:
+     * Writes a record of states if an incomplete copy can't use the effects, or returns false. These are the cases:
      *
      * <ul>
-     *   <li>A batch, or a command with several keys, may write what it has read from a key that is not copied yet.
+     *   <li>A transaction, a script or a command with several keys may have read a key that is not copied yet.
      *   <li>A command has removed its key, for example with the last member. The copy may have other members.
+     *   <li>The command's key is postponed. Then the record has only the position of the slot.
      * </ul>
      *
      * <p>Any other command may also fail or go wrong on an incomplete copy, but then the state of its key is still to
      * come.
      */
-    private boolean needsAllKeys(Effects effects) {
-        if (effects.size() > 1) {
+    private boolean isReplaced(RecordWriter record, Effects effects, LargeValues large) {
+        byte[][] keys = keysOf.apply(effects.command(0));
+        if (effects.size() > 1 || keys.length != 1 || effects.slot().find(keys[0]) == null) {
+            writeStates(record, effects, large);
             return true;
         }
-        byte[][] keys = keysOf.apply(effects.command(0));
-        return keys.length != 1 || effects.slot().find(keys[0]) == null;
+        if (large.isPostponed(new Key(keys[0]))) {
+            EffectsRecord.begin(record, RecordKind.STATES, effects.slot());
+            record.end();
+            return true;
+        }
+        return false;
     }
 
     private void writeStates(RecordWriter record, Effects effects, LargeValues large) {

@@ -13,7 +13,7 @@ public final class SlotStates {
     private final SlotSet unsettled = new SlotSet();
     private final List<SlotState> all;
     private final SlotState[] states = new SlotState[KeySlot.SLOTS];
-    /** Null where it was not needed yet. The log asks for each write, and unlike the states, this fits in the cache. */
+    /** Null until needed. The log reads these for each write, and one array causes fewer cache misses than states. */
     private final @Nullable String[] termTexts = new String[KeySlot.SLOTS];
 
     SlotStates(Keyspace keyspace) {

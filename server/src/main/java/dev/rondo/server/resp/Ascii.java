@@ -75,8 +75,8 @@ public final class Ascii {
         if (value == Long.MIN_VALUE) {
             return MAX_LONG_DIGITS;
         }
-        long size = Math.abs(value) | 1; // 0 has one digit too; no power of ten is passed by this
-        // 1233 / 4096 is about the logarithm of 2. So this is the number of digits, or one less.
+        long size = Math.abs(value) | 1; // this gives 0 one digit, and changes no other length
+        // 1233 / 4096 is about log10(2). So this is the number of digits, or one less.
         int digits = (Long.SIZE - Long.numberOfLeadingZeros(size)) * 1233 >>> 12;
         return digits + (size >= POWERS_OF_TEN[digits] ? 1 : 0) + (value < 0 ? 1 : 0);
     }

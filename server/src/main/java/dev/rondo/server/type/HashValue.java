@@ -166,7 +166,9 @@ public final class HashValue extends Value {
 
     /** Removes a field and returns whether there was one. */
     public boolean remove(byte[] field) {
-        changing(field);
+        if (isObserved() && contains(field)) {
+            changing(field);
+        }
         persist(field);
         if (pack == null) {
             Field removed = table().remove(field);
@@ -198,7 +200,9 @@ public final class HashValue extends Value {
 
     /** Removes the expiry of a field and returns whether it had one. */
     public boolean persist(byte[] field) {
-        changing(field);
+        if (isObserved() && expiryOf(field) != NO_EXPIRY) {
+            changing(field);
+        }
         boolean removed = expiries != null && expiries.remove(field);
         if (removed && expiries != null && expiries.size() == 0) {
             expiries = null;

@@ -184,7 +184,9 @@ public final class SetValue extends Value {
 
     /** Removes a member and returns whether it was present. */
     public boolean remove(byte[] member) {
-        changing(member);
+        if (isObserved() && contains(member)) {
+            changing(member);
+        }
         if (integers != null) {
             return Ascii.isLong(member) && integers.remove(Ascii.toLong(member));
         }

@@ -126,7 +126,9 @@ public final class SortedSetValue extends Value {
     }
 
     public boolean remove(byte[] member) {
-        changing(member);
+        if (isObserved() && !Double.isNaN(score(member))) {
+            changing(member);
+        }
         return members.remove(member);
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class Value {
     /** Is told of each change of a hash, set or sorted set. Lists and streams tell nothing. */
     public interface MemberObserver {
-        /** Called before a field or member may be added, changed or removed. The array never changes. */
+        /** Called before a member is written or removed, but not for the removal of a missing one. */
         void changing(byte[] member);
     }
 

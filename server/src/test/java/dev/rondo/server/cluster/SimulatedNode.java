@@ -61,6 +61,7 @@ final class SimulatedNode {
 
     boolean hasNews;
     int urgentReports;
+    final long largeValueBytes;
     private final List<Loops.Loop> loops = new ArrayList<>();
     private final SimulationTrace trace;
 
@@ -102,6 +103,7 @@ final class SimulatedNode {
                 1 + random.nextInt(3),
                 1 + random.nextInt(3),
                 1);
+        largeValueBytes = settings.largeValueBytes();
         replication = new Replication(
                 settings,
                 keyspace,

@@ -184,6 +184,7 @@ class WritesDuringCopyTest {
     /** The state of the third key would wait in memory once for each transaction. */
     @Test
     void transactionsOnAValueThatIsAlmostLargeDoNotStopTheCopy() {
+        assertTrue(primary.largeValueBytes > Packing.MAX_BYTES + 100, "this depends on the seed");
         write("SET a " + LARGE);
         write("SET b " + LARGE);
         write("SET almost " + "x".repeat(Packing.MAX_BYTES + 1));
@@ -194,6 +195,19 @@ class WritesDuringCopyTest {
         }
         finishCopy(steps -> {});
         assertEquals(0, figures.failedSlots.sum());
+    }
+
+    @Test
+    void commandsOnAPostponedKeyDoNotRunOnTheCopy() {
+        write("SET a " + LARGE);
+        write("SET b " + LARGE);
+        beginCopy();
+        stepUntilSent(1000);
+        write("APPEND a ,");
+        write("APPEND b ,");
+        stepUntilSent(LARGE.length() * 3L / 2);
+        assertEquals(1, replica.keyspace.slot(SLOT).size(), "only the first value has arrived");
+        finishCopy(steps -> {});
     }
 
     @Test

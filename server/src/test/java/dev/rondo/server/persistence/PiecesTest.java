@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -169,6 +170,18 @@ class PiecesTest {
             assertEquals(before, contents(join(pieces(value, changeAt))));
             assertTrue(!before.equals(contents(value)), "the value has changed");
         }
+    }
+
+    @Test
+    void aCompactHashThatChangesKeepsItsOrder() throws RdbFormatException {
+        HashValue hash = (HashValue) valueOf(DataType.HASH, 30);
+        byte[] before = DumpPayload.of(hash);
+        PieceWriter writer = new PieceWriter(hash);
+        writer.detach();
+        hash.sample(10, random).forEach(pair -> hash.remove(pair.field()));
+        RdbWriter out = RdbWriter.uncompressed();
+        writer.writeNext(out, 100 * PIECE_BYTES);
+        assertArrayEquals(before, DumpPayload.of(join(List.of(out.toByteArray()))));
     }
 
     /** The tables grow and shrink several times during the scan. */

@@ -71,7 +71,7 @@ final class Batch implements Slot.Image {
     }
 
     /**
-     * Sends the next piece, or the next changes. Returns whether everything is sent.
+     * Sends the next piece, or the next changes. Returns whether more is left to send.
      *
      * @throws IllegalStateException if the batch has failed
      */
@@ -82,10 +82,10 @@ final class Batch implements Slot.Image {
         FrozenValue value = unsent.peek();
         if (value == null) {
             sendChanges();
-        } else if (sender.sendNext(slot, value, stream)) {
+        } else if (!sender.sendNext(slot, value, stream)) {
             attached.remove(unsent.remove().entry);
         }
-        return unsent.isEmpty() && changes.isEmpty();
+        return !unsent.isEmpty() || !changes.isEmpty();
     }
 
     private void sendChanges() {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Each value that the scan of the slot has found is a batch of its own. So few changes wait for each batch.
- *   <li>The values that a transaction or a command with several keys has used meanwhile are the last batch. One by
- *       one, they might never end: while the copy lacks any key, each such command postpones its values again.
+ *   <li>The values that a transaction or a command with several keys has used meanwhile are the last batch. If they
+ *       were sent one by one, the copy might never end, because each such command would postpone its values again.
  * </ol>
  *
  * <p>Every method needs the slot's lock, and may be called on any thread.
@@ -26,8 +26,8 @@ public final class LargeValues {
     private final Slot slot;
     private final PeerStream stream;
     private final PieceSender sender;
-    private final Set<Key> found = new LinkedHashSet<>();
-    private final Set<Key> used = new LinkedHashSet<>();
+    private final Set<Key> foundByScan = new LinkedHashSet<>();
+    private final Set<Key> usedByCommands = new LinkedHashSet<>();
     private @Nullable Batch batch;
     private boolean hasLastBatchBegun;
 
@@ -43,35 +43,40 @@ public final class LargeValues {
             return false;
         }
         Key key = new Key(entry.key());
-        if (!used.contains(key)) {
-            found.add(key);
+        if (!usedByCommands.contains(key)) {
+            foundByScan.add(key);
         }
         return true;
     }
 
     /**
-     * Postpones a key whose state is needed in place of a command, or returns false. During a batch, only tiny states
-     * are sent, because they wait in memory, once for each command.
+     * Postpones a key whose state is needed in place of a command, or returns false. During a batch, this applies to
+     * all values that are not packed into their entries, because a state would wait in memory for each command.
      */
     public boolean postponeUsed(Key key) {
         Entry entry = slot.find(key.bytes());
         if (entry == null) {
-            found.remove(key);
-            used.remove(key);
+            foundByScan.remove(key);
+            usedByCommands.remove(key);
             return false;
         }
         boolean isPostponed = batch == null ? sender.isLarge(entry) : entry.unpacked() != null;
         if (isPostponed) {
-            found.remove(key);
-            used.add(key);
+            foundByScan.remove(key);
+            usedByCommands.add(key);
         }
         return isPostponed;
     }
 
+    /** Whether the state of the key is sent later. Until then, the peer has no use for changes of it. */
+    public boolean isPostponed(Key key) {
+        return foundByScan.contains(key) || usedByCommands.contains(key);
+    }
+
     /** Called when the peer is told that the slot was emptied, before the states of all keys that it has now. */
     public void slotEmptied() {
-        found.clear();
-        used.clear();
+        foundByScan.clear();
+        usedByCommands.clear();
     }
 
     /** Whether the peer will have all keys when it reads the next change. Then it can apply any command. */
@@ -91,31 +96,32 @@ public final class LargeValues {
     /**
      * Sends the next piece, or changes that have waited. Call this only when the scan has ended.
      *
-     * @return whether everything is sent
+     * @return whether more is left to send
      * @throws IllegalStateException if the copy can't be completed, because memory was short
      */
     public boolean sendNext() {
         if (batch == null && isNothingPostponed()) {
-            return true;
-        }
-        Batch present = batch == null ? beginBatch() : batch;
-        if (!present.sendNext()) {
             return false;
         }
+        Batch present = batch == null ? beginBatch() : batch;
+        if (present.sendNext()) {
+            return true;
+        }
         close();
-        return isNothingPostponed();
+        return !isNothingPostponed();
     }
 
     private boolean isNothingPostponed() {
-        return found.isEmpty() && used.isEmpty();
+        return foundByScan.isEmpty() && usedByCommands.isEmpty();
     }
 
     private Batch beginBatch() {
-        List<Key> keys =
-                found.isEmpty() ? List.copyOf(used) : List.of(found.iterator().next());
+        List<Key> keys = foundByScan.isEmpty()
+                ? List.copyOf(usedByCommands)
+                : List.of(foundByScan.iterator().next());
         Batch next = new Batch(slot, keys, stream, sender);
         batch = next;
-        keys.forEach(found.isEmpty() ? used::remove : found::remove);
+        keys.forEach(foundByScan.isEmpty() ? usedByCommands::remove : foundByScan::remove);
         hasLastBatchBegun = isNothingPostponed();
         return next;
     }

@@ -48,13 +48,13 @@ public final class PieceSender {
         return largeBytes;
     }
 
-    /** Sends the next piece of a value, and returns whether it was the last one. {@link ArrivingValue} reads it. */
+    /** Sends the next piece of a value, and returns whether another one follows. {@link ArrivingValue} reads it. */
     boolean sendNext(Slot slot, FrozenValue value, PeerStream stream) {
         piece.reset();
-        boolean isLast = !value.pieces.writeNext(piece, pieceBytes);
+        boolean hasMore = value.pieces.writeNext(piece, pieceBytes);
         record.begin(RecordKind.SYNC_PIECE).number(slot.index()).number(value.sentPieces++);
         record.bytes(piece.array(), 0, piece.size());
-        if (isLast) {
+        if (!hasMore) {
             record.bytes(value.key).number(value.version).number(value.expireAtMs + 1);
             sentValues.increment();
         }
@@ -62,7 +62,7 @@ public final class PieceSender {
             piece = RdbWriter.uncompressed();
         }
         send(stream);
-        return isLast;
+        return hasMore;
     }
 
     /** Tells the peer that the copy goes on. It gives up a copy that seems to have stopped. */

@@ -50,8 +50,10 @@ public final class LargeValues {
     }
 
     /**
-     * Postpones a key whose state is needed in place of a command, or returns false. During a batch, this applies to
-     * all values that are not packed into their entries, because a state would wait in memory for each command.
+     * Decides about a key that a command has used. A large value is postponed. During a batch, every value that is not
+     * packed into its entry is postponed. Otherwise its state would wait in memory once for each command.
+     *
+     * @return false if the caller must send the state of the key now
      */
     public boolean postponeUsed(Key key) {
         Entry entry = slot.find(key.bytes());

@@ -25,7 +25,7 @@ public final class PieceSender {
      * @param pieceBytes the usual size of a piece
      * @param largeBytes a value is large if it takes more memory than this
      * @param sentBytes counts the bytes of the pieces
-     * @param sentValues counts the values whose last piece was sent
+     * @param sentValues counts the values that were sent completely
      */
     public PieceSender(int pieceBytes, long largeBytes, LongAdder sentBytes, LongAdder sentValues) {
         this.pieceBytes = pieceBytes;

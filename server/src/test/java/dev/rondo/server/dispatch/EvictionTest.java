@@ -78,7 +78,8 @@ class EvictionTest {
         fill("k", 2000);
         assertTrue(present("k", 2000) < 400);
         assertTrue(Long.parseLong(info("used_memory")) <= Long.parseLong(info("maxmemory")) + 10_000);
-        assertEquals(2000 - present("k", 2000), Integer.parseInt(info("evicted_keys")));
+        configure("maxmemory", 0); // the buffers of this client count too, so any request can evict one more key
+        await().untilAsserted(() -> assertEquals(2000 - present("k", 2000), Integer.parseInt(info("evicted_keys"))));
     }
 
     @ParameterizedTest

@@ -160,9 +160,15 @@ class ObserverCommandsTest {
         assertTrue(client.call("LATENCY", "DOCTOR").toString().contains("latency-monitor-threshold"));
         client.call("CONFIG", "SET", "latency-monitor-threshold", "1");
         takeMilliseconds();
+        client.call("CONFIG", "SET", "latency-monitor-threshold", "0"); // any command can take a millisecond
         List<?> latest = (List<?>) ((List<?>) client.call("LATENCY", "LATEST")).get(0);
         assertEquals("command", latest.get(0));
-        assertEquals(1, ((List<?>) client.call("LATENCY", "HISTORY", "command")).size());
+        // There is one sample for each second, and the commands may have run in several.
+        List<?> history = (List<?>) client.call("LATENCY", "HISTORY", "command");
+        assertEquals(latest.subList(1, 3), history.get(history.size() - 1));
+        assertEquals(
+                history.size(),
+                history.stream().map(sample -> ((List<?>) sample).get(0)).distinct().count());
         assertTrue(client.call("LATENCY", "GRAPH", "command").toString().startsWith("command - high "));
         assertEquals(
                 new Err("ERR No samples available for event 'nothing'"), client.call("LATENCY", "GRAPH", "nothing"));

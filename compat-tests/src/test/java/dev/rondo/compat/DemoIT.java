@@ -72,6 +72,8 @@ class DemoIT {
         RedisCli.Result check = RedisCli.cluster("check", ports.get(0));
         assertEquals(0, check.exitCode(), check.output());
 
+        // The kill may lose a write that has not reached the replica. WAIT counts only for its own connection.
+        RedisCli.runWithInput(ports.get(0), "set hello world\nwait 1 20000\n", "-c");
         ProcessHandle.of(pids.get(1)).orElseThrow().destroyForcibly();
         Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
             assertEquals(

@@ -55,8 +55,8 @@ public final class DelayedQueue {
         try (RedisClusterClient redis = RedisClusterClient.create(node)) {
             redis.del("queue:mails");
             DelayedQueue mails = new DelayedQueue(redis, "mails", 300);
-            mails.add("reminder", 200);
             mails.add("welcome", 0);
+            mails.add("reminder", 200);
             System.out.println("first: " + mails.take() + ", and the worker dies");
             for (int done = 0; done < 2; ) {
                 String mail = mails.take();

@@ -1,6 +1,5 @@
 package dev.rondo.server;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,13 +63,11 @@ class HalfClosedClientsTest {
 
     @Test
     void aServerThatSleptAnswersAll() {
-        WireClient sleeping = halfClosed("DEBUG SLEEP 0.5\r\nPING\r\n");
-        await().until(() -> {
-            admin.send("PING");
-            boolean sleeps = admin.isSilentFor(20);
-            admin.read();
-            return sleeps;
-        });
+        long startNs = System.nanoTime();
+        WireClient sleeping = halfClosed("PING\r\nDEBUG SLEEP 0.5\r\nPING\r\n");
+        assertEquals("PONG", sleeping.read()); // this reply leaves after the sleep has begun
+        assertEquals("PONG", admin.call("PING"));
+        assertTrue(System.nanoTime() - startNs >= 490_000_000L, "the server has slept");
         WireClient client = halfClosed("DEBUG SLEEP 0.5\r\nINCR a\r\n");
         WireClient other = halfClosed("INCR b\r\n");
         assertEquals("OK", sleeping.read());

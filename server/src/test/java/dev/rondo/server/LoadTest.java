@@ -244,8 +244,9 @@ class LoadTest {
     void theSlowLogHasTwoNames() {
         client.call("CONFIG", "SET", "commandlog-execution-slower-than", "0");
         client.call("PING");
-        client.call("CONFIG", "SET", "slowlog-log-slower-than", "10000");
+        client.call("CONFIG", "SET", "slowlog-log-slower-than", "-1"); // a slow reading would add an entry
         assertEquals(client.call("SLOWLOG", "GET", "1"), client.call("COMMANDLOG", "GET", "1", "slow"));
         assertEquals(client.call("SLOWLOG", "LEN"), client.call("COMMANDLOG", "LEN", "slow"));
+        client.call("CONFIG", "SET", "slowlog-log-slower-than", "10000");
     }
 }

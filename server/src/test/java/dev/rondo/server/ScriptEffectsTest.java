@@ -84,9 +84,11 @@ class ScriptEffectsTest {
         WireClient other = node.connect();
         other.call("SUBSCRIBE", "channel");
         assertNull(client.call("EVAL", LOCK, "1", "lock", "30000", "one"));
+        long startNs = System.nanoTime();
         assertNull(client.call("EVAL", LOCK, "1", "lock", "30000", "one"));
         Object left = client.call("EVAL", LOCK, "1", "lock", "30000", "two");
-        assertEquals(true, (Long) left > 29_000 && (Long) left <= 30_000);
+        long passedMs = (System.nanoTime() - startNs) / 1_000_000;
+        assertEquals(true, (Long) left > 29_900 - passedMs && (Long) left <= 30_000);
         assertNull(client.call("EVAL", UNLOCK, "2", "lock", "channel", "two"));
         assertEquals(0L, client.call("EVAL", UNLOCK, "2", "lock", "channel", "one"));
         assertEquals(1L, client.call("EVAL", UNLOCK, "2", "lock", "channel", "one"));

@@ -320,7 +320,7 @@ class BlockingRepliesIT {
                     String id = Long.toString(waiting.command("CLIENT", "ID").asLong());
                     waiting.queue(List.of(command.split(" ")));
                     waiting.flush();
-                    while (!isBlocked(other, id)) {
+                    while (!Script.isBlocked(other, id)) {
                         Thread.onSpinWait();
                     }
                     heard.add(other.command("CLIENT", "UNBLOCK", id, reason).toString());
@@ -330,9 +330,5 @@ class BlockingRepliesIT {
             }
         }
         return heard;
-    }
-
-    private static boolean isBlocked(RespConnection connection, String id) {
-        return connection.command("CLIENT", "LIST", "ID", id).asText().contains(" flags=b ");
     }
 }

@@ -79,8 +79,11 @@ class ClusterImportIT {
             }
             for (int i = 0; i < KEYS; i++) {
                 String key = "key " + i;
-                Reply copied = target.primaryOf(key).ask("GET", key);
-                assertEquals(client.get(key), copied.isNil() ? null : copied.asText(), key);
+                // A key can expire between the two readings.
+                Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).untilAsserted(() -> {
+                    Reply copied = target.primaryOf(key).ask("GET", key);
+                    assertEquals(client.get(key), copied.isNil() ? null : copied.asText(), key);
+                });
             }
             assertEquals(Reply.integer(5), target.anyNode().ask("FCALL", "f", "0"));
         }

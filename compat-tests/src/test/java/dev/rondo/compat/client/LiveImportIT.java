@@ -104,9 +104,15 @@ class LiveImportIT {
         }
     }
 
+    /** A key can expire between two readings. Also, the import copies the keys of one batch in any order. */
     private static void assertSame(RespConnection source, RondoCluster cluster, String key) {
         try (RespConnection target = cluster.primaryOf(key).connect()) {
-            assertEquals(SampleValues.read(source, key), SampleValues.read(target, key), key);
+            Awaitility.await()
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .ignoreException(IllegalStateException.class) // it has expired between TYPE and GET
+                    .untilAsserted(
+                            () -> assertEquals(SampleValues.read(source, key), SampleValues.read(target, key), key));
         }
     }
 

@@ -3,11 +3,14 @@ package dev.rondo.compat.client;
 import dev.rondo.compat.process.ServerProcess;
 import dev.rondo.compat.wire.RespConnection;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Script {
     private static final int PATIENCE_MS = 2000;
     private static final int SILENCE_MS = 20;
+    private static final Pattern BLOCKS = Pattern.compile("~> (B[LRZ]|XREAD)");
 
     private final List<String> lines;
 
@@ -30,17 +34,22 @@ final class Script {
     List<List<String>> playOn(ServerProcess server, @Nullable List<List<String>> expected) {
         server.ask("FLUSHALL");
         Map<String, RespConnection> clients = new TreeMap<>();
-        try {
+        Map<String, String> ids = new HashMap<>();
+        try (RespConnection observer = server.connect()) {
             List<List<String>> transcript = new ArrayList<>();
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i);
                 String speaker = speakerOf(line);
                 RespConnection client =
                         clients.computeIfAbsent(speaker, name -> RespConnection.to(server.port(), PATIENCE_MS));
+                String id = ids.computeIfAbsent(speaker, name -> idOf(client));
                 client.queue(
                         List.of(line.substring(line.indexOf('>') + 1).strip().split(" +", -1)));
                 client.flush();
-                transcript.add(heard(line, clients, expected == null ? List.of() : expected.get(i)));
+                if (BLOCKS.matcher(line).find()) {
+                    awaitBlockedOrAnswered(client, id, observer);
+                }
+                transcript.add(heard(line, clients, observer, expected == null ? List.of() : expected.get(i)));
             }
             return transcript;
         } finally {
@@ -48,11 +57,29 @@ final class Script {
         }
     }
 
+    private static String idOf(RespConnection client) {
+        return client.command("CLIENT", "ID").asText();
+    }
+
+    /** Without this wait, the next line of another client could overtake the blocking command. */
+    private static void awaitBlockedOrAnswered(RespConnection client, String id, RespConnection observer) {
+        Awaitility.await()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> isBlocked(observer, id) || client.hasMore(1));
+    }
+
+    static boolean isBlocked(RespConnection observer, String id) {
+        return observer.command("CLIENT", "LIST", "ID", id).asText().contains(" flags=b ");
+    }
+
     private static String speakerOf(String line) {
         return line.substring(0, line.indexOf('>')).replace("~", "");
     }
 
-    private static List<String> heard(String line, Map<String, RespConnection> clients, List<String> expected) {
+    private static List<String> heard(
+            String line, Map<String, RespConnection> clients, RespConnection observer, List<String> expected) {
         Map<String, Integer> expectedCounts = new HashMap<>();
         for (String heard : expected.subList(Math.min(1, expected.size()), expected.size())) {
             expectedCounts.merge(heard.substring(0, heard.indexOf(':')), 1, Integer::sum);
@@ -61,6 +88,7 @@ final class Script {
         String speaker = speakerOf(line);
         int fromSpeaker = Math.max(line.contains("~>") ? 0 : 1, expectedCounts.getOrDefault(speaker, 0));
         repliesOf(clients.get(speaker), fromSpeaker, SILENCE_MS).forEach(reply -> all.add(speaker + ": " + reply));
+        observer.command("PING"); // Redis answers only after it has written to the other clients
         clients.forEach((name, client) -> {
             if (!name.equals(speaker)) {
                 repliesOf(client, expectedCounts.getOrDefault(name, 0), 1)

@@ -21,9 +21,14 @@ class TrackingIT {
         try (RondoCluster cluster = RondoCluster.start(3)) {
             ServerProcess primary = cluster.primaryOf("hello");
             primary.ask("SET", "hello", "world");
+            // This reader does not track. Otherwise, it could get an invalidation for the first write.
+            try (RespConnection reader = cluster.replicaOf("hello").connect()) {
+                reader.command("READONLY");
+                Awaitility.await().until(() -> reader.command("GET", "hello").equals(Reply.bulk("world")));
+            }
             try (RespConnection onPrimary = tracking(primary);
                     RespConnection onReplica = tracking(cluster.replicaOf("hello"))) {
-                Awaitility.await().until(() -> onReplica.command("GET", "hello").equals(Reply.bulk("world")));
+                assertEquals(Reply.bulk("world"), onReplica.command("GET", "hello"));
 
                 primary.ask("SET", "hello", "again");
 

@@ -68,6 +68,10 @@ class ManyConnectionsIT {
         try (ServerProcess rondo = RondoNodes.plain("--maxclients", "50");
                 RespConnection first = rondo.connect()) {
             assertEquals(Reply.status("PONG"), first.command("PING"));
+            // The connection that waited for the start counts until the node has seen its end.
+            Awaitility.await().atMost(NOTICED).pollDelay(Duration.ZERO).until(() -> first.command("INFO", "clients")
+                    .asText()
+                    .contains("connected_clients:1\r\n"));
             for (int i = 1; i < 50; i++) {
                 clients.add(connect(rondo));
             }

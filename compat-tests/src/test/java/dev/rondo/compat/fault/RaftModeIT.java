@@ -53,7 +53,7 @@ class RaftModeIT {
     }
 
     @Test
-    void aTransactionIsThereAsAWholeOrNotAtAllWhenItsLeaderIsKilled() {
+    void aTransactionIsThereAsAWholeOrNotAtAllWhenItsLeaderIsKilled() throws InterruptedException {
         String slot = "{" + "transfer" + "}";
         for (int round = 0; round < 3; round++) {
             ServerProcess leader = cluster.primaryOf(slot);
@@ -78,6 +78,7 @@ class RaftModeIT {
             String from = read(slot + "from");
             assertEquals(from, read(slot + "to"));
             assertTrue(List.of(round + "-" + last, round + "-" + (last + 1)).contains(from), from + " after " + last);
+            killer.join(); // the sockets close before this JVM knows that the process has ended
             cluster.restart(leader);
             cluster.awaitOk();
         }

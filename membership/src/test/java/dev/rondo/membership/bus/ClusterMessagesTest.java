@@ -88,7 +88,7 @@ class ClusterMessagesTest {
 
         eventually(() -> cluster.isSettled(all, 1));
         assertTrue(servers.stream().allMatch(s -> s.failuresToCome.get() <= 0));
-        assertTrue(servers.stream().allMatch(s -> s.seen.size() == 3));
+        eventually(() -> servers.stream().allMatch(s -> s.seen.size() == 3));
         cluster.checkOnePrimaryPerSlot(all);
     }
 

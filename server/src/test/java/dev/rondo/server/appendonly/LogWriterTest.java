@@ -266,6 +266,7 @@ class LogWriterTest {
         List<FaultyFile> files = new ArrayList<>(List.of(file));
         file.maxWriteBytes(100_000);
         LogWriter writer = Logs.writer(file, SyncPolicy.EVERYSEC);
+        append(writer, 0, "ECHO 0"); // each file gets its number, because the threads may end before a rotation
         AtomicInteger appended = new AtomicInteger();
         List<Thread> all = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
@@ -285,6 +286,7 @@ class LogWriterTest {
             FaultyFile next = new FaultyFile();
             files.add(next);
             writer.rotate(next);
+            append(writer, 0, "ECHO " + i);
         }
         for (Thread each : all) {
             each.join();
@@ -292,8 +294,8 @@ class LogWriterTest {
         writer.close();
         int[] next = new int[threads];
         for (FaultyFile each : files) {
-            List<String> units = Logs.read(folder, each.onDisk());
-            assertFalse(units.isEmpty());
+            List<String> units = new ArrayList<>(Logs.read(folder, each.onDisk()));
+            assertTrue(units.remove("0:ECHO " + files.indexOf(each)));
             for (String unit : units) {
                 int thread = unit.charAt("0:SET thread".length()) - '0';
                 int n = next[thread]++;

@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -119,14 +120,13 @@ class SwapDatabasesTest {
         call("MSET {1}v one {2}v one");
         AtomicBoolean over = new AtomicBoolean();
         WireClient reader = node.connect();
-        CompletableFuture<Integer> reading = CompletableFuture.supplyAsync(() -> {
-            int seen = 0;
+        AtomicBoolean hasRead = new AtomicBoolean();
+        CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> {
             while (!over.get()) {
                 List<?> both = (List<?>) call(reader, "MGET {1}v {2}v");
                 assertEquals(both.get(0), both.get(1));
-                seen++;
+                hasRead.set(true);
             }
-            return seen;
         });
         WireClient mover = node.connect();
         CompletableFuture<Void> moving = CompletableFuture.runAsync(() -> {
@@ -134,11 +134,12 @@ class SwapDatabasesTest {
                 call(mover, "COPY {1}v {1}w DB 1 REPLACE");
             }
         });
+        await().until(() -> hasRead.get() || reading.isDone());
         for (int i = 0; i < ROUNDS; i++) {
             assertEquals("OK", call(i % 2 == 0 ? "SWAPDB 0 1" : "SWAPDB 1 0"));
         }
         over.set(true);
         moving.join();
-        assertTrue(reading.join() > 0);
+        reading.join();
     }
 }

@@ -27,6 +27,7 @@ class EvictionTest {
     void start() {
         node = new PlainNode();
         client = node.connect();
+        configure("lfu-decay-time", 0); // otherwise counters fall when a minute begins
     }
 
     @AfterEach
@@ -135,7 +136,7 @@ class EvictionTest {
         long used = Long.parseLong(info("used_memory"));
         configure("maxmemory", used - 100_000);
         await().until(() -> Long.parseLong(info("evicted_keys")) > 250);
-        assertTrue(Long.parseLong(info("used_memory")) < used - 90_000);
+        await().until(() -> Long.parseLong(info("used_memory")) < used - 90_000);
     }
 
     @Test

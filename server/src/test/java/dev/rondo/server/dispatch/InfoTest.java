@@ -253,9 +253,10 @@ class InfoTest {
             client.call("PING");
         }
         assertTrue(number("stats", "eventloop_cycles") >= cycles + 1_000);
-        assertTrue(number("stats", "eventloop_duration_cmd_sum") > commands);
-        assertTrue(number("stats", "eventloop_duration_sum") - busy
-                >= number("stats", "eventloop_duration_cmd_sum") - commands);
+        // INFO takes time too, so the readings of the loops must enclose those of the commands.
+        long inCommands = number("stats", "eventloop_duration_cmd_sum") - commands;
+        assertTrue(inCommands > 0);
+        assertTrue(number("stats", "eventloop_duration_sum") - busy >= inCommands);
         await().until(() -> {
             client.call("PING");
             return number("stats", "instantaneous_eventloop_cycles_per_sec") > 0

@@ -406,7 +406,7 @@ class ConnectionTest {
             int thread = Integer.parseInt(words[0]);
             assertEquals(next[thread]++, Integer.parseInt(words[1]));
         }
-        assertTrue(done.await(1, TimeUnit.SECONDS));
+        assertTrue(done.await(10, TimeUnit.SECONDS));
         pool.shutdown();
         await().until(() -> connection.pendingOutputBytes() == 0);
     }

@@ -21,8 +21,7 @@ class WritingThreadsTest {
             client.start();
             client.forget();
             broken.set(true);
-            Awaitility.await().until(() -> client.pause().presentMs() > 500);
-            assertTrue(client.pause().errors() > 0);
+            Awaitility.await().until(client::pause, pause -> pause.presentMs() > 500 && pause.errors() > 0);
             broken.set(false);
             Awaitility.await().until(() -> client.pause().presentMs() < 500);
             assertTrue(client.pause().longestMs() > 500);

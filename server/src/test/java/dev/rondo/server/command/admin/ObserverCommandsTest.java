@@ -168,7 +168,10 @@ class ObserverCommandsTest {
         assertEquals(latest.subList(1, 3), history.get(history.size() - 1));
         assertEquals(
                 history.size(),
-                history.stream().map(sample -> ((List<?>) sample).get(0)).distinct().count());
+                history.stream()
+                        .map(sample -> ((List<?>) sample).get(0))
+                        .distinct()
+                        .count());
         assertTrue(client.call("LATENCY", "GRAPH", "command").toString().startsWith("command - high "));
         assertEquals(
                 new Err("ERR No samples available for event 'nothing'"), client.call("LATENCY", "GRAPH", "nothing"));

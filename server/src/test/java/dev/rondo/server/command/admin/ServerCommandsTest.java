@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
+import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,12 +99,9 @@ class ServerCommandsTest {
         WireClient other = node.connect();
         other.call("PING");
         long startNs = System.nanoTime();
-        client.send("DEBUG", "SLEEP", "0.3");
-        client.send("PING");
+        client.sendRaw(Ascii.bytes("PING\r\nDEBUG SLEEP 0.3\r\nPING\r\n"));
+        assertEquals("PONG", client.read()); // this reply leaves after the sleep has begun
         WireClient next = node.connect(); // accepting goes on: no event loop is blocked
-        while (System.nanoTime() - startNs < 50_000_000L) {
-            Thread.onSpinWait(); // the sleep has certainly begun
-        }
         assertEquals("PONG", other.call("PING"));
         long heldMs = (System.nanoTime() - startNs) / 1_000_000;
         assertTrue(heldMs >= 290, () -> "held for " + heldMs + " ms");

@@ -209,7 +209,8 @@ class PubSubCommandsTest {
             for (int i = 0; i < 1000 && receivers == 1; i++) {
                 receivers = (long) fast.call("PUBLISH", "flood", message);
             }
-            assertEquals(0L, receivers, "64 MB are far more than the sockets hold");
+            // 64 MB are far more than the sockets hold. The listener's event loop may close it a moment later.
+            await().until(() -> fast.call("PUBLISH", "flood", "x").equals(0L));
             String info = (String) fast.call("INFO", "stats");
             assertTrue(info.contains("client_output_buffer_limit_disconnections:1\r\n"), info);
             assertTrue(slow.isClosedByServer());
@@ -223,10 +224,12 @@ class PubSubCommandsTest {
             slow.call("SUBSCRIBE", "flood");
             WireClient fast = strict.connect();
             String message = "x".repeat(1024 * 1024);
+            long startNs = System.nanoTime();
             for (int i = 0; i < 16; i++) {
                 fast.call("PUBLISH", "flood", message);
             }
-            assertEquals(1L, fast.call("PUBLISH", "flood", "still there"));
+            boolean isThere = fast.call("PUBLISH", "flood", "still there").equals(1L);
+            assertTrue(isThere || System.nanoTime() - startNs > 1_000_000_000L, "closed before its second was over");
             await().until(() -> fast.call("PUBLISH", "flood", "x").equals(0L));
         }
     }

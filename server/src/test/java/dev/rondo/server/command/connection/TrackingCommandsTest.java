@@ -51,8 +51,10 @@ class TrackingCommandsTest {
     @Test
     void anExpiredKeyIsToldWhetherSomebodyAsksForItOrNot() {
         reader.call("CLIENT", "TRACKING", "ON");
-        writer.call("SET", "k", "v", "PX", "50");
+        reader.call("MULTI"); // so that the key cannot expire before it is read
+        reader.call("SET", "k", "v", "PX", "50");
         reader.call("GET", "k");
+        assertEquals(List.of("OK", "v"), reader.call("EXEC"));
         assertEquals(invalidate("k"), reader.read());
     }
 

@@ -36,8 +36,10 @@ class HashExpiryCommandsTest {
     @Test
     void fieldsAreGivenTimesAndToldThem() {
         call("HSET h a 1 b 2 c 3");
-        assertEquals(List.of(1L, -2L), call("HEXPIRE h 100 FIELDS 2 a x"));
-        assertEquals(List.of(100L, -1L, -2L), call("HTTL h FIELDS 3 a b x"));
+        call("MULTI"); // no time passes between the two commands
+        call("HEXPIRE h 100 FIELDS 2 a x");
+        call("HTTL h FIELDS 3 a b x");
+        assertEquals(List.of(List.of(1L, -2L), List.of(100L, -1L, -2L)), call("EXEC"));
         assertEquals("listpackex", call("OBJECT ENCODING h"));
         assertEquals(List.of(1L), call("HPEXPIREAT h 4102444800001 FIELDS 1 b"));
         assertEquals(List.of(4102444801L), call("HEXPIRETIME h FIELDS 1 b"));
@@ -74,15 +76,16 @@ class HashExpiryCommandsTest {
     @Test
     void settingAFieldTakesItsTimeAwayAndCountingDoesNot() {
         call("HSET h a 1 b 2 c 3");
-        call("HEXPIRE h 100 FIELDS 3 a b c");
+        long atMs = 4102444800000L;
+        call("HPEXPIREAT h " + atMs + " FIELDS 3 a b c");
         call("HSET h a 5");
         call("HINCRBY h b 5");
         call("HINCRBYFLOAT h c 0.5");
-        assertEquals(List.of(-1L, 100L, 100L), call("HTTL h FIELDS 3 a b c"));
+        assertEquals(List.of(-1L, atMs, atMs), call("HPEXPIRETIME h FIELDS 3 a b c"));
         call("COPY h copy");
-        assertEquals(List.of(-1L, 100L, 100L), call("HTTL copy FIELDS 3 a b c"));
+        assertEquals(List.of(-1L, atMs, atMs), call("HPEXPIRETIME copy FIELDS 3 a b c"));
         call("RENAME copy other");
-        assertEquals(List.of(-1L, 100L, 100L), call("HTTL other FIELDS 3 a b c"));
+        assertEquals(List.of(-1L, atMs, atMs), call("HPEXPIRETIME other FIELDS 3 a b c"));
         call("HDEL h b");
         call("HSET h b 1");
         assertEquals(List.of(-1L), call("HTTL h FIELDS 1 b"));

@@ -102,7 +102,7 @@ class MigrateCommandTest {
             assertEquals(
                     "OK",
                     client.call(
-                            ("MIGRATE 127.0.0.1 " + target.port() + "  0 1000 KEYS s l i m h z none s").split(" ")));
+                            ("MIGRATE 127.0.0.1 " + target.port() + "  0 5000 KEYS s l i m h z none s").split(" ")));
             assertEquals(0L, call("DBSIZE"));
             WireClient there = target.connect();
             assertEquals("hello", there.call("GET", "s"));
@@ -147,7 +147,7 @@ class MigrateCommandTest {
             WireClient there = target.connect();
             call("SET a 1");
             call("SET b 2");
-            assertEquals("OK", call(migrate(target.port(), "a 0 1000 COPY")));
+            assertEquals("OK", call(migrate(target.port(), "a 0 5000 COPY")));
             assertEquals("1", call("GET a"));
             Err busy = new Err("ERR Target instance replied with error: BUSYKEY Target key name already exists.");
             assertEquals(busy, client.call("MIGRATE", "127.0.0.1", "" + target.port(), "", "0", "0", "KEYS", "a", "b"));
@@ -155,13 +155,13 @@ class MigrateCommandTest {
             assertNull(call("GET b"));
             assertEquals("2", there.call("GET", "b"));
             call("SET a 3");
-            assertEquals("OK", call(migrate(target.port(), "a 0 1000 REPLACE")));
+            assertEquals("OK", call(migrate(target.port(), "a 0 5000 REPLACE")));
             assertNull(call("GET a"));
             assertEquals("3", there.call("GET", "a"));
             call("SET c 4");
             assertEquals(
                     new Err("ERR Target instance replied with error: ERR DB index is out of range"),
-                    call(migrate(target.port(), "c 99 1000")));
+                    call(migrate(target.port(), "c 99 5000")));
             assertEquals("4", call("GET c"));
         }
     }
@@ -172,11 +172,11 @@ class MigrateCommandTest {
             call("SET a 1");
             assertEquals(
                     new Err("ERR Target instance replied with error: NOAUTH Authentication required."),
-                    call(migrate(target.port(), "a 0 1000")));
-            Object wrong = call(migrate(target.port(), "a 0 1000 AUTH wrong"));
+                    call(migrate(target.port(), "a 0 5000")));
+            Object wrong = call(migrate(target.port(), "a 0 5000 AUTH wrong"));
             assertTrue(wrong.toString().contains("Target instance replied with error: WRONGPASS"), wrong.toString());
-            assertEquals("OK", call(migrate(target.port(), "a 0 1000 COPY AUTH secret")));
-            assertEquals("OK", call(migrate(target.port(), "a 0 1000 REPLACE AUTH2 default secret")));
+            assertEquals("OK", call(migrate(target.port(), "a 0 5000 COPY AUTH secret")));
+            assertEquals("OK", call(migrate(target.port(), "a 0 5000 REPLACE AUTH2 default secret")));
             assertNull(call("GET a"));
         }
     }

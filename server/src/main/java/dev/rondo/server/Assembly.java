@@ -1,0 +1,457 @@
+package dev.rondo.server;
+
+import dev.rondo.membership.SlotTable;
+import dev.rondo.server.cluster.ClusterCommands;
+import dev.rondo.server.cluster.ClusterInfo;
+import dev.rondo.server.cluster.ClusterMetrics;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.Departure;
+import dev.rondo.server.cluster.ReplicationCommands;
+import dev.rondo.server.cluster.RondoCommands;
+import dev.rondo.server.command.Clients;
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.Journal;
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.OutputLimits;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.consensus.ClusterClock;
+import dev.rondo.server.consensus.RaftCluster;
+import dev.rondo.server.console.Console;
+import dev.rondo.server.disk.SnapshotSource;
+import dev.rondo.server.disk.Storage;
+import dev.rondo.server.dispatch.AccessControl;
+import dev.rondo.server.dispatch.Dispatcher;
+import dev.rondo.server.dispatch.MemoryFigures;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.dispatch.Observers;
+import dev.rondo.server.dispatch.Ownership;
+import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.dispatch.Replayer;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.gateway.Gateway;
+import dev.rondo.server.info.NodeInfo;
+import dev.rondo.server.info.NodeMetrics;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.ListenerSettings;
+import dev.rondo.server.net.Lull;
+import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.process.DataDirectory;
+import dev.rondo.server.process.HeapMeter;
+import dev.rondo.server.process.Housekeeping;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.KeyspaceEvents;
+import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.replication.Replication;
+import dev.rondo.server.replication.ReplicationSettings;
+import dev.rondo.server.replication.SpareTimeRate;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.script.LibraryNews;
+import dev.rondo.server.security.Users;
+import dev.rondo.server.settings.BindAddresses;
+import dev.rondo.server.settings.ClusterAddress;
+import dev.rondo.server.settings.ClusterDirectives;
+import dev.rondo.server.settings.ConfiguredCommits;
+import dev.rondo.server.settings.ConfiguredTls;
+import dev.rondo.server.settings.LiveConfig;
+import dev.rondo.server.stats.CommandStats;
+import dev.rondo.server.stats.ErrorStats;
+import dev.rondo.server.stats.Info;
+import dev.rondo.server.stats.Metrics;
+import dev.rondo.server.stats.Watchdog;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the parts of a node together. {@link StartSequence} starts them, and {@link StopSequence} stops them.
+ *
+ * <p>Some parts need others that are created later. They reach those through callbacks.
+ */
+final class Assembly {
+    private static final int MAX_COMMANDS = 1024;
+
+    private final Config config;
+    private final BindAddresses addresses;
+    private final ClusterAddress address;
+    private final DataDirectory directory;
+    private final Seams seams;
+    private final Clock clock;
+    private final CommandStats stats = new CommandStats(MAX_COMMANDS);
+    private final AtomicReference<Node> node = new AtomicReference<>();
+    private final Housekeeping housekeeping = new Housekeeping();
+    private final HeapMeter heap;
+    private final Watchdog watchdog = new Watchdog();
+    private final PauseGate pauseGate = new PauseGate();
+    private final AtomicBoolean activeExpiry = new AtomicBoolean(true);
+    private final Broker broker = new Broker(new ClusterRelay());
+    private final KeyspaceEvents events = new KeyspaceEvents(broker);
+    private final CompletableFuture<Void> assembled = new CompletableFuture<>();
+    private final @Nullable ClusterService cluster;
+    private final @Nullable RaftCluster raft; // null in the other commit modes
+    private final @Nullable Departure departure; // null without slots to hand over
+    private final @Nullable Gateway gateway;
+    private final ScriptLanes scripts;
+    private final Replayer replayer;
+    private final SlotHistory history = new ClusterHistory();
+    private final Storage storage;
+    private final Listener listener;
+    private final NodeInfo nodeInfo;
+    private final LiveConfig liveConfig;
+    private final @Nullable Console console; // null without a port for it
+    private final @Nullable Monitoring monitoring; // null without a port for it
+    private final Health health;
+    private final StopSequence stopSequence;
+
+    Assembly(Config config, BindAddresses addresses, DataDirectory directory, Seams seams) throws StartException {
+        this.config = config;
+        this.addresses = addresses;
+        this.address = new ClusterAddress(config, addresses);
+        this.directory = directory;
+        this.seams = seams;
+        ClusterClock ofRaft =
+                ConfiguredCommits.isRaft(config) ? new ClusterClock(seams.clock(), System::nanoTime) : null;
+        this.clock = ofRaft == null ? seams.clock() : ofRaft;
+        Observers observers = new Observers(clock);
+        boolean clustered = config.get(Config.CLUSTER_ENABLED);
+        Databases databases =
+                new Databases(config.get(Config.DATABASES), clustered ? Slot.Role.ABSENT : Slot.Role.PRIMARY);
+        databases.tracking().messenger(task -> housekeeping.after(0, task));
+        this.heap = new HeapMeter(databases.memory());
+        this.replayer = new Replayer(databases, () -> node.get().commands(), stats);
+        this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(clustered), this::holdBack);
+        this.cluster = clustered ? clusterService(databases) : null;
+        this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft);
+        this.departure = cluster == null || raft != null ? null : new Departure(cluster, databases.get(0));
+        Users users = new Users();
+        Clients clients = new Clients(clock, users);
+        this.scripts = new ScriptLanes(node::get, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
+        NetworkStats network = new NetworkStats();
+        Info info = new Info();
+        ConfiguredTls tls = new ConfiguredTls();
+        NodeParts parts = new NodeParts(
+                node::get,
+                config,
+                info,
+                network,
+                tls::outgoing,
+                broker,
+                housekeeping,
+                activeExpiry,
+                scripts,
+                () -> stopSequence().stop(),
+                () -> stopSequence().stopNow());
+        this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster, tls), parts);
+        CommitMode commitMode = seams.commits().apply(commitMode());
+        CommandTable table = new CommandTable(commands(parts));
+        AccessControl access = new AccessControl(users, table, config);
+        node.set(new Node(
+                table,
+                databases,
+                cluster == null ? Ownership.ALL_SLOTS : cluster.ownership(),
+                commitMode,
+                access,
+                clients,
+                events,
+                observers,
+                pauseGate,
+                stats,
+                new ErrorStats(),
+                clock,
+                scripts,
+                network,
+                storage));
+        this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node.get()), network);
+        tls.apply(config, listener);
+        this.nodeInfo = new NodeInfo(node::get, config, network, broker, watchdog, listener::port);
+        nodeInfo.addTo(info);
+        if (cluster != null) {
+            connect(cluster, info);
+        }
+        if (gateway != null) {
+            open(gateway, info);
+        }
+        if (config.get(Config.REPLICA_PORT) > 0) {
+            listener.alsoOn(config.get(Config.REPLICA_PORT), () -> new Dispatcher(node.get(), true));
+        }
+        this.liveConfig =
+                new LiveConfig(config, listener, this::listenerSettings, clients, databases, events, observers);
+        this.console = config.get(Config.CONSOLE_PORT) == 0
+                ? null
+                : new Console(
+                        new ConsoleNodes(cluster, gateway, tls, addresses.forLocalClients(), config), users, table);
+        this.health = new Health(databases, listener, housekeeping, watchdog, cluster, raft, this::isClosing);
+        this.monitoring = config.get(Config.METRICS_PORT) == 0
+                ? null
+                : new Monitoring(metrics(), health::stalledLoops, health::obstacle);
+        this.stopSequence = new StopSequence(
+                config, directory, node.get(), ports(), cluster, raft, departure, housekeeping, heap, watchdog);
+        config.whenChanged(() -> MemoryFigures.measure(node.get())); // compares a new limit with the present use
+        listener.protectWhile(() -> config.get(Config.PROTECTED_MODE)
+                && users.defaultAccount().user().needsNoPassword());
+        assembled.complete(null);
+    }
+
+    /**
+     * Prepares the start of the parts.
+     *
+     * @param startNs {@link System#nanoTime} when the start began
+     */
+    StartSequence newStartSequence(long startNs) {
+        ClusterJoin join = cluster == null
+                ? null
+                : new ClusterJoin(cluster, raft, address, directory, replayer, history, seams.tables(), startNs);
+        PeriodicTasks tasks =
+                new PeriodicTasks(node::get, config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, raft);
+        return new StartSequence(
+                config, addresses, node.get(), liveConfig, ports(), join, news -> logLibrary(news, 0), tasks, health);
+    }
+
+    StopSequence stopSequence() {
+        return stopSequence;
+    }
+
+    Health health() {
+        return health;
+    }
+
+    int port() {
+        return listener.port();
+    }
+
+    /** The slot table that this node follows; null without a cluster. */
+    @Nullable SlotTable table() {
+        return cluster == null ? null : cluster.table();
+    }
+
+    /** See {@link RondoServer#ownJvm}. */
+    void ownJvm() {
+        heap.steerHeap(newLull());
+    }
+
+    private Lull newLull() {
+        return new Lull(() -> node.get().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
+    }
+
+    /** The Raft log can fail on its own thread while the constructor still runs. The stop then waits for all parts. */
+    private void stopRefused(String sentence) {
+        if (assembled.isDone()) {
+            stopSequence.stopRefused(sentence);
+        } else {
+            assembled.thenRun(() -> stopSequence.stopRefused(sentence));
+        }
+    }
+
+    private boolean isClosing() {
+        return stopSequence.isClosing();
+    }
+
+    private Ports ports() {
+        return new Ports(listener, console, monitoring);
+    }
+
+    private SnapshotSource snapshotNeeds(boolean clustered) {
+        return new SnapshotNeeds(() -> scripts, clustered ? history : null, stats, clock);
+    }
+
+    /** The parts that have metrics. */
+    private List<Consumer<Metrics>> metrics() {
+        List<Consumer<Metrics>> parts = new ArrayList<>();
+        parts.add(new NodeMetrics(node.get(), config, watchdog)::addTo);
+        if (cluster != null) {
+            parts.add(new ClusterMetrics(
+                    cluster,
+                    node.get().databases().get(0),
+                    node.get().commitMode().figures())::addTo);
+        }
+        if (raft != null) {
+            parts.add(raft::addTo);
+        }
+        if (console != null) {
+            parts.add(console::addTo);
+        }
+        return parts;
+    }
+
+    private List<CommandSpec> commands(NodeParts parts) {
+        List<CommandSpec> commands = new ArrayList<>(Commands.ofData(() -> config.get(Config.MAX_BULK_BYTES)));
+        commands.addAll(Commands.ofNode(parts));
+        commands.addAll(new ClusterCommands(
+                        cluster,
+                        () -> stopSequence.leave(),
+                        () -> node.get().observers().load().slots())
+                .commands());
+        commands.addAll(
+                new RondoCommands(cluster, config, gateway == null ? List.of() : gateway.subcommands()).commands());
+        commands.addAll(new ReplicationCommands(cluster, new LocalLog(storage)).commands());
+        return commands;
+    }
+
+    /** Lets in the gateways of other nodes, and opens the port of this node's own one if it has one. */
+    private void open(Gateway own, Info info) {
+        cluster.directMessages().whenToldByGateway(own::announced);
+        int port = config.get(Config.GATEWAY_PORT);
+        if (port > 0) {
+            listener.alsoOn(port, own::newHandler);
+            own.addTo(info);
+        }
+    }
+
+    /** Connects the parts that only a cluster has with the other parts. */
+    private void connect(ClusterService of, Info info) {
+        of.whenAskedToLeave(() -> stopSequence.leave());
+        Clients clients = node.get().clients();
+        of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
+        of.whenSettingsChange(new ClusterDirectives(config, of::change)::follow);
+        scripts.functions().announceTo(news -> {
+            of.replication().publish(ClusterMessages.library(news));
+            logLibrary(news, news.version());
+        });
+        of.replication().limitCopies(new SpareTimeRate(() -> config.get(Config.COPY_RATE), of::urgentForNs, newLull()));
+        new ClusterInfo(
+                        of,
+                        node.get().databases().get(0),
+                        () -> departure != null && departure.isUnderWay(),
+                        () -> config.get(Config.COMMIT_MODE),
+                        node.get().commitMode().figures())
+                .addTo(info);
+        if (raft != null) {
+            raft.addTo(info);
+        }
+    }
+
+    /** Appends a change of a function library to the log, in a cluster with its version. */
+    private void logLibrary(LibraryNews news, long version) {
+        storage.appendLog().library(Ascii.bytes(news.name()), version, news.isDeletion() ? null : news.code());
+    }
+
+    /** The positions of a cluster node's slots, for its files. */
+    private final class ClusterHistory implements SlotHistory {
+        @Override
+        public @Nullable String termOf(Slot slot) {
+            return replication().termOf(slot);
+        }
+
+        @Override
+        public void restore(Slot slot, String term) {
+            replication().restore(slot, term);
+        }
+
+        private Replication replication() {
+            return Objects.requireNonNull(cluster).replication();
+        }
+    }
+
+    /** Holds writes back while the disk is too slow for them. */
+    private void holdBack(boolean isBehind) {
+        if (isBehind) {
+            pauseGate.pause(PauseGate.Cause.DISK, PauseGate.Mode.WRITE, Long.MAX_VALUE);
+        } else {
+            pauseGate.unpause(PauseGate.Cause.DISK);
+        }
+    }
+
+    /** The commit mode, which follows the configuration. */
+    private CommitMode commitMode() {
+        CommitRules rules = new ConfiguredCommits(config);
+        if (cluster == null) {
+            return storage.commits(rules);
+        }
+        if (raft != null) {
+            return raft.commitMode();
+        }
+        return storage.commits(cluster.replication().replicaMode(rules));
+    }
+
+    private RaftCluster raftCluster(ClusterService of, Databases databases, ClusterClock time) throws StartException {
+        try {
+            RaftCluster made = new RaftCluster(
+                    of,
+                    databases,
+                    seams.effects().apply(replayer::apply),
+                    new ConfiguredCommits(config),
+                    time,
+                    directory.path(),
+                    address.otherSeeds(),
+                    this::slotLeft,
+                    this::holdBack,
+                    this::stopRefused);
+            of.governBy(made);
+            return made;
+        } catch (IOException e) {
+            throw new StartException(e.getMessage(), e);
+        }
+    }
+
+    private ClusterService clusterService(Databases databases) throws StartException {
+        Journal journal = ConfiguredCommits.isRaft(config)
+                ? Journal.NONE
+                : storage.slotLog(command -> node.get().commands().keysOf(command), history);
+        return new ClusterService(
+                address.member(directory),
+                databases.get(0),
+                seams.tombstoneBudget().get(),
+                () -> config.get(Config.OUTPUT_LIMITS)
+                        .of(OutputLimits.ClientClass.REPLICA)
+                        .hardBytes(),
+                command -> node.get().commands().keysOf(command),
+                seams.effects().apply(replayer::apply),
+                new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
+                ReplicationSettings.DEFAULT.with(journal, eventLoops()),
+                this::stopRefused,
+                this::slotLeft);
+    }
+
+    /** Called, under the slot's lock, when this node no longer serves the slot. */
+    private void slotLeft(Slot slot) {
+        broker.dropShardSubscribers(slot.index());
+        node.get().observers().load().left(slot);
+    }
+
+    /** Passes messages that clients publish on this node to the other nodes. */
+    private final class ClusterRelay implements Relay {
+        @Override
+        public void publish(byte[] channel, byte[] message) {
+            if (cluster != null) {
+                cluster.replication().publish(channel, message);
+            }
+        }
+
+        @Override
+        public void publishShard(int slot, byte[] channel, byte[] message) {
+            if (cluster != null) {
+                cluster.publishToShard(slot, channel, message);
+            }
+        }
+    }
+
+    private int eventLoops() {
+        int loops = config.get(Config.IO_THREADS);
+        return loops > 0 ? loops : Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+    }
+
+    private ListenerSettings listenerSettings() {
+        return new ListenerSettings(
+                addresses.all(),
+                config.get(Config.PORT),
+                config.get(Config.TCP_BACKLOG),
+                config.get(Config.MAX_CLIENTS),
+                eventLoops(),
+                (int) (long) config.get(Config.MAX_BULK_BYTES),
+                config.get(Config.MAX_QUERY_BYTES),
+                config.get(Config.TCP_KEEPALIVE));
+    }
+}

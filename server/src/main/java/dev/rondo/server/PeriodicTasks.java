@@ -1,0 +1,112 @@
+package dev.rondo.server;
+
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.consensus.RaftCluster;
+import dev.rondo.server.disk.Storage;
+import dev.rondo.server.dispatch.ClientEvictor;
+import dev.rondo.server.dispatch.Evictor;
+import dev.rondo.server.dispatch.ExpiredKeys;
+import dev.rondo.server.dispatch.MemoryFigures;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.info.NodeInfo;
+import dev.rondo.server.keyspace.Expirer;
+import dev.rondo.server.process.HeapMeter;
+import dev.rondo.server.process.Housekeeping;
+import dev.rondo.server.settings.LiveConfig;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The work that a node repeats at regular times. All of it runs on the thread of {@link Housekeeping}. */
+final class PeriodicTasks {
+    private static final int TICK_MS = 100;
+    private static final int IDLE_CHECK_MS = 1000;
+    /** Maximum duration of one round of background eviction. */
+    private static final long EVICTION_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private final Supplier<Node> node;
+    private final Config config;
+    private final Housekeeping housekeeping;
+    private final HeapMeter heap;
+    private final NodeInfo nodeInfo;
+    private final LiveConfig liveConfig;
+    private final AtomicBoolean activeExpiry;
+    private final @Nullable RaftCluster raft; // null in the other commit modes
+    private final Clock clock;
+    private final PauseGate pauseGate;
+    private final ScriptLanes scripts;
+    private final Storage storage;
+
+    PeriodicTasks(
+            Supplier<Node> node,
+            Config config,
+            Housekeeping housekeeping,
+            HeapMeter heap,
+            NodeInfo nodeInfo,
+            LiveConfig liveConfig,
+            AtomicBoolean activeExpiry,
+            @Nullable RaftCluster raft) {
+        this.node = node;
+        this.config = config;
+        this.housekeeping = housekeeping;
+        this.heap = heap;
+        this.nodeInfo = nodeInfo;
+        this.liveConfig = liveConfig;
+        this.activeExpiry = activeExpiry;
+        this.raft = raft;
+        this.clock = node.get().clock();
+        this.pauseGate = node.get().pauseGate();
+        this.scripts = node.get().scripts();
+        this.storage = node.get().storage();
+    }
+
+    /** Must be called once, when the node serves. The tasks end when the housekeeping is closed. */
+    void start() {
+        heap.start();
+        startTasks();
+    }
+
+    /** Starts the periodic tasks. */
+    private void startTasks() {
+        Node parts = node.get();
+        Evictor evictor = new Evictor(parts);
+        ClientEvictor clientEvictor = new ClientEvictor(parts, config);
+        housekeeping.every(TICK_MS, () -> {
+            pauseGate.tick(clock.nowMs());
+            MemoryFigures.measure(parts);
+            heap.tick();
+            clientEvictor.run();
+            evictor.makeRoom(EVICTION_NS);
+            scripts.tick();
+            storage.tick();
+            parts.databases().tracking().shrink(parts.databases());
+            nodeInfo.sample();
+        });
+        if (raft != null) {
+            housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes
+        }
+        scheduleExpiry(new Expirer(parts.databases(), clock::nowMs, new ExpiredKeys(parts)));
+        housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
+    }
+
+    /** Schedules active expiry. It runs hz times a second, and takes at most a quarter of the time. */
+    private void scheduleExpiry(Expirer expirer) {
+        long periodMs = 1000 / config.get(Config.HZ);
+        housekeeping.after(periodMs, () -> {
+            try {
+                if (activeExpiry.get()) {
+                    long budgetNs = TimeUnit.MILLISECONDS.toNanos(periodMs) / 4;
+                    long beganNs = System.nanoTime();
+                    expirer.run(budgetNs);
+                    nodeInfo.expired(System.nanoTime() - beganNs, budgetNs);
+                }
+            } finally {
+                scheduleExpiry(expirer);
+            }
+        });
+    }
+}

@@ -3,6 +3,7 @@ package dev.rondo.server.command;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.KeyWatcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.type.ObjectSize;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * The commands that a client has queued since MULTI, and the keys that it watches. Confined to the client's event loop,
  * except for the mark that a watched key was touched.
  */
-public final class Transaction implements Slot.KeyWatcher {
+public final class Transaction implements KeyWatcher {
     /** Limits the memory of a client that queues commands but never executes them. */
     static final int MAX_QUEUED_COMMANDS = 1_000_000;
 

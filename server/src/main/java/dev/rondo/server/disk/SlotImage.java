@@ -1,6 +1,7 @@
 package dev.rondo.server.disk;
 
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.type.HashTable;
 import java.io.IOException;
@@ -14,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * The keys of one slot at the start of a snapshot. A key that changes is copied before the change, already encoded for
  * the file. All other keys are read from the slot when the snapshot gets there.
  *
- * <p>The methods of {@link Slot.Image} are called under the slot's lock, by any thread. {@link #write} is called once,
+ * <p>The methods of {@link Image} are called under the slot's lock, by any thread. {@link #write} is called once,
  * by the thread that writes the snapshot. All fields except {@code home} are guarded by the slot's lock, until the slot
  * no longer shows this image.
  */
-final class SlotImage implements Slot.Image {
+final class SlotImage implements Image {
     /** Moves encoded keys to the file, without any lock. */
     interface Output {
         void pass() throws IOException;

@@ -4,6 +4,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.EvictionCandidate;
 import dev.rondo.server.keyspace.EvictionPool;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.MemoryUse;
@@ -126,17 +127,17 @@ public final class Evictor {
 
     private boolean evictOne() {
         if (rules.policy().isRandom()) {
-            EvictionPool.Candidate any = sample();
+            EvictionCandidate any = sample();
             return any != null && evict(any);
         }
         for (int i = 0; i < rules.samples(); i++) {
-            EvictionPool.Candidate candidate = sample();
+            EvictionCandidate candidate = sample();
             if (candidate != null) {
                 pool.offer(candidate);
             }
         }
         while (true) {
-            EvictionPool.Candidate best = pool.poll();
+            EvictionCandidate best = pool.poll();
             if (best == null || evict(best)) {
                 return best != null;
             }
@@ -144,27 +145,27 @@ public final class Evictor {
     }
 
     /** Returns a random key that may be evicted; null if its slot is in use or has no such key left. */
-    private EvictionPool.@Nullable Candidate sample() {
+    private @Nullable EvictionCandidate sample() {
         Slot slot = sampler.choose(random);
         if (slot == null || !slot.tryLock()) {
             return null;
         }
         try {
-            return isFree(slot) ? slot.evictionCandidate(random, nowMs, rules) : null;
+            return isFree(slot) ? EvictionCandidate.sample(slot, random, nowMs, rules) : null;
         } finally {
             slot.unlock();
         }
     }
 
     /** Evicts a candidate. Returns false if its slot is in use, or if the key was used since it became a candidate. */
-    private boolean evict(EvictionPool.Candidate candidate) {
+    private boolean evict(EvictionCandidate candidate) {
         Slot slot = candidate.slot();
         if (!slot.tryLock()) {
             return false;
         }
         try {
             Entry entry = isFree(slot) ? slot.find(candidate.key()) : null;
-            if (entry == null || !slot.isStill(candidate, entry, nowMs, rules)) {
+            if (entry == null || !candidate.isStillValid(entry, nowMs, rules)) {
                 return false;
             }
             call.begin(null, databases.get(slot.database()), noReply, nowMs);

@@ -12,13 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class EvictionPool {
     static final int CAPACITY = 16;
 
-    /** An evictable key with its score at the time of the sample. Higher scores are evicted first. */
-    public record Candidate(Slot slot, byte[] key, long score) {}
-
-    private final List<Candidate> candidates = new ArrayList<>(CAPACITY); // in ascending order of scores
+    private final List<EvictionCandidate> candidates = new ArrayList<>(CAPACITY); // in ascending order of scores
 
     /** Adds a candidate if there is room. In a full pool, it replaces the worst candidate, if it is better. */
-    public void offer(Candidate candidate) {
+    public void offer(EvictionCandidate candidate) {
         int place = 0;
         while (place < candidates.size() && candidates.get(place).score() < candidate.score()) {
             place++;
@@ -32,7 +29,7 @@ public final class EvictionPool {
     }
 
     /** Removes and returns the best candidate; null if the pool is empty. */
-    public @Nullable Candidate poll() {
+    public @Nullable EvictionCandidate poll() {
         return candidates.isEmpty() ? null : candidates.remove(candidates.size() - 1);
     }
 

@@ -57,8 +57,9 @@ public final class Expirer {
             int end = left == 0 ? firstSlot : KeySlot.SLOTS;
             Slot slot = next(keyspaces, end);
             while (slot != null) {
+                ExpirySearch search = slot.expiry();
                 int found = 0;
-                for (int visits = 0; visits < VISITS_IN_A_ROW && found >= 0 && slot.mayExpire(); visits++) {
+                for (int visits = 0; visits < VISITS_IN_A_ROW && found >= 0 && search.mayExpire(); visits++) {
                     if (System.nanoTime() - startNs >= budgetNs) {
                         return removed;
                     }
@@ -92,10 +93,11 @@ public final class Expirer {
         }
         try {
             long now = nowMs.getAsLong();
-            if (!slot.isPrimary() || slot.isOccupied() || !slot.mayHoldExpired(now) || !removal.isAllowed()) {
+            ExpirySearch search = slot.expiry();
+            if (!slot.isPrimary() || slot.isOccupied() || !search.mayHoldExpired(now) || !removal.isAllowed()) {
                 return -1;
             }
-            List<Entry> expired = slot.findExpired(now, ENTRIES_PER_VISIT);
+            List<Entry> expired = search.findExpired(slot.table(), now, ENTRIES_PER_VISIT);
             if (!expired.isEmpty()) {
                 removal.remove(slot, expired, now);
             }

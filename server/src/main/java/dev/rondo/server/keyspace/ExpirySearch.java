@@ -3,8 +3,6 @@ package dev.rondo.server.keyspace;
 import dev.rondo.server.type.HashTable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Knows when entries of a slot, or parts of their values, expire. So the slot is left alone until then, and expired
@@ -12,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpirySearch {
     private static final int ENTRIES_PER_MS_OF_REST = 1000;
-    /** Number of bucket positions that one sample searches for an entry with an expiry. */
-    private static final int POSITIONS_PER_SAMPLE = 64;
 
     private int expiring;
     private long cursor;
@@ -84,7 +80,13 @@ final class ExpirySearch {
         return mayExpire() && earliestMs < nowMs;
     }
 
-    /** See {@link Slot#findExpired}. */
+    /**
+     * Visits about {@code maxVisited} entries, starting where the last call ended. Returns those that have expired, or
+     * have an expired part. The caller must remove them.
+     *
+     * <p>A pass over all entries finds out when the next one expires. After a pass, a large slot is left alone for a
+     * while, one millisecond per thousand entries. Otherwise every single expired key would cost a pass.
+     */
     List<Entry> findExpired(HashTable<Entry> entries, long nowMs, int maxVisited) {
         List<Entry> expired = new ArrayList<>();
         int[] visited = {0};
@@ -113,20 +115,5 @@ final class ExpirySearch {
             earliestMs = Math.max(passEarliestMs, nowMs + passEntries / ENTRIES_PER_MS_OF_REST);
         }
         return expired;
-    }
-
-    /** A random entry with an expiry near a random position of the table; null if the sample found none. */
-    static @Nullable Entry anyExpiring(HashTable<Entry> entries, RandomGenerator random) {
-        Entry[] found = {null};
-        int[] seen = {0};
-        long cursor = random.nextInt() & Integer.MAX_VALUE;
-        for (int i = 0; i < POSITIONS_PER_SAMPLE && found[0] == null; i++) {
-            cursor = entries.scan(cursor, entry -> {
-                if (entry.hasExpiry() && random.nextInt(++seen[0]) == 0) {
-                    found[0] = entry;
-                }
-            });
-        }
-        return found[0];
     }
 }

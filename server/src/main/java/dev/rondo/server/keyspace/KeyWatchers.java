@@ -8,15 +8,15 @@ import java.util.function.Predicate;
 
 /** The clients that watch keys of a slot. Exists only while a key is watched. Guarded by the slot's lock. */
 final class KeyWatchers {
-    private final Map<Key, List<Slot.KeyWatcher>> byKey = new HashMap<>();
+    private final Map<Key, List<KeyWatcher>> byKey = new HashMap<>();
 
-    void add(byte[] key, Slot.KeyWatcher watcher) {
+    void add(byte[] key, KeyWatcher watcher) {
         byKey.computeIfAbsent(new Key(key), k -> new ArrayList<>(1)).add(watcher);
     }
 
-    void remove(byte[] key, Slot.KeyWatcher watcher) {
+    void remove(byte[] key, KeyWatcher watcher) {
         Key watched = new Key(key);
-        List<Slot.KeyWatcher> present = byKey.get(watched);
+        List<KeyWatcher> present = byKey.get(watched);
         if (present != null && present.remove(watcher) && present.isEmpty()) {
             byKey.remove(watched);
         }
@@ -28,14 +28,14 @@ final class KeyWatchers {
 
     /** Notifies the clients that watch the key. */
     void touched(byte[] key) {
-        byKey.getOrDefault(new Key(key), List.of()).forEach(Slot.KeyWatcher::keyTouched);
+        byKey.getOrDefault(new Key(key), List.of()).forEach(KeyWatcher::keyTouched);
     }
 
     /** Notifies the clients that watch any of the chosen keys. */
     void touched(Predicate<byte[]> chosen) {
         byKey.forEach((key, those) -> {
             if (chosen.test(key.bytes())) {
-                those.forEach(Slot.KeyWatcher::keyTouched);
+                those.forEach(KeyWatcher::keyTouched);
             }
         });
     }

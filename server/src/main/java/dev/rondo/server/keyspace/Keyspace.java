@@ -59,7 +59,7 @@ public final class Keyspace {
 
     /** The first slot from {@code from} on in which something has an expiry; null if there is none. */
     @Nullable Slot nextWithExpiries(int from) {
-        return contents.expiries.next(from, this::slot, Slot::mayExpire);
+        return contents.expiries.next(from, this::slot, slot -> slot.expiry().mayExpire());
     }
 
     private @Nullable Slot nextWithDeletions(int from) {
@@ -99,7 +99,8 @@ public final class Keyspace {
         for (Slot slot = nextWithDeletions(0); slot != null; slot = nextWithDeletions(slot.index() + 1)) {
             if (slot.tryLock()) {
                 try {
-                    forgotten += slot.forgetDeletions(beforeMs << Slot.VERSION_COUNTER_BITS);
+                    Tombstones tombstones = slot.tombstones();
+                    forgotten += tombstones == null ? 0 : tombstones.dropBefore(beforeMs << Slot.VERSION_COUNTER_BITS);
                 } finally {
                     slot.unlock();
                 }

@@ -120,7 +120,7 @@ public final class Prefetcher {
         }
         int[] keyHashes = hashes;
         for (int i = 0; i < count; i++) {
-            sum += found[i].loadBucket(keyHashes[i]);
+            sum += found[i].table().loadBucket(keyHashes[i]);
         }
         seen += sum;
     }

@@ -19,7 +19,7 @@ public final class ScanPrefetcher {
 
     /** Loads the entries of a locked slot from the cursor on. */
     public void fetch(Slot slot, long cursor) {
-        int buckets = slot.glanceAtScan(cursor, entries);
+        int buckets = slot.table().glanceAtScan(cursor, entries);
         int left = withoutGaps(buckets);
         for (int step = 0; step < MAX_CHAIN && left > 0; step++) {
             seen += loadAndAdvance(left);

@@ -5,14 +5,13 @@ import dev.rondo.server.type.BorrowedString;
 import dev.rondo.server.type.HashTable;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,10 +27,12 @@ import org.slf4j.LoggerFactory;
  *   <li>A thread that locks several slots takes them in ascending order of database and index.
  * </ul>
  *
- * <p>The class is long because it has everything that one lock guards. A part with its own lock rules would be easier
- * to misuse.
+ * <p>{@link ObservableKeys} reports the changes of keys.
+ *
+ * <p>The class is long because every write must update its parts together, under one lock. Moving their fields to other
+ * objects would cost each request more cache misses.
  */
-public final class Slot {
+public final class Slot extends ObservableKeys {
     /** The role of this node for the slot. */
     public enum Role {
         /** The node has no usable copy. Requests are sent elsewhere. */
@@ -49,8 +50,6 @@ public final class Slot {
     private static final Image[] NO_IMAGES = {};
     /** A thread spins for up to about ten microseconds before it sleeps at the lock. Waking it would take longer. */
     private static final int MAX_SPINS = 200;
-    /** Maximum number of tracked keys evicted per lock hold. */
-    private static final int MAX_EVICTED = 1024;
     /** Size of the counter in the lower bits of a version. The upper bits are milliseconds. */
     static final int VERSION_COUNTER_BITS = 16;
 
@@ -58,7 +57,7 @@ public final class Slot {
     private final int index;
     private final ReentrantLock lock = new ReentrantLock();
     private HashTable<Entry> entries = new HashTable<>();
-    private @Nullable List<Entry> unpacked; // to be packed when the slot is unlocked; null if there are none
+    private @Nullable UnpackedEntries unpacked; // to be packed when the slot is unlocked; null if there are none
     private final ExpirySearch expiry = new ExpirySearch();
     private long sequence;
     private long lastVersion;
@@ -67,9 +66,6 @@ public final class Slot {
     private boolean whole;
     private volatile @Nullable Occupant occupant; // written under the lock
     private @Nullable Runnable whenVacant; // null unless a change waits for the occupant
-    private @Nullable KeyWatchers watchers; // null while no key is watched
-    private @Nullable KeyQueues queues; // null while no client waits for a key
-    private @Nullable List<Observer> observers;
     private @Nullable Waitlist parked;
     private @Nullable Tombstones tombstones; // null if no other node can have a copy of a deleted key
     private long flushedAt;
@@ -79,15 +75,13 @@ public final class Slot {
     private final MemoryUse memory;
     private final SlotContents contents;
     private long bytes; // of the entries
-    private final TrackingTable tracking;
-    private @Nullable TrackedKeys tracked; // null while no client caches keys of this slot
     private Map<String, byte[]> notes = Map.of(); // the map never changes
 
     Slot(int database, int index, TrackingTable tracking, MemoryUse memory, SlotContents contents) {
+        super(tracking);
         this.contents = contents;
         this.database = database;
         this.index = index;
-        this.tracking = tracking;
         this.memory = memory;
     }
 
@@ -117,13 +111,11 @@ public final class Slot {
     public void unlock() {
         try {
             assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
-            if (queues != null) {
-                queues.announce(this);
-            }
+            announceTouchedQueues();
             if (unpacked != null && lock.getHoldCount() == 1) {
-                List<Entry> changed = unpacked;
+                UnpackedEntries changed = unpacked;
                 unpacked = null;
-                pack(changed);
+                changed.pack(this);
             }
             if (entries.isResizing() && lock.getHoldCount() == 1) {
                 entries.moveSome();
@@ -137,6 +129,7 @@ public final class Slot {
         return lock.tryLock();
     }
 
+    @Override
     public boolean isLockedByMe() {
         return lock.isHeldByCurrentThread();
     }
@@ -198,10 +191,13 @@ public final class Slot {
         }
         inSync = complete;
         whole = complete || whole && newRole != Role.ABSENT;
-        if (queues != null) {
-            queues.roleChanged(this);
-        }
+        announceRole();
         releaseParked();
+    }
+
+    /** Whether clients may have read keys of this slot. Otherwise, no client has to be notified. */
+    private boolean mayHaveReaders() {
+        return role == Role.PRIMARY || role == Role.PARKED || role == Role.REPLICA && inSync;
     }
 
     /** Whether the keys count as this node's own, not as a copy. They do until a handover is complete. */
@@ -381,7 +377,7 @@ public final class Slot {
         return expiry.expiring();
     }
 
-    /** The entry of {@code key}, expired or not. */
+    @Override
     public @Nullable Entry find(byte[] key) {
         return entries.size() == 0 ? null : entries.find(key, HashTable.hash(key));
     }
@@ -391,22 +387,23 @@ public final class Slot {
         return entries.find(key, hash);
     }
 
-    boolean isResizing() {
-        return entries.isResizing();
+    /** The table of the entries, only for reading. It is another one after a {@link #swap}. */
+    HashTable<Entry> table() {
+        return entries;
+    }
+
+    ExpirySearch expiry() {
+        return expiry;
     }
 
     /**
-     * Reads the first, a middle and the last field of this object, its lock and its table, for {@link Prefetcher}.
-     * Requires no lock.
+     * Reads the first, some middle and the last field of this object, its lock and its table, for {@link Prefetcher}.
+     * The JVM decides whether {@code notes} or {@code whole} comes last. Requires no lock.
      */
     int load() {
-        int fields = (int) sequence + (role == null ? 1 : 0) + (notes == null ? 1 : 0);
-        return fields + (lock.isLocked() ? 1 : 0) + entries.size();
-    }
-
-    /** The same for the bucket of a key. */
-    int loadBucket(int hash) {
-        return entries.loadBucket(hash);
+        int fields = loadFirstField() + (int) sequence + (role == null ? 1 : 0);
+        int last = (notes == null ? 1 : 0) + (whole ? 1 : 0);
+        return fields + last + (lock.isLocked() ? 1 : 0) + entries.size();
     }
 
     /**
@@ -502,30 +499,13 @@ public final class Slot {
 
     private void packLater(Entry entry) {
         if (unpacked == null) {
-            unpacked = new ArrayList<>(1);
-        } else if (unpacked.get(unpacked.size() - 1) == entry) {
-            return;
+            unpacked = new UnpackedEntries();
         }
         unpacked.add(entry);
     }
 
-    /** Packs the collections that were added or changed. Nobody uses their objects any more. */
-    private void pack(List<Entry> changed) {
-        for (int i = 0; i < changed.size(); i++) {
-            Entry entry = changed.get(i);
-            if (entries.contains(entry)) {
-                long before = Footprint.accounted(entry);
-                try {
-                    entry.pack();
-                } catch (OutOfMemoryError e) { // the change is committed, and the entry is valid as it is
-                    return;
-                }
-                resized(Footprint.accounted(entry) - before);
-            }
-        }
-    }
-
-    private void resized(long byBytes) {
+    /** Accounts for a change of the size of the entries. */
+    void resized(long byBytes) {
         if (byBytes != 0) {
             bytes += byBytes;
             memory.resized(isServed(), byBytes);
@@ -576,7 +556,8 @@ public final class Slot {
         return entries.size() == 0 ? null : takeOut(key);
     }
 
-    private @Nullable Entry takeOut(byte[] key) {
+    /** Removes the entry, if present, without a tombstone. */
+    @Nullable Entry takeOut(byte[] key) {
         Entry removed = entries.remove(key, HashTable.hash(key));
         if (removed != null) {
             keepInImages(removed);
@@ -626,33 +607,15 @@ public final class Slot {
         return taken;
     }
 
-    private boolean areRemovedWanted() {
-        return keepsRemoved != null && keepsRemoved.getAsBoolean();
-    }
-
-    private void noteRemoved(Entry[] all) {
+    /** Keeps the keys of entries that are removed together, if they are wanted; see {@link #keepRemoved}. */
+    void noteRemoved(Supplier<Entry[]> leaving) {
         if (keepsRemoved != null) {
+            Entry[] all = keepsRemoved.getAsBoolean() ? leaving.get() : NO_ENTRIES;
             removed = removed == null ? new ArrayList<>(all.length) : removed;
             for (Entry entry : all) {
                 removed.add(entry.key());
             }
         }
-    }
-
-    /** Removes the entries that were written before {@code version}, after the other side of a split was flushed. */
-    public void flushUpTo(long version) {
-        assert isLockedByMe();
-        Entry[] older = Arrays.stream(snapshot())
-                .filter(entry -> entry.version < version)
-                .toArray(Entry[]::new);
-        noteRemoved(areRemovedWanted() ? older : NO_ENTRIES);
-        for (Entry entry : older) {
-            byte[] key = entry.key();
-            takeOut(key);
-            touched(key);
-        }
-        flushedAt = Math.max(flushedAt, version);
-        doubt(); // the flush also concerns keys that are not here
     }
 
     /**
@@ -665,9 +628,9 @@ public final class Slot {
         if (entries.size() == 0 && other.entries.size() == 0) {
             return;
         }
-        tellWatchersOfSwap(other);
-        other.tellWatchersOfSwap(this);
-        List<Entry> othersUnpacked = other.unpacked;
+        tellWatchers(key -> find(key) != null || other.find(key) != null);
+        other.tellWatchers(key -> other.find(key) != null || find(key) != null);
+        UnpackedEntries othersUnpacked = other.unpacked;
         other.unpacked = unpacked;
         unpacked = othersUnpacked;
         HashTable<Entry> others = other.entries;
@@ -707,18 +670,6 @@ public final class Slot {
         }
     }
 
-    private void tellWatchersOfSwap(Slot other) {
-        if (watchers != null) {
-            watchers.touched(key -> find(key) != null || other.find(key) != null);
-        }
-    }
-
-    private void wakeWaiting() {
-        if (queues != null) {
-            queues.changedAll(key -> find(key) != null);
-        }
-    }
-
     // ---- deletions ----
 
     /** Makes the slot remember deletions from now on. */
@@ -734,6 +685,11 @@ public final class Slot {
     /** The version of the last write that removed all entries; 0 if there was none. */
     public long flushedAt() {
         return flushedAt;
+    }
+
+    /** Remembers that the entries written before {@code version} were removed. */
+    void noteFlush(long version) {
+        flushedAt = Math.max(flushedAt, version);
     }
 
     /** The version of the last known write that deleted {@code key}; 0 if there was none. */
@@ -757,11 +713,6 @@ public final class Slot {
         return tombstones != null && tombstones.mayOthersHaveMore();
     }
 
-    /** Forgets the deletions before {@code version} and returns their number. */
-    public int forgetDeletions(long version) {
-        return tombstones == null ? 0 : tombstones.dropBefore(version);
-    }
-
     /** Remembers a deletion by another node. The key may have been written again since then. */
     public void addTombstone(byte[] key, long version) {
         assert isLockedByMe();
@@ -780,22 +731,6 @@ public final class Slot {
         }
     }
 
-    /** Removes the entries with the chosen keys as if they had never been here, and returns these keys. */
-    public List<byte[]> discard(Predicate<byte[]> chosen) {
-        assert isLockedByMe();
-        markInconsistent();
-        List<byte[]> discarded = new ArrayList<>();
-        for (Entry entry : snapshot()) {
-            byte[] key = entry.key();
-            if (chosen.test(key)) {
-                takeOut(key);
-                touched(key);
-                discarded.add(key);
-            }
-        }
-        return discarded;
-    }
-
     /** Gives up the copy: removes all entries and everything that is known about them. */
     public void clear() {
         assert isLockedByMe();
@@ -808,16 +743,8 @@ public final class Slot {
 
     private void removeAll() {
         forgetAllDeletions();
-        doubt();
-        if (watchers != null) {
-            for (Entry entry : snapshot()) {
-                touched(entry.key());
-            }
-        }
-        if (queues != null) {
-            queues.cleared();
-        }
-        noteRemoved(areRemovedWanted() ? snapshot() : NO_ENTRIES);
+        clearing();
+        noteRemoved(this::snapshot);
         for (Image image : images) {
             image.clearing(snapshot());
         }
@@ -828,27 +755,6 @@ public final class Slot {
     }
 
     // ---- snapshots ----
-
-    /**
-     * Keeps the state that the slot had at one moment, while the slot goes on changing. Called under the slot's lock,
-     * before each change.
-     */
-    public interface Image {
-        /** Called when the slot that shows this state is another one than before, after databases were swapped. */
-        void movedTo(Slot home);
-
-        /** Called before an entry changes, or when it was removed but is still as it was. */
-        void changing(Entry entry);
-
-        /** Called before a key is added. */
-        void adding(byte[] key);
-
-        /** Called before all entries are removed. Nobody changes them afterwards. */
-        void clearing(Entry[] all);
-
-        /** Whether the state of the entry is kept, so that the entry may differ from it. */
-        boolean has(Entry entry);
-    }
 
     /** Begins to keep the present state, until {@link #hide}. Several states can be kept at the same time. */
     public void show(Image image) {
@@ -871,16 +777,11 @@ public final class Slot {
         return entries.scan(cursor, visitor);
     }
 
-    /** See {@link HashTable#glanceAtScan}. */
-    int glanceAtScan(long cursor, @Nullable Entry[] firsts) {
-        return entries.glanceAtScan(cursor, firsts);
-    }
-
     public void forEach(Consumer<Entry> visitor) {
         entries.forEach(visitor);
     }
 
-    /** The entries in an array, so that the slot can change while they are visited. */
+    @Override
     public Entry[] snapshot() {
         if (entries.size() == 0) {
             return NO_ENTRIES;
@@ -892,269 +793,5 @@ public final class Slot {
 
     public @Nullable Entry random(RandomGenerator random) {
         return entries.random(random);
-    }
-
-    // ---- eviction ----
-
-    /** A random evictable key; null if none was found. */
-    public EvictionPool.@Nullable Candidate evictionCandidate(RandomGenerator random, long nowMs, EvictionRules rules) {
-        Entry entry =
-                rules.policy().isVolatileOnly() ? ExpirySearch.anyExpiring(entries, random) : entries.random(random);
-        return entry == null
-                ? null
-                : new EvictionPool.Candidate(this, entry.key(), rules.policy().score(entry, nowMs, rules));
-    }
-
-    /**
-     * Whether the key of a candidate, with its present entry, is still evictable, and its score is not lower than
-     * before.
-     */
-    public boolean isStill(EvictionPool.Candidate candidate, Entry entry, long nowMs, EvictionRules rules) {
-        return (entry.hasExpiry() || !rules.policy().isVolatileOnly())
-                && rules.policy().score(entry, nowMs, rules) >= candidate.score();
-    }
-
-    /** Whether anything in the slot has an expiry. Without the lock, the result may be outdated. */
-    boolean mayExpire() {
-        return expiry.mayExpire();
-    }
-
-    /** Whether a search for expired entries is useful now. */
-    boolean mayHoldExpired(long nowMs) {
-        return expiry.mayHoldExpired(nowMs);
-    }
-
-    /**
-     * Visits about {@code maxVisited} entries, starting where the last call ended. Returns those that have expired, or
-     * have an expired part. The caller must remove them.
-     *
-     * <p>A pass over all entries finds out when the next one expires. After a pass, a large slot is left alone for a
-     * while, one millisecond per thousand entries. Otherwise every single expired key would cost a pass.
-     */
-    List<Entry> findExpired(long nowMs, int maxVisited) {
-        return expiry.findExpired(entries, nowMs, maxVisited);
-    }
-
-    // ---- watching ----
-
-    /** Called under the slot's lock when a key was changed or removed. */
-    public interface KeyWatcher {
-        void keyTouched();
-    }
-
-    public void watch(byte[] key, KeyWatcher watcher) {
-        assert isLockedByMe();
-        if (watchers == null) {
-            watchers = new KeyWatchers();
-        }
-        watchers.add(key, watcher);
-    }
-
-    public void unwatch(byte[] key, KeyWatcher watcher) {
-        assert isLockedByMe();
-        if (watchers != null) {
-            watchers.remove(key, watcher);
-            watchers = watchers.isEmpty() ? null : watchers;
-        }
-    }
-
-    /**
-     * Called under the slot's lock for every change of the slot's contents. It may {@link #unobserve} itself during a
-     * call.
-     */
-    public interface Observer {
-        /** Called when the key was changed or removed. */
-        void touched(byte[] key);
-
-        /** Called when all keys were removed, or any key may have changed. */
-        void cleared();
-    }
-
-    /** Tells the observers that any key may have changed, for example because a fault interrupted a change. */
-    public void doubt() {
-        List<Observer> present = observers;
-        for (int i = present == null ? 0 : present.size(); i > 0; i--) { // backwards: it may remove itself
-            present.get(i - 1).cleared();
-        }
-    }
-
-    /** Notifies the observer of every change, until {@link #unobserve}. */
-    public void observe(Observer observer) {
-        assert isLockedByMe();
-        if (observers == null) {
-            observers = new ArrayList<>(1);
-        }
-        observers.add(observer);
-    }
-
-    public void unobserve(Observer observer) {
-        assert isLockedByMe();
-        if (observers != null && observers.remove(observer) && observers.isEmpty()) {
-            observers = null;
-        }
-    }
-
-    /**
-     * Must be called after a change of {@code key} that is reported to observers only, and not to clients that cache,
-     * watch or wait for the key.
-     */
-    public void touchedQuietly(byte[] key) {
-        assert isLockedByMe();
-        List<Observer> present = observers;
-        for (int i = present == null ? 0 : present.size(); i > 0; i--) { // backwards: it may remove itself
-            present.get(i - 1).touched(key);
-        }
-    }
-
-    /** Must be called after every other change of {@code key}. */
-    public void touched(byte[] key) {
-        touched(key, null, null);
-    }
-
-    /** As {@link #touched(byte[])}, with the client that made the change. */
-    public void touched(byte[] key, @Nullable Object by) {
-        touched(key, by, by);
-    }
-
-    /** As {@link #touched(byte[], Object)}. Copies the key only if anybody is interested. */
-    public void touched(Entry entry, @Nullable Object by) {
-        if (tracked != null || tracking.listener() != null || observers != null || watchers != null || queues != null) {
-            touched(entry.key(), by, by);
-        }
-    }
-
-    /** As {@link #touched(byte[])}, for an expired key, with the client that found it expired. */
-    public void expired(byte[] key, @Nullable Object metBy) {
-        touched(key, metBy, null);
-    }
-
-    private void touched(byte[] key, @Nullable Object by, @Nullable Object changedBy) {
-        if (tracked != null) {
-            tracked.changed(key, by);
-            tracked = tracked.isEmpty() ? null : tracked;
-        }
-        ChangeListener listener = tracking.listener();
-        if (listener != null) {
-            listener.changed(key, changedBy);
-        }
-        touchedQuietly(key);
-        if (watchers != null) {
-            watchers.touched(key);
-        }
-        if (queues != null) {
-            queues.touched(key, find(key) != null);
-        }
-    }
-
-    // ---- clients that cache ----
-
-    /** Remembers that a client has read a key, until the key changes or is no longer served here. */
-    public void track(byte[] key, KeyTracker tracker) {
-        assert isLockedByMe();
-        if (tracked == null) {
-            tracked = new TrackedKeys(tracking);
-        }
-        tracked.add(key, tracker);
-    }
-
-    /** Whether clients may have read keys of this slot. Otherwise, no client has to be notified. */
-    private boolean mayHaveReaders() {
-        return role == Role.PRIMARY || role == Role.PARKED || role == Role.REPLICA && inSync;
-    }
-
-    /** Notifies clients that changes of keys in this slot are no longer reported. */
-    private void untrack() {
-        if (tracked != null) {
-            tracking.detach(tracked);
-            tracked = null;
-        }
-        ChangeListener listener = tracking.listener();
-        if (listener != null) {
-            listener.changesMissed();
-        }
-    }
-
-    private void forgetReaders() {
-        if (tracked != null) {
-            tracked.detached();
-            tracked = null;
-        }
-    }
-
-    /**
-     * Evicts tracked keys while the node tracks too many. Skips the slot if it is locked. Must be called without the
-     * lock.
-     */
-    void evictTracked() {
-        if (tracked != null && tryLock()) { // read without the lock, so it may be outdated
-            try {
-                if (tracked != null) {
-                    tracked.evict(MAX_EVICTED);
-                    tracked = tracked.isEmpty() ? null : tracked;
-                }
-            } finally {
-                unlock();
-            }
-        }
-    }
-
-    // ---- waiting ----
-
-    /** Adds a client to the end of the queue for a key. */
-    public void join(byte[] key, KeyWaiter waiter) {
-        assert isLockedByMe();
-        if (queues == null) {
-            queues = new KeyQueues();
-        }
-        queues.join(key, waiter);
-    }
-
-    public void leave(byte[] key, KeyWaiter waiter) {
-        assert isLockedByMe();
-        if (queues != null) {
-            queues.leave(key, waiter);
-            queues = queues.isEmpty() ? null : queues;
-        }
-    }
-
-    /** Whether a key with waiting clients has changed, and its queue was not served yet. */
-    public boolean hasTouchedQueues() {
-        return queues != null && queues.hasTouched();
-    }
-
-    /** {@link System#nanoTime} of the earliest change of a key with an unserved queue. There must be such a key. */
-    public long firstTouchedAtNs() {
-        assert queues != null;
-        return queues.firstTouchedAtNs();
-    }
-
-    /**
-     * Returns the first changed key with an unserved queue and clears its mark; null if there is none. The caller must
-     * serve the queue.
-     */
-    public byte @Nullable [] pollTouchedQueue() {
-        return queues == null ? null : queues.pollTouched();
-    }
-
-    /** All changed keys with an unserved queue. */
-    public List<byte[]> touchedQueues() {
-        return queues == null ? List.of() : queues.touchedKeys();
-    }
-
-    /** Marks the queue of a key to be served again. */
-    public void touchQueue(byte[] key) {
-        if (queues != null) {
-            queues.touched(key, true);
-        }
-    }
-
-    /** The clients that wait for the key, in order. This is a view, which must not change while it is visited. */
-    public Collection<KeyWaiter> waiters(byte[] key) {
-        return queues == null ? List.of() : queues.waiters(key);
-    }
-
-    /** Whether a client that waits for the key is also notified of its deletion. */
-    public boolean hasDeletionWaiter(byte[] key) {
-        return queues != null && queues.hasDeletionWaiter(key);
     }
 }

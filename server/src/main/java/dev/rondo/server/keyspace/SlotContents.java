@@ -10,7 +10,7 @@ final class SlotContents {
     boolean cover(Slot slot) {
         int index = slot.index();
         return (slot.size() == 0 || keys.contains(index))
-                && (!slot.mayExpire() || expiries.contains(index))
+                && (!slot.expiry().mayExpire() || expiries.contains(index))
                 && (!slot.mayRememberDeletions() || deletions.contains(index));
     }
 }

@@ -110,7 +110,17 @@ public final class TrackingTable {
     public void shrink(Databases databases) {
         for (Keyspace keyspace : databases.existing()) {
             for (int left = KeySlot.SLOTS; left > 0 && isOverfull(); left--) {
-                keyspace.slot(cursor.getAndIncrement() & KeySlot.SLOTS - 1).evictTracked();
+                shrink(keyspace.slot(cursor.getAndIncrement() & KeySlot.SLOTS - 1));
+            }
+        }
+    }
+
+    private static void shrink(Slot slot) {
+        if (slot.hasTracked() && slot.tryLock()) {
+            try {
+                slot.evictTracked();
+            } finally {
+                slot.unlock();
             }
         }
     }

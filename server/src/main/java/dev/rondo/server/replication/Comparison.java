@@ -1,6 +1,7 @@
 package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotObserver;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.BitSet;
 
@@ -10,7 +11,7 @@ import java.util.BitSet;
  * while the lock is still held, all other buckets are equal on both sides. Every method needs the slot's lock. Apart
  * from that, confined to the sync thread.
  */
-final class Comparison implements Slot.Observer {
+final class Comparison implements SlotObserver {
     private final Slot slot;
     private final Digest theirs;
     private final Digest ours;

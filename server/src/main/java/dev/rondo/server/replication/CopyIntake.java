@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
+import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState.Phase;
 import dev.rondo.server.replication.large.ArrivingValue;
@@ -296,7 +297,7 @@ final class CopyIntake {
         if (!isAnswer(from, state, number)) {
             return false;
         }
-        List<byte[]> discarded = slot.discard(key -> buckets.get(requests.bucketOf(state, key)));
+        List<byte[]> discarded = SelectiveRemoval.discard(slot, key -> buckets.get(requests.bucketOf(state, key)));
         slot.forgetAllDeletions(); // the primary's deletions follow
         beginCopy(from, state, term, sequence, version);
         journal.replaced(slot, 0, discarded);

@@ -1,6 +1,7 @@
 package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.RdbReader;
 import dev.rondo.server.replication.large.ArrivingValue;
@@ -139,7 +140,7 @@ final class KeyState implements RecordReader.InPlace {
     /** Makes this the state of the key in a locked slot. */
     void applyTo(Slot slot) {
         if (isFlush) {
-            slot.flushUpTo(version);
+            SelectiveRemoval.flushUpTo(slot, version);
             return;
         }
         if (value == null) {

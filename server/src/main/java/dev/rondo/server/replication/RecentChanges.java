@@ -2,6 +2,7 @@ package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotObserver;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -9,7 +10,7 @@ import java.util.Set;
  * The keys that have changed since this node became the primary of a slot, as long as they are few. A replica that had
  * the same contents at that moment needs only these keys. Guarded by the slot's lock.
  */
-final class RecentChanges implements Slot.Observer {
+final class RecentChanges implements SlotObserver {
     private static final int MAX_KEYS = 128;
     /** Maximum number of changes to record, so that a few busy keys don't cost time forever. */
     private static final int MAX_CHANGES = 4096;

@@ -7,6 +7,7 @@ import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
+import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import java.util.List;
 
@@ -34,7 +35,7 @@ final class JournalReader implements Journal {
     public void replaced(Slot slot, long flushedUpTo, List<byte[]> keys) {
         Slot copy = copies.slot(slot.index());
         if (flushedUpTo != 0) {
-            copy.flushUpTo(flushedUpTo);
+            SelectiveRemoval.flushUpTo(copy, flushedUpTo);
         }
         for (byte[] key : keys) {
             copy.remove(key, 0);

@@ -9,6 +9,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotObserver;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,7 @@ class SlotRolesTest {
                 .born(SLOT + 1)
                 .build();
         node.table = next;
-        Slot.Observer broken = new Slot.Observer() {
+        SlotObserver broken = new SlotObserver() {
             @Override
             public void touched(byte[] key) {}
 

@@ -18,13 +18,13 @@ class EvictionPoolTest {
     @Property
     void keepsTheBestAndGivesThemInOrder(@ForAll @Size(max = 60) List<Byte> scores) {
         EvictionPool pool = new EvictionPool();
-        scores.forEach(score -> pool.offer(new EvictionPool.Candidate(slot, Ascii.bytes("k"), score)));
+        scores.forEach(score -> pool.offer(new EvictionCandidate(slot, Ascii.bytes("k"), score)));
         List<Byte> best = scores.stream()
                 .sorted(Collections.reverseOrder())
                 .limit(EvictionPool.CAPACITY)
                 .toList();
         for (Byte score : best) {
-            EvictionPool.Candidate next = pool.poll();
+            EvictionCandidate next = pool.poll();
             assertNotNull(next);
             assertEquals(score.longValue(), next.score());
         }
@@ -34,7 +34,7 @@ class EvictionPoolTest {
     @Test
     void isEmptyOnceCleared() {
         EvictionPool pool = new EvictionPool();
-        pool.offer(new EvictionPool.Candidate(slot, Ascii.bytes("k"), 1));
+        pool.offer(new EvictionCandidate(slot, Ascii.bytes("k"), 1));
         pool.clear();
         assertNull(pool.poll());
     }

@@ -91,20 +91,21 @@ class SlotTest {
             for (int i = 0; i < 200; i++) {
                 removeExpired(1_000, 1);
             }
-            assertTrue(slot.mayHoldExpired(2_001), "k" + changed);
+            assertTrue(slot.expiry().mayHoldExpired(2_001), "k" + changed);
         }
     }
 
     private void removeExpired(long nowMs, int maxVisited) {
-        if (slot.mayHoldExpired(nowMs)) {
-            slot.findExpired(nowMs, maxVisited).forEach(entry -> assertNotNull(slot.remove(entry.key(), 0)));
+        if (slot.expiry().mayHoldExpired(nowMs)) {
+            List<Entry> expired = slot.expiry().findExpired(slot.table(), nowMs, maxVisited);
+            expired.forEach(entry -> assertNotNull(slot.remove(entry.key(), 0)));
         }
     }
 
     @Test
     void watchersAreToldOfTheirKeyOnlyAndUntilTheyLeave() {
         int[] told = {0};
-        Slot.KeyWatcher watcher = () -> told[0]++;
+        KeyWatcher watcher = () -> told[0]++;
         slot.watch(Ascii.bytes("a"), watcher);
         slot.touched(Ascii.bytes("b"));
         assertEquals(0, told[0]);
@@ -133,13 +134,13 @@ class SlotTest {
             other.add(Ascii.decimal(i), 1L);
         }
         other.unlock();
-        assertTrue(other.isResizing());
+        assertTrue(other.table().isResizing());
         for (int i = 0; i < 1025; i++) {
             other.lock();
             assertNotNull(other.find(Ascii.decimal(i)));
             other.unlock();
         }
-        assertFalse(other.isResizing());
+        assertFalse(other.table().isResizing());
     }
 
     @Test

@@ -62,11 +62,11 @@ class TombstonesTest {
         for (int i = 0; i < 100; i++) {
             slot.remove(key(i), i);
         }
-        slot.forgetDeletions(90);
+        present(slot.tombstones()).dropBefore(90);
         assertEquals(0, slot.deletedAt(key(89)));
         assertEquals(90, slot.deletedAt(key(90)));
         assertEquals(10, remembered().size());
-        slot.forgetDeletions(1000);
+        present(slot.tombstones()).dropBefore(1000);
         assertEquals(0, tombstoneBudget.bytes());
         assertFalse(slot.hasDeletions());
         slot.remove(key(5), 2000);
@@ -95,7 +95,7 @@ class TombstonesTest {
             some.add(Ascii.string(key));
             return some.size() < 3;
         });
-        slot.forgetDeletions(5);
+        tombstones.dropBefore(5);
         assertEquals(10, tombstones.visit(next, 10, (key, version) -> some.add(Ascii.string(key))));
         assertEquals(List.of("key0", "key1", "key2", "key5", "key6", "key7", "key8", "key9"), some);
     }
@@ -104,7 +104,7 @@ class TombstonesTest {
     void aFlushOfTheOtherSideRemovesWhatIsOlder() {
         slot.setVersion(slot.add(key(1), key(1)), 10);
         slot.setVersion(slot.add(key(2), key(2)), 20);
-        slot.flushUpTo(15);
+        SelectiveRemoval.flushUpTo(slot, 15);
         assertNull(slot.find(key(1)));
         assertNotNull(slot.find(key(2)));
         assertEquals(15, slot.deletedAt(key(3)), "whatever it was");

@@ -4,6 +4,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotObserver;
 import dev.rondo.server.persistence.DumpPayload;
 import dev.rondo.server.persistence.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
@@ -24,7 +25,7 @@ final class CopiedKeys {
     private static final byte[] DEL = Ascii.bytes("DEL");
 
     /** Notes the keys that change. */
-    private static final class Changed implements Slot.Observer {
+    private static final class Changed implements SlotObserver {
         final Set<Key> keys = new LinkedHashSet<>();
 
         @Override

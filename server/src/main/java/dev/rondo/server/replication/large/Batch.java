@@ -1,6 +1,7 @@
 package dev.rondo.server.replication.large;
 
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.PeerStream;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If memory is short, the batch fails, and never the client's command. Every method needs the slot's lock.
  */
-final class Batch implements Slot.Image {
+final class Batch implements Image {
     /** The memory that a change takes besides its bytes. */
     private static final int CHANGE_OVERHEAD_BYTES = 24;
 

@@ -366,7 +366,7 @@ public final class LogWriter implements AutoCloseable {
             lock.notifyAll(); // callers of flush wait for the new position
             long waitNs = idleNs();
             while (waitNs > 0 && !isCalled) {
-                isIdle = !isRetrying && current.isIdle(); // while commands gather, nobody needs to wake the thread
+                isIdle = !isRetrying && current.isIdle() && !isGathering();
                 try {
                     TimeUnit.NANOSECONDS.timedWait(lock, waitNs);
                 } catch (InterruptedException e) {
@@ -380,6 +380,14 @@ public final class LogWriter implements AutoCloseable {
         }
     }
 
+    /**
+     * Whether the last write was less than {@link #GATHER_NS} ago. The thread then wakes by its timer, so commands need
+     * not wake it. False after a failure, because {@link #flush} then waits until the thread is idle.
+     */
+    private boolean isGathering() {
+        return policy != SyncPolicy.ALWAYS && out.failure() == null && System.nanoTime() - wroteAtNs < GATHER_NS;
+    }
+
     /** The time until there is something to do, if nobody calls. */
     private long idleNs() {
         if (isRetrying) {
@@ -388,8 +396,9 @@ public final class LogWriter implements AutoCloseable {
         if (!full.isEmpty() || policy == SyncPolicy.ALWAYS && !current.isIdle()) {
             return 0;
         }
-        if (!current.isIdle()) {
-            return wroteAtNs + GATHER_NS - System.nanoTime();
+        long gatherNs = wroteAtNs + GATHER_NS - System.nanoTime();
+        if (!current.isIdle() || isGathering()) {
+            return gatherNs;
         }
         return policy == SyncPolicy.EVERYSEC && out.hasUnsynced()
                 ? forcedAtNs + periodNs - System.nanoTime()

@@ -6,7 +6,6 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.type.HashTable;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -146,15 +145,25 @@ final class SlotImage implements Image {
         } finally {
             slot.unlock();
         }
-        Arrays.sort(all, Comparator.comparingInt(Entry::hash)); // takes too long for the lock
+        Entry[] sorted = sortedByHash(all); // takes too long for the lock
         slot = lock();
         try {
             if (rest == null) {
-                rest = all;
+                rest = sorted;
             }
         } finally {
             slot.unlock();
         }
+    }
+
+    /** Sorts numbers instead of the entries. Otherwise most comparisons would miss the processor's cache. */
+    private static Entry[] sortedByHash(Entry[] entries) {
+        long[] hashesAndIndexes = new long[entries.length];
+        Arrays.setAll(hashesAndIndexes, i -> (long) entries[i].hash() << Integer.SIZE | i);
+        Arrays.sort(hashesAndIndexes);
+        Entry[] sorted = new Entry[entries.length];
+        Arrays.setAll(sorted, i -> entries[(int) hashesAndIndexes[i]]);
+        return sorted;
     }
 
     /** Encodes the next keys. Returns whether there are more. */

@@ -142,38 +142,9 @@ final class Assembly {
         NetworkStats network = new NetworkStats();
         Info info = new Info();
         ConfiguredTls tls = new ConfiguredTls();
-        NodeParts parts = new NodeParts(
-                node::get,
-                config,
-                info,
-                network,
-                tls::outgoing,
-                broker,
-                housekeeping,
-                activeExpiry,
-                scripts,
-                () -> stopSequence().stop(),
-                () -> stopSequence().stopNow());
+        NodeParts parts = nodeParts(info, network, tls);
         this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster, tls), parts);
-        CommitMode commitMode = seams.commits().apply(commitMode());
-        CommandTable table = new CommandTable(commands(parts));
-        AccessControl access = new AccessControl(users, table, config);
-        node.set(new Node(
-                table,
-                databases,
-                cluster == null ? Ownership.ALL_SLOTS : cluster.ownership(),
-                commitMode,
-                access,
-                clients,
-                events,
-                observers,
-                pauseGate,
-                stats,
-                new ErrorStats(),
-                clock,
-                scripts,
-                network,
-                storage));
+        node.set(newNode(databases, parts, users, clients, observers));
         this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node.get()), network);
         tls.apply(config, listener);
         this.nodeInfo = new NodeInfo(node::get, config, network, broker, watchdog, listener::port);
@@ -189,14 +160,9 @@ final class Assembly {
         }
         this.liveConfig =
                 new LiveConfig(config, listener, this::listenerSettings, clients, databases, events, observers);
-        this.console = config.get(Config.CONSOLE_PORT) == 0
-                ? null
-                : new Console(
-                        new ConsoleNodes(cluster, gateway, tls, addresses.forLocalClients(), config), users, table);
+        this.console = config.get(Config.CONSOLE_PORT) == 0 ? null : newConsole(tls, users);
         this.health = new Health(databases, listener, housekeeping, watchdog, cluster, raft, this::isClosing);
-        this.monitoring = config.get(Config.METRICS_PORT) == 0
-                ? null
-                : new Monitoring(metrics(), health::stalledLoops, health::obstacle);
+        this.monitoring = config.get(Config.METRICS_PORT) == 0 ? null : newMonitoring();
         this.stopSequence = new StopSequence(
                 config, directory, node.get(), ports(), cluster, raft, departure, housekeeping, heap, watchdog);
         config.whenChanged(() -> MemoryFigures.measure(node.get())); // compares a new limit with the present use
@@ -215,7 +181,7 @@ final class Assembly {
                 ? null
                 : new ClusterJoin(cluster, raft, address, directory, replayer, history, seams.tables(), startNs);
         PeriodicTasks tasks =
-                new PeriodicTasks(node::get, config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, raft);
+                new PeriodicTasks(node.get(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, raft);
         return new StartSequence(
                 config, addresses, node.get(), liveConfig, ports(), join, news -> logLibrary(news, 0), tasks, health);
     }
@@ -240,6 +206,52 @@ final class Assembly {
     /** See {@link RondoServer#ownJvm}. */
     void ownJvm() {
         heap.steerHeap(newLull());
+    }
+
+    private NodeParts nodeParts(Info info, NetworkStats network, ConfiguredTls tls) {
+        return new NodeParts(
+                node::get,
+                config,
+                info,
+                network,
+                tls::outgoing,
+                broker,
+                housekeeping,
+                activeExpiry,
+                scripts,
+                () -> stopSequence.stop(),
+                () -> stopSequence.stopNow());
+    }
+
+    private Node newNode(Databases databases, NodeParts parts, Users users, Clients clients, Observers observers) {
+        CommitMode commitMode = seams.commits().apply(commitMode());
+        CommandTable table = new CommandTable(commands(parts));
+        AccessControl access = new AccessControl(users, table, config);
+        return new Node(
+                table,
+                databases,
+                cluster == null ? Ownership.ALL_SLOTS : cluster.ownership(),
+                commitMode,
+                access,
+                clients,
+                events,
+                observers,
+                pauseGate,
+                stats,
+                new ErrorStats(),
+                clock,
+                scripts,
+                parts.network(),
+                storage);
+    }
+
+    private Console newConsole(ConfiguredTls tls, Users users) {
+        ConsoleNodes nodes = new ConsoleNodes(cluster, gateway, tls, addresses.forLocalClients(), config);
+        return new Console(nodes, users, node.get().commands());
+    }
+
+    private Monitoring newMonitoring() {
+        return new Monitoring(metrics(), health::stalledLoops, health::obstacle);
     }
 
     private Lull newLull() {

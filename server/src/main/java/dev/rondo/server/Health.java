@@ -43,8 +43,8 @@ final class Health {
         this.isClosing = isClosing;
     }
 
-    /** Must be called once, at the end of the start. From then on, the threads of the node are watched. */
-    void started() {
+    /** Starts the watchdog, and reports the node as serving. Must be called once, at the end of the start. */
+    void startWatching() {
         watchThreads();
         isServing = true;
     }

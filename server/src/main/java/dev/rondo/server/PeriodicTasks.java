@@ -18,7 +18,6 @@ import dev.rondo.server.process.Housekeeping;
 import dev.rondo.server.settings.LiveConfig;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The work that a node repeats at regular times. All of it runs on the thread of {@link Housekeeping}. */
@@ -28,7 +27,7 @@ final class PeriodicTasks {
     /** Maximum duration of one round of background eviction. */
     private static final long EVICTION_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private final Supplier<Node> node;
+    private final Node node;
     private final Config config;
     private final Housekeeping housekeeping;
     private final HeapMeter heap;
@@ -42,7 +41,7 @@ final class PeriodicTasks {
     private final Storage storage;
 
     PeriodicTasks(
-            Supplier<Node> node,
+            Node node,
             Config config,
             Housekeeping housekeeping,
             HeapMeter heap,
@@ -58,38 +57,32 @@ final class PeriodicTasks {
         this.liveConfig = liveConfig;
         this.activeExpiry = activeExpiry;
         this.raft = raft;
-        this.clock = node.get().clock();
-        this.pauseGate = node.get().pauseGate();
-        this.scripts = node.get().scripts();
-        this.storage = node.get().storage();
+        this.clock = node.clock();
+        this.pauseGate = node.pauseGate();
+        this.scripts = node.scripts();
+        this.storage = node.storage();
     }
 
     /** Must be called once, when the node serves. The tasks end when the housekeeping is closed. */
     void start() {
         heap.start();
-        startTasks();
-    }
-
-    /** Starts the periodic tasks. */
-    private void startTasks() {
-        Node parts = node.get();
-        Evictor evictor = new Evictor(parts);
-        ClientEvictor clientEvictor = new ClientEvictor(parts, config);
+        Evictor evictor = new Evictor(node);
+        ClientEvictor clientEvictor = new ClientEvictor(node, config);
         housekeeping.every(TICK_MS, () -> {
             pauseGate.tick(clock.nowMs());
-            MemoryFigures.measure(parts);
+            MemoryFigures.measure(node);
             heap.tick();
             clientEvictor.run();
             evictor.makeRoom(EVICTION_NS);
             scripts.tick();
             storage.tick();
-            parts.databases().tracking().shrink(parts.databases());
+            node.databases().tracking().shrink(node.databases());
             nodeInfo.sample();
         });
         if (raft != null) {
             housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes
         }
-        scheduleExpiry(new Expirer(parts.databases(), clock::nowMs, new ExpiredKeys(parts)));
+        scheduleExpiry(new Expirer(node.databases(), clock::nowMs, new ExpiredKeys(node)));
         housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
     }
 

@@ -101,7 +101,7 @@ final class StartSequence {
             throw new StartException("interrupted while joining the cluster", e);
         }
         tasks.start();
-        health.started();
+        health.startWatching();
         log.info(
                 "Ready to serve on port {} ({}, {})",
                 listener.port(),

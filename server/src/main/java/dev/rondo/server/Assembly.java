@@ -116,7 +116,10 @@ final class Assembly {
     private final Health health;
     private final StopSequence stopSequence;
 
-    Assembly(Config config, BindAddresses addresses, DataDirectory directory, Seams seams) throws StartException {
+    /** Adds each part that has threads or open files to {@code rollback}. The caller must run it after a failure. */
+    Assembly(Config config, BindAddresses addresses, DataDirectory directory, Seams seams, Rollback rollback)
+            throws StartException {
+        rollback.add(housekeeping, Housekeeping::close);
         this.config = config;
         this.addresses = addresses;
         this.address = new ClusterAddress(config, addresses);
@@ -133,8 +136,8 @@ final class Assembly {
         this.heap = new HeapMeter(databases.memory());
         this.replayer = new Replayer(databases, () -> node.get().commands(), stats);
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(clustered), this::holdBack);
-        this.cluster = clustered ? clusterService(databases) : null;
-        this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft);
+        this.cluster = clustered ? rollback.add(clusterService(databases), ClusterService::close) : null;
+        this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
         this.departure = cluster == null || raft != null ? null : new Departure(cluster, databases.get(0));
         Users users = new Users();
         Clients clients = new Clients(clock, users);
@@ -146,6 +149,7 @@ final class Assembly {
         this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster, tls), parts);
         node.set(newNode(databases, parts, users, clients, observers));
         this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node.get()), network);
+        rollback.add(listener, Listener::close);
         tls.apply(config, listener);
         this.nodeInfo = new NodeInfo(node::get, config, network, broker, watchdog, listener::port);
         nodeInfo.addTo(info);
@@ -160,9 +164,9 @@ final class Assembly {
         }
         this.liveConfig =
                 new LiveConfig(config, listener, this::listenerSettings, clients, databases, events, observers);
-        this.console = config.get(Config.CONSOLE_PORT) == 0 ? null : newConsole(tls, users);
+        this.console = config.get(Config.CONSOLE_PORT) == 0 ? null : newConsole(tls, users, rollback);
         this.health = new Health(databases, listener, housekeeping, watchdog, cluster, raft, this::isClosing);
-        this.monitoring = config.get(Config.METRICS_PORT) == 0 ? null : newMonitoring();
+        this.monitoring = config.get(Config.METRICS_PORT) == 0 ? null : newMonitoring(rollback);
         this.stopSequence = new StopSequence(
                 config, directory, node.get(), ports(), cluster, raft, departure, housekeeping, heap, watchdog);
         config.whenChanged(() -> MemoryFigures.measure(node.get())); // compares a new limit with the present use
@@ -245,13 +249,13 @@ final class Assembly {
                 storage);
     }
 
-    private Console newConsole(ConfiguredTls tls, Users users) {
+    private Console newConsole(ConfiguredTls tls, Users users, Rollback rollback) {
         ConsoleNodes nodes = new ConsoleNodes(cluster, gateway, tls, addresses.forLocalClients(), config);
-        return new Console(nodes, users, node.get().commands());
+        return rollback.add(new Console(nodes, users, node.get().commands()), Console::close);
     }
 
-    private Monitoring newMonitoring() {
-        return new Monitoring(metrics(), health::stalledLoops, health::obstacle);
+    private Monitoring newMonitoring(Rollback rollback) {
+        return rollback.add(new Monitoring(metrics(), health::stalledLoops, health::obstacle), Monitoring::close);
     }
 
     private Lull newLull() {
@@ -388,7 +392,8 @@ final class Assembly {
         return storage.commits(cluster.replication().replicaMode(rules));
     }
 
-    private RaftCluster raftCluster(ClusterService of, Databases databases, ClusterClock time) throws StartException {
+    private RaftCluster raftCluster(ClusterService of, Databases databases, ClusterClock time, Rollback rollback)
+            throws StartException {
         try {
             RaftCluster made = new RaftCluster(
                     of,
@@ -401,6 +406,7 @@ final class Assembly {
                     this::slotLeft,
                     this::holdBack,
                     this::stopRefused);
+            rollback.add(made, RaftCluster::close);
             of.governBy(made);
             return made;
         } catch (IOException e) {

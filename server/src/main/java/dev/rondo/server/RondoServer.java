@@ -49,7 +49,8 @@ public final class RondoServer implements AutoCloseable {
     }
 
     /**
-     * Creates a node, which serves clients after {@link #open}. The node can be closed at any time.
+     * Creates a node, which serves clients after {@link #open}. The node can be closed at any time. If the creation
+     * fails, nothing stays open.
      *
      * @param startNs {@link System#nanoTime} when the start began
      */
@@ -57,10 +58,12 @@ public final class RondoServer implements AutoCloseable {
         StartChecks.run(config);
         BindAddresses addresses = BindAddresses.of(config);
         DataDirectory directory = DataDirectory.open(Path.of(config.get(Config.DIR)));
+        Rollback rollback = new Rollback();
+        rollback.add(directory, StopSequence::release);
         try {
-            return new RondoServer(new Assembly(config, addresses, directory, seams), startNs);
+            return new RondoServer(new Assembly(config, addresses, directory, seams, rollback), startNs);
         } catch (StartException | RuntimeException | Error e) {
-            StopSequence.release(directory);
+            rollback.run();
             throw e;
         }
     }

@@ -2,16 +2,22 @@ package dev.rondo.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.Connection;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -21,11 +27,16 @@ import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is answered, or has gone, leaves nothing behind in the node. */
 class LeftoversTest {
     private static final int MANY = 300;
+    private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+    /** The threads of JGroups have the name of the cluster between commas. */
+    private static final String NODE_THREADS =
+            "slot-sync|cluster-retry|stream-to.*|pulse|housekeeping|raft|.*,rondo,.*";
 
     /** How many objects, that somebody still refers to, are of a class whose name contains a word. */
     private static int living(String word) {
@@ -99,6 +110,61 @@ class LeftoversTest {
     }
 
     @Test
+    void aRaftNodeWithABadCertificateLeavesNoThreadAndNoOpenFile(@TempDir Path folder) throws Exception {
+        Set<Thread> before = threads();
+        writeRaftLog(folder);
+        String port = Integer.toString(PlainNode.freePort());
+        String refusal = refusal(folder, "commit-mode", "raft", "tls-port", port, "tls-cert-file", "missing.pem");
+        assertTrue(refusal.contains("missing.pem can't be read"), refusal);
+        await().untilAsserted(() -> assertEquals(List.of(), openFiles(folder)));
+        await().untilAsserted(() -> assertEquals(List.of(), stacksOfThreadsBesides(before)));
+    }
+
+    @Test
+    void aRaftNodeWithADamagedFileLeavesNoThreadAndNoOpenFile(@TempDir Path folder) throws Exception {
+        Set<Thread> before = threads();
+        writeRaftLog(folder);
+        Files.writeString(folder.resolve("raft/departures"), "damaged");
+        String refusal = refusal(folder, "commit-mode", "raft");
+        assertTrue(refusal.contains("departures is damaged"), refusal);
+        assertEquals(List.of(), openFiles(folder));
+        await().untilAsserted(() -> assertEquals(List.of(), stacksOfThreadsBesides(before)));
+    }
+
+    /** Runs a Raft node once, so that the next node in the folder opens the log while it is created. */
+    private static void writeRaftLog(Path folder) throws StartException, IOException {
+        assumeTrue(Files.isDirectory(DESCRIPTORS), "only Linux lists the open files");
+        try (RondoServer node = PlainNode.on(folder, PlainNode.clusterOfOne("commit-mode", "raft"));
+                WireClient client = WireClient.to(node.port())) {
+            assertEquals("OK", client.call("SET", "a", "1"));
+            assertFalse(openFiles(folder.resolve("raft/log")).isEmpty(), "the check must see an open log");
+        }
+    }
+
+    /** Why a cluster of one does not start. */
+    private static String refusal(Path folder, String... directives) {
+        String[] all = PlainNode.clusterOfOne(directives);
+        Executable start = () -> PlainNode.on(folder, all).close();
+        return assertThrows(StartException.class, start).getMessage();
+    }
+
+    /** The files below a folder that this process has open. */
+    private static List<Path> openFiles(Path folder) throws IOException {
+        List<Path> open = new ArrayList<>();
+        try (Stream<Path> descriptors = Files.list(DESCRIPTORS)) {
+            for (Path descriptor : descriptors.toList()) {
+                try {
+                    open.add(Files.readSymbolicLink(descriptor));
+                } catch (NoSuchFileException e) {
+                    // Another thread has just closed the file.
+                }
+            }
+        }
+        Path real = folder.toRealPath();
+        return open.stream().filter(file -> file.startsWith(real)).toList();
+    }
+
+    @Test
     void nodesThatAreKilledTogetherLeaveNoThread() throws StartException {
         Set<Thread> before = threads();
         for (int round = 0; round < 3; round++) {
@@ -119,11 +185,10 @@ class LeftoversTest {
                 .toList();
     }
 
-    /** Threads of nodes. Those of JGroups have the name of the cluster between commas. */
+    /** Threads of nodes. */
     private static Set<Thread> threads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread ->
-                        thread.getName().matches("slot-sync|cluster-retry|stream-to.*|pulse|housekeeping|.*,rondo,.*"))
+                .filter(thread -> thread.getName().matches(NODE_THREADS))
                 .collect(Collectors.toSet());
     }
 }

@@ -136,8 +136,17 @@ final class GroupHost implements AutoCloseable {
             LongSupplier nanoTime)
             throws IOException {
         WriteAheadLog store = WriteAheadLog.open(folder.resolve("log"), cluster, number);
-        Identities identities = new Identities(folder.resolve("departures"), store.self(), store.isEmpty());
-        return new GroupHost(cluster, store, identities, options, network, slots, checkpointer, served, nanoTime);
+        try {
+            Identities identities = new Identities(folder.resolve("departures"), store.self(), store.isEmpty());
+            return new GroupHost(cluster, store, identities, options, network, slots, checkpointer, served, nanoTime);
+        } catch (IOException | RuntimeException | Error e) {
+            try {
+                store.close();
+            } catch (IOException closing) {
+                e.addSuppressed(closing);
+            }
+            throw e;
+        }
     }
 
     /**

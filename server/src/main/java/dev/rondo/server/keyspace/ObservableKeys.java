@@ -204,6 +204,7 @@ public abstract sealed class ObservableKeys permits Slot {
 
     /** Evicts tracked keys while the node tracks too many. */
     void evictTracked() {
+        assert isLockedByMe();
         if (tracked != null) {
             tracked.evict(MAX_EVICTED);
             tracked = tracked.isEmpty() ? null : tracked;

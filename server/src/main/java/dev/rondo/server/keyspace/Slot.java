@@ -387,22 +387,26 @@ public final class Slot extends ObservableKeys {
         return entries.find(key, hash);
     }
 
-    /** The table of the entries, only for reading. It is another one after a {@link #swap}. */
+    /**
+     * The table of the entries, only for reading. It is another one after a {@link #swap}. Requires no lock. Without
+     * the lock, the table may be outdated, and the caller may only prefetch from it.
+     */
     HashTable<Entry> table() {
         return entries;
     }
 
+    /** The search for expired entries. Requires no lock, but most methods of {@link ExpirySearch} do. */
     ExpirySearch expiry() {
         return expiry;
     }
 
     /**
-     * Reads the first, some middle and the last field of this object, its lock and its table, for {@link Prefetcher}.
-     * The JVM decides whether {@code notes} or {@code whole} comes last. Requires no lock.
+     * Reads fields across this object, its lock and its table, so that they are in the cache. Requires no lock; see
+     * {@link Prefetcher}.
      */
     int load() {
         int fields = loadFirstField() + (int) sequence + (role == null ? 1 : 0);
-        int last = (notes == null ? 1 : 0) + (whole ? 1 : 0);
+        int last = (notes == null ? 1 : 0) + (whole ? 1 : 0); // the JVM decides which of them comes last
         return fields + last + (lock.isLocked() ? 1 : 0) + entries.size();
     }
 
@@ -558,6 +562,7 @@ public final class Slot extends ObservableKeys {
 
     /** Removes the entry, if present, without a tombstone. */
     @Nullable Entry takeOut(byte[] key) {
+        assert isLockedByMe();
         Entry removed = entries.remove(key, HashTable.hash(key));
         if (removed != null) {
             keepInImages(removed);
@@ -689,6 +694,7 @@ public final class Slot extends ObservableKeys {
 
     /** Remembers that the entries written before {@code version} were removed. */
     void noteFlush(long version) {
+        assert isLockedByMe();
         flushedAt = Math.max(flushedAt, version);
     }
 

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * node meanwhile.
  */
 final class StartSequence {
-    /** Operators know the start and the stop of a node under this logger's name. */
+    /** Logs as RondoServer, because operators filter by that name. */
     private static final Logger log = LoggerFactory.getLogger(RondoServer.class);
 
     private final Config config;

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * stopped only once.
  */
 final class StopSequence {
-    /** Operators know the start and the stop of a node under this logger's name. */
+    /** Logs as RondoServer, because operators filter by that name. */
     private static final Logger log = LoggerFactory.getLogger(RondoServer.class);
 
     private static final long DRAIN_TIMEOUT_MS = 5_000;
@@ -131,7 +131,7 @@ final class StopSequence {
         return exitCode;
     }
 
-    /** Like {@link #close}. The exit code reports a failure, unless a stop has made the start fail. */
+    /** Like {@link #close}. Sets exit code 1, unless the node was already stopping. */
     void closeAfterFailedStart() {
         exitCode = closing.get() ? exitCode : 1;
         close();

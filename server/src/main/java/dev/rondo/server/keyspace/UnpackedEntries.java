@@ -10,7 +10,7 @@ final class UnpackedEntries {
     private Entry[] entries = new Entry[1];
     private int count;
 
-    /** Adds an entry whose collection was added or changed, unless it was also the last one. */
+    /** Adds an entry whose collection was added or changed. Skips the entry if the previous call added it. */
     void add(Entry entry) {
         if (count > 0 && entries[count - 1] == entry) {
             return;

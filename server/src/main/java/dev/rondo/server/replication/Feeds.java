@@ -1,25 +1,34 @@
 package dev.rondo.server.replication;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The peers that receive the effects of each slot. The slot's lock guards its feeds. If a feed ends while its stream
  * stays open, the peer is notified, and its copy is invalid from that point on.
+ *
+ * <p>The planner works from reports that may be old. It may drop one replica because a report names another one whose
+ * feed has ended since. So a peer is a <em>required replica</em> from the moment when it has a complete copy, and the
+ * end of its feed does not change this. It stays required until the slot table drops it or it leaves the view.
  */
 final class Feeds {
     /** One peer's subscription to one slot. */
@@ -80,6 +89,7 @@ final class Feeds {
     }
 
     private static final Feed[] NONE = {};
+    private static final Identity[] NOBODY = {};
 
     private final SlotStates states;
     private final AtomicReferenceArray<Feed[]> bySlot =
@@ -88,17 +98,33 @@ final class Feeds {
     /** See {@link #onlyStream}. Unlike the feeds of all slots, this fits into the processor's cache. */
     private final @Nullable PeerStream[] onlyStreams = new PeerStream[KeySlot.SLOTS];
 
+    private final Identity[][] required =
+            Collections.nCopies(KeySlot.SLOTS, NOBODY).toArray(Identity[][]::new);
+
+    /** Whether a required replica of the slot does not follow it. Every write in mode {@code replica} reads this. */
+    private final boolean[] lacksRequired = new boolean[KeySlot.SLOTS];
+
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
+    private final Supplier<SlotTable> table;
+    private final Function<NodeId, @Nullable Identity> lives;
     private final Runnable completed;
 
     /**
      * Starts without feeds.
      *
+     * @param table supplies the newest slot table
+     * @param lives returns the current incarnation of a peer; null if the peer is not in the view
      * @param completed called, under the slot's lock, when a feed starts to a peer that has a complete copy already.
      *     For copies that become complete later, see {@link PeerStream#hasReachedAwaited}.
      */
-    Feeds(SlotStates states, Runnable completed) {
+    Feeds(
+            SlotStates states,
+            Supplier<SlotTable> table,
+            Function<NodeId, @Nullable Identity> lives,
+            Runnable completed) {
+        this.table = table;
+        this.lives = lives;
         this.completed = completed;
         this.states = states;
     }
@@ -111,6 +137,7 @@ final class Feeds {
     /** Changes the {@link #writeGeneration}, because another primary has won the (locked) slot. */
     void endWriteGeneration(int slot) {
         states.of(slot).writeGeneration++;
+        requireNobody(slot);
     }
 
     /** The number of peers that have a complete copy of the (locked) slot and receive its effects. */
@@ -131,10 +158,13 @@ final class Feeds {
         return count;
     }
 
-    /** Adds the (locked) slot to the set of each peer that has confirmed a complete copy. */
+    /**
+     * Adds the (locked) slot to the set of each owner that has confirmed a complete copy. The planner must not rely on
+     * other peers, because they do not stay required.
+     */
     void addTo(Map<NodeId, BitSet> complete, int slot) {
         for (Feed feed : of(slot)) {
-            if (feed.isComplete()) {
+            if (feed.isComplete() && table.get().isOwner(feed.stream.peer(), slot)) {
                 complete.computeIfAbsent(feed.stream.peer(), peer -> new BitSet(KeySlot.SLOTS))
                         .set(slot);
             }
@@ -154,6 +184,64 @@ final class Feeds {
     private void set(int slot, Feed[] feeds) {
         onlyStreams[slot] = feeds.length == 1 && !feeds[0].copying ? feeds[0].stream : null;
         bySlot.set(slot, feeds);
+        lacksRequired[slot] = !includesRequired(slot, feeds);
+    }
+
+    /** The feeds that can confirm a new write to the (locked) slot; none while a required replica does not follow. */
+    Feed[] confirming(int slot) {
+        return lacksRequired[slot] ? NONE : of(slot);
+    }
+
+    /** Whether each required replica of the (locked) slot has a complete copy over one of these feeds. */
+    boolean includesRequired(int slot, Feed[] feeds) {
+        for (Identity replica : required[slot]) {
+            if (!follows(replica, feeds)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean follows(Identity replica, Feed[] feeds) {
+        for (Feed feed : feeds) {
+            if (!feed.copying && feed.stream.peer().equals(replica.id())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void require(int slot, NodeId peer) {
+        Identity life = lives.apply(peer);
+        if (life != null) {
+            List<Identity> replicas = new ArrayList<>(Arrays.asList(required[slot]));
+            replicas.removeIf(replica -> replica.id().equals(peer));
+            replicas.add(life);
+            setRequired(slot, replicas.toArray(NOBODY));
+        }
+    }
+
+    /** Forgets the required replicas of the (locked) slot that have no feed, and are gone or no longer owners. */
+    void forgetFormerReplicas(int slot) {
+        if (lacksRequired[slot]) {
+            List<Identity> replicas = new ArrayList<>(Arrays.asList(required[slot]));
+            replicas.removeIf(replica -> !follows(replica, of(slot)) && !isLiveOwner(replica, slot));
+            setRequired(slot, replicas.toArray(NOBODY));
+        }
+    }
+
+    private boolean isLiveOwner(Identity replica, int slot) {
+        return replica.equals(lives.apply(replica.id())) && table.get().isOwner(replica.id(), slot);
+    }
+
+    /** Forgets all required replicas, because another node serves the (locked) slot. */
+    void requireNobody(int slot) {
+        setRequired(slot, NOBODY);
+    }
+
+    private void setRequired(int slot, Identity[] replicas) {
+        required[slot] = replicas;
+        lacksRequired[slot] = !includesRequired(slot, of(slot));
     }
 
     @Nullable Feed find(int slot, PeerStream stream) {
@@ -190,6 +278,7 @@ final class Feeds {
         grown[old.length] = feed;
         set(slot, grown);
         if (!feed.copying) {
+            require(slot, stream.peer());
             stream.await(feed.startedAt);
             if (feed.isComplete()) {
                 completed.run();
@@ -263,6 +352,7 @@ final class Feeds {
                 end(slot, feed);
             }
         }
+        forgetFormerReplicas(slot);
     }
 
     private static boolean isAmong(List<Member> owners, NodeId peer) {

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <ul>
  *   <li>In mode {@code replica}, a write is committed when all replicas that follow its slot, and at least one, have
- *       applied it.
+ *       applied it. If a required replica (see {@link Feeds}) has lost its copy, the write waits for the new copy.
  *   <li>In mode {@code async}, a write is committed as soon as its effects are queued for the replicas.
  * </ul>
  *
@@ -106,7 +106,7 @@ final class ReplicaMode implements CommitMode {
                 return;
             }
             Slot slot = effects.slot();
-            Feeds.Feed[] followedBy = feeds.of(slot.index());
+            Feeds.Feed[] followedBy = feeds.confirming(slot.index());
             async.commit(effects, nowMs);
             add(slot, followedBy, feeds.writeGeneration(slot.index()));
         }
@@ -299,11 +299,14 @@ final class ReplicaMode implements CommitMode {
                 if (!slot.isPrimary()) {
                     return State.CONFIRMED; // handed over: the new primary has received all writes to the slot
                 }
-                if (feeds.followers(slot.index()) > 0) {
-                    followers[i] = Arrays.stream(feeds.of(slot.index()))
-                            .filter(feed -> !feed.copying && !feed.isOver())
-                            .toArray(Feeds.Feed[]::new);
-                    for (Feeds.Feed feed : followers[i]) {
+                feeds.forgetFormerReplicas(slot.index());
+                Feeds.Feed[] present = Arrays.stream(feeds.of(slot.index()))
+                        .filter(feed -> !feed.copying && !feed.isOver())
+                        .toArray(Feeds.Feed[]::new);
+                boolean awaitsCopies = rules.withoutReplicas() != CommitRules.WithoutReplicas.CONTINUE;
+                if (present.length > 0 && (!awaitsCopies || feeds.includesRequired(slot.index(), present))) {
+                    followers[i] = present;
+                    for (Feeds.Feed feed : present) {
                         int index = indexOf(feed.stream); // called first, because it may replace the arrays
                         feeds.confirm(slot, feed);
                         ends[index] = feed.stream.end();
@@ -311,7 +314,7 @@ final class ReplicaMode implements CommitMode {
                     }
                     return State.WAITING;
                 }
-                if (rules.withoutReplicas() == CommitRules.WithoutReplicas.CONTINUE) {
+                if (!awaitsCopies) {
                     return State.UNREPLICATED;
                 }
                 copyAwaited.accept(slot);

@@ -123,7 +123,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         this.keyspace = keyspace;
         this.listener = listener;
         this.states = new SlotStates(keyspace);
-        this.feeds = new Feeds(states, listener::holdingsChanged);
+        this.feeds = new Feeds(states, table, this::life, listener::holdingsChanged);
         this.journal = Journal.both(new Replicator(feeds, keysOf), settings.journal());
         this.commitPath = (effects, nowMs) -> {
             effects.slot().nextSequence();
@@ -340,7 +340,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     }
 
     /**
-     * Adds the slot to the set of each peer that has confirmed a complete copy. The slot must be locked and served
+     * Adds the slot to the set of each owner that has confirmed a complete copy. The slot must be locked and served
      * here.
      */
     public void addFollowers(Map<NodeId, BitSet> complete, Slot slot) {

@@ -78,6 +78,7 @@ final class Takeovers {
      * meanwhile.
      */
     void handedOver(SlotState state, NodeId newOwner) {
+        feeds.requireNobody(state.slot().index());
         if (state.isFrom(newOwner)) {
             state.followNext(newOwner, streams.life(newOwner));
         } else {

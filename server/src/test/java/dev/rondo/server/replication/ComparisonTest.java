@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
@@ -78,7 +79,7 @@ class ComparisonTest {
     void everythingDiffersAfterAFaultThatHasChangedNobodyKnowsWhat() {
         Comparison comparison = comparison();
         assertFalse(comparison.step(4096));
-        new Feeds(new SlotStates(new Keyspace(0)), () -> {}).endAll(slot);
+        new Feeds(new SlotStates(new Keyspace(0)), () -> SlotTable.NONE, peer -> null, () -> {}).endAll(slot);
         finish(comparison);
         assertEquals(Digest.buckets(KEYS, 8), comparison.differences().cardinality());
     }

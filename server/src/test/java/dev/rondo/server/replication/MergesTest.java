@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.SlotTable;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -96,8 +97,8 @@ class MergesTest {
     private boolean opening = true;
     private final Streams streams = new Streams(settings.streams(), winner, 1, () -> 0, stream -> open(), stream -> {});
     private final SlotStates states = new SlotStates(keyspace);
-    private final Copies copies =
-            new Copies(settings, new Feeds(states, () -> {}), states, (slot, stream) -> {}, stream -> false);
+    private final Feeds feeds = new Feeds(states, () -> SlotTable.NONE, peer -> null, () -> {});
+    private final Copies copies = new Copies(settings, feeds, states, (slot, stream) -> {}, stream -> false);
     private final Merges merges = new Merges(settings, streams, copies);
     /** What was told of each merge when it was over. */
     private final List<Boolean> outcomes = new ArrayList<>();

@@ -2,6 +2,7 @@ package dev.rondo.server.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** WAIT in a transaction is answered with slots locked: if it waited for others, two transactions could deadlock. */
 class ProgressTest {
     private final Keyspace keyspace = Locked.keyspace();
-    private final Feeds feeds = new Feeds(new SlotStates(keyspace), () -> {});
+    private final Feeds feeds = new Feeds(new SlotStates(keyspace), () -> SlotTable.NONE, peer -> null, () -> {});
 
     /** What is answered while another thread has the slot locked. */
     private static int whileLocked(Slot slot, Supplier<Integer> question) throws Exception {

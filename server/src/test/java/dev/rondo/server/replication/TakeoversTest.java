@@ -89,7 +89,7 @@ class TakeoversTest {
             states,
             bus,
             streams,
-            new Feeds(states, () -> {}),
+            new Feeds(states, () -> SlotTable.NONE, peer -> null, () -> {}),
             new NoEvents(),
             () -> SlotTable.NONE);
 

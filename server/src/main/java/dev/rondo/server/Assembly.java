@@ -336,7 +336,9 @@ final class Assembly {
             of.replication().publish(ClusterMessages.library(news));
             logLibrary(news, news.version());
         });
-        of.replication().limitCopies(new SpareTimeRate(() -> config.get(Config.COPY_RATE), of::urgentForNs, newLull()));
+        of.replication()
+                .limitCopies(new SpareTimeRate(
+                        () -> config.get(Config.COPY_RATE), of::movingForNs, of::urgentForNs, newLull()));
         new ClusterInfo(
                         of,
                         node.get().databases().get(0),

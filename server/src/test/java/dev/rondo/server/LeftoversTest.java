@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -133,7 +132,6 @@ class LeftoversTest {
 
     /** Runs a Raft node once, so that the next node in the folder opens the log while it is created. */
     private static void writeRaftLog(Path folder) throws StartException, IOException {
-        assumeTrue(Files.isDirectory(DESCRIPTORS), "only Linux lists the open files");
         try (RondoServer node = PlainNode.on(folder, PlainNode.clusterOfOne("commit-mode", "raft"));
                 WireClient client = WireClient.to(node.port())) {
             assertEquals("OK", client.call("SET", "a", "1"));

@@ -81,7 +81,8 @@ public final class ClusterService implements AutoCloseable {
     private final ClientRouting clientRouting;
     private final ClusterOwnership ownership;
     private final CopiesElsewhere copiesElsewhere;
-    private final Urgency urgency = new Urgency(System::nanoTime);
+    private final MoveTimer allMoves = MoveTimer.ofAllMoves(System::nanoTime);
+    private final MoveTimer urgentMoves = MoveTimer.ofUrgentMoves(System::nanoTime);
     private final AwayMembers awayMembers;
     private final ServingLease lease = new ServingLease();
     private final CompletableFuture<LeaseRenewal> leaseRenewal = new CompletableFuture<>();
@@ -296,7 +297,12 @@ public final class ClusterService implements AutoCloseable {
      * are.
      */
     public long urgentForNs() {
-        return Math.max(urgency.lastsNs(), replication.refillLastsNs());
+        return Math.max(urgentMoves.lastsNs(), replication.refillLastsNs());
+    }
+
+    /** How long slots have been moving for any reason, in nanoseconds; negative if none are. */
+    public long movingForNs() {
+        return allMoves.lastsNs();
     }
 
     /** The members in this node's view, itself included, sorted by id. */
@@ -461,7 +467,8 @@ public final class ClusterService implements AutoCloseable {
             }
             table = next;
             clientRouting.tableChanged(previous, next);
-            urgency.tableChanged(next);
+            allMoves.tableChanged(next);
+            urgentMoves.tableChanged(next);
             if (awayMembers.tableChanged(previous, next, System.currentTimeMillis())) {
                 replication.announceAway(); // before any node serves the slots of that member
             }

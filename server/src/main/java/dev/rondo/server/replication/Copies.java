@@ -47,6 +47,7 @@ final class Copies {
     private final Feeds feeds;
     private final SlotStates states;
     private final BiConsumer<Slot, PeerStream> followed;
+    private final Predicate<Slot> lacksReplicas;
     private final Predicate<PeerStream> mustCatchUp;
     private final PieceSender pieces;
     private final RecordWriter record = new RecordWriter();
@@ -80,7 +81,9 @@ final class Copies {
             Feeds feeds,
             SlotStates states,
             BiConsumer<Slot, PeerStream> followed,
+            Predicate<Slot> lacksReplicas,
             Predicate<PeerStream> mustCatchUp) {
+        this.lacksReplicas = lacksReplicas;
         this.mustCatchUp = mustCatchUp;
         this.settings = settings;
         this.feeds = feeds;
@@ -119,18 +122,22 @@ final class Copies {
         return stream.heldBytes() > Math.min(HURRY_BYTES, stream.limitBytes() / HURRY_SHARE);
     }
 
-    /**
-     * Queues a request. It replaces an older request from the same peer for the same slot.
-     *
-     * @param isRefill whether the slot lacks replicas
-     */
-    void add(Slot slot, PeerStream stream, SyncRequest request, boolean isRefill) {
+    /** Queues a request. It replaces an older request from the same peer for the same slot. */
+    void add(Slot slot, PeerStream stream, SyncRequest request) {
         CopyQueue queue = byPeer.computeIfAbsent(stream, s -> new CopyQueue());
         Copy old = queue.remove(slot);
         if (old != null) {
             old.drop();
         }
-        queue.add(new Copy(slot, stream, request, isRefill, settings.nanoTime().getAsLong()), awaited.contains(slot));
+        Copy copy = new Copy(slot, stream, request, settings.nanoTime().getAsLong());
+        copy.isRefill = lacksReplicas.test(slot);
+        queue.add(copy, awaited.contains(slot));
+        count();
+    }
+
+    /** Decides anew which copies are refills. A request can arrive before the table that makes it one. */
+    void findRefills() {
+        byPeer.values().forEach(queue -> queue.findRefills(lacksReplicas));
         count();
     }
 
@@ -192,8 +199,11 @@ final class Copies {
                     && stream.backlog() < settings.backlogBytes()
                     && !mustCatchUp.test(stream)) {
                 long before = bytesCopied.sum();
+                long beginNs = settings.nanoTime().getAsLong();
                 progress |= step(peer.getValue());
-                owedBytes += isOverRate ? 0 : bytesCopied.sum() - before;
+                long bytes = bytesCopied.sum() - before;
+                bytesPerSecond.copied(bytes, settings.nanoTime().getAsLong() - beginNs);
+                owedBytes += isOverRate ? 0 : bytes;
                 stream.wakeIfMessageIsFull();
             }
         }

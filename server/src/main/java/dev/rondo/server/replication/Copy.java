@@ -14,8 +14,8 @@ final class Copy {
     final Slot slot;
     final PeerStream stream;
     final SyncRequest request;
-    /** Whether the slot lacked replicas when the copy was requested. Other copies only balance the load. */
-    final boolean isRefill;
+    /** Whether the slot lacks replicas. Other copies only balance the load. While it is queued, its queue sets this. */
+    boolean isRefill;
 
     private final long askedAtNs;
     long cursor;
@@ -30,11 +30,10 @@ final class Copy {
 
     Feeds.@Nullable Feed feed; // null until the copy has begun
 
-    Copy(Slot slot, PeerStream stream, SyncRequest request, boolean isRefill, long askedAtNs) {
+    Copy(Slot slot, PeerStream stream, SyncRequest request, long askedAtNs) {
         this.slot = slot;
         this.stream = stream;
         this.request = request;
-        this.isRefill = isRefill;
         this.askedAtNs = askedAtNs;
     }
 

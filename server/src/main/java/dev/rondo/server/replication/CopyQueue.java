@@ -3,6 +3,8 @@ package dev.rondo.server.replication;
 import dev.rondo.server.keyspace.Slot;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,15 @@ final class CopyQueue {
         return refills > 0;
     }
 
+    /** Marks the copies of the slots that lack replicas as refills, and no others. */
+    void findRefills(Predicate<Slot> lacksReplicas) {
+        refills = 0;
+        forEach(copy -> {
+            copy.isRefill = lacksReplicas.test(copy.slot);
+            refills += copy.isRefill ? 1 : 0;
+        });
+    }
+
     /**
      * Removes and returns the next copy that {@linkplain Copy#isDue is due}; null if there is none. Thousands of
      * requests can wait for a slot table. So a long search that finds nothing starts a pause of some milliseconds.
@@ -77,9 +88,13 @@ final class CopyQueue {
 
     /** Gives up all copies. */
     void dropAll() {
-        awaited.copies.values().forEach(Copy::drop);
-        active.copies.values().forEach(Copy::drop);
-        waiting.copies.values().forEach(Copy::drop);
+        forEach(Copy::drop);
+    }
+
+    private void forEach(Consumer<Copy> action) {
+        awaited.copies.values().forEach(action);
+        active.copies.values().forEach(action);
+        waiting.copies.values().forEach(action);
     }
 
     /** Copies in the order of their arrival. */

@@ -84,7 +84,7 @@ final class SlotSync implements AutoCloseable {
         this.table = table;
         this.states = states;
         this.handovers = new Handovers(settings, feeds, streams, states, takeovers, listener, self, table);
-        this.copies = new Copies(settings, feeds, states, this::followed, handovers::isWaitedFor);
+        this.copies = new Copies(settings, feeds, states, this::followed, this::lacksReplicas, handovers::isWaitedFor);
         this.merges = new Merges(settings, streams, copies);
         this.reopenedAtNs = settings.nanoTime().getAsLong();
     }
@@ -114,15 +114,20 @@ final class SlotSync implements AutoCloseable {
             if (stream != null) {
                 log.debug("{} asks for {} slots", from.hex(), requests.size());
                 for (SyncRequest request : requests) {
-                    copies.add(keyspace.slot(request.slot()), stream, request, lacksReplicas(request.slot()));
+                    copies.add(keyspace.slot(request.slot()), stream, request);
                 }
             }
         });
     }
 
-    /** Whether fewer peers have a complete copy than the table wants. The table alone does not show this. */
-    private boolean lacksReplicas(int slot) {
-        return 1 + feeds.complete(slot) < table.get().target(slot).size();
+    /**
+     * Whether this node serves the slot, and fewer peers have a complete copy than the table wants. The table alone
+     * does not show this. After a handover, replicas still ask the old primary, which no longer knows their number.
+     */
+    private boolean lacksReplicas(Slot slot) {
+        return slot.isPrimary()
+                && 1 + feeds.complete(slot.index())
+                        < table.get().target(slot.index()).size();
     }
 
     /** Copies the (locked) slot before the others, because writes to it wait for a copy. */
@@ -154,9 +159,13 @@ final class SlotSync implements AutoCloseable {
         submit(() -> merges.answered(number, taken));
     }
 
-    /** Hands over the slots that the table gives to another node, if that node already follows them. */
+    /**
+     * Called when the table has been applied. Hands over the slots that it gives to another node, if that node already
+     * follows them.
+     */
     void tableChanged() {
         submit(() -> {
+            copies.findRefills();
             SlotTable now = table.get();
             for (int i = 0; i < SlotTable.SLOTS; i++) {
                 Member newOwner = newOwner(now, i);

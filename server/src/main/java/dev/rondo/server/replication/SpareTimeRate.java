@@ -17,56 +17,86 @@ import java.util.function.LongSupplier;
 public final class SpareTimeRate implements CopyRate {
     /** The purpose of the copies. It sets how late the thread may wake up, and the minimum rate. */
     enum Purpose {
-        /** Slots move only to balance the load. This is not urgent. */
-        BALANCE(300_000, 4e6),
-        /** Slots lack copies, or a node waits to leave. The longer this lasts, the higher the minimum rate. */
-        SAFETY(500_000, 8e6);
+        /**
+         * Slots move only to balance the load. The start is slow, because all nodes then run code that their JVMs have
+         * not compiled yet.
+         */
+        BALANCE(300_000, 250e3, 5_000_000_000L, 4e6),
+        /** Slots lack copies, or a node waits to leave. */
+        SAFETY(500_000, 8e6, 10_000_000_000L, MOST);
 
         final long lateNs;
-        final double minBytesPerSecond;
+        final double firstMinimum; // bytes per second
+        final long doubledEachNs;
+        final double lastMinimum; // bytes per second
 
-        Purpose(long lateNs, double minBytesPerSecond) {
+        Purpose(long lateNs, double firstMinimum, long doubledEachNs, double lastMinimum) {
             this.lateNs = lateNs;
-            this.minBytesPerSecond = minBytesPerSecond;
+            this.firstMinimum = firstMinimum;
+            this.doubledEachNs = doubledEachNs;
+            this.lastMinimum = lastMinimum;
+        }
+
+        double minimumAfter(long ns) {
+            return Math.min(lastMinimum, firstMinimum * Math.pow(2, Math.max(0, ns) / (double) doubledEachNs));
         }
     }
 
-    static final double FIRST = 4e6;
     static final double MOST = 4e9;
 
-    /** While copies are urgent, the minimum rate doubles each time this period passes. */
-    static final long DOUBLED_EACH_NS = 10_000_000_000L;
+    /**
+     * The minimum rates are meant for small keys, which take about this time. Large values take a tenth of it. Their
+     * minimum rate is higher by the same factor, so that it costs the thread the same time.
+     */
+    static final double USUAL_NS_PER_BYTE = 4;
+
+    /** A chunk counts with this time at most. If it takes longer, the thread has probably waited for the processor. */
+    private static final long MAX_CHUNK_NS = 1_000_000;
 
     private static final long ADJUSTED_EACH_NS = 50_000_000;
     private static final double UP = 1.05;
     private static final double DOWN = 0.7;
-    /** The weight of the last sleep in the moving average. */
+    /** The weight of the last sleep or chunk in a moving average. */
     private static final double WEIGHT = 1 / 8.0;
 
     private final LongSupplier configured;
+    private final LongSupplier movingForNs;
     private final LongSupplier urgentForNs;
     private final BooleanSupplier hasNoClients;
-    private double bytesPerSecond = FIRST;
+    private double bytesPerSecond;
     private double meanLateNs;
+    private double meanChunkBytes = 1;
+    private double meanChunkNs = USUAL_NS_PER_BYTE;
     private long sleptNs;
 
     /**
-     * Starts with a low rate.
+     * Starts with the minimum rate.
      *
      * @param configured the operator's fixed rate in bytes per second; 0 if the node decides
+     * @param movingForNs how long slots have been moving in the cluster; negative if none are
      * @param urgentForNs how long the copies have been urgent; negative if they are not
      * @param hasNoClients whether clients leave the node alone at present
      */
-    public SpareTimeRate(LongSupplier configured, LongSupplier urgentForNs, BooleanSupplier hasNoClients) {
-        this.hasNoClients = hasNoClients;
+    public SpareTimeRate(
+            LongSupplier configured, LongSupplier movingForNs, LongSupplier urgentForNs, BooleanSupplier hasNoClients) {
         this.configured = configured;
+        this.movingForNs = movingForNs;
         this.urgentForNs = urgentForNs;
+        this.hasNoClients = hasNoClients;
     }
 
     @Override
     public long getAsLong() {
         long wanted = configured.getAsLong();
-        return wanted > 0 || hasNoClients.getAsBoolean() ? wanted : (long) bytesPerSecond;
+        return wanted > 0 || hasNoClients.getAsBoolean() ? wanted : (long) atLeastMinimum(bytesPerSecond);
+    }
+
+    @Override
+    public void copied(long bytes, long tookNs) {
+        if (bytes > 0) {
+            meanChunkBytes += (bytes - meanChunkBytes) * WEIGHT;
+            meanChunkNs += (Math.min(tookNs, MAX_CHUNK_NS) - meanChunkNs) * WEIGHT;
+        }
     }
 
     @Override
@@ -83,11 +113,17 @@ public final class SpareTimeRate implements CopyRate {
         sleptNs += tookNs;
         if (sleptNs >= ADJUSTED_EACH_NS) {
             sleptNs = 0;
-            long urgentNs = urgentForNs.getAsLong();
-            Purpose purpose = urgentNs < 0 ? Purpose.BALANCE : Purpose.SAFETY;
-            double least = purpose.minBytesPerSecond * Math.pow(2, Math.max(0, urgentNs) / (double) DOUBLED_EACH_NS);
-            double changed = bytesPerSecond * (meanLateNs > purpose.lateNs ? DOWN : UP);
-            bytesPerSecond = Math.min(MOST, Math.max(least, changed));
+            Purpose purpose = urgentForNs.getAsLong() < 0 ? Purpose.BALANCE : Purpose.SAFETY;
+            bytesPerSecond = atLeastMinimum(bytesPerSecond * (meanLateNs > purpose.lateNs ? DOWN : UP));
         }
+    }
+
+    private double atLeastMinimum(double rate) {
+        long urgentNs = urgentForNs.getAsLong();
+        double minimum = urgentNs < 0
+                ? Purpose.BALANCE.minimumAfter(movingForNs.getAsLong())
+                : Purpose.SAFETY.minimumAfter(urgentNs);
+        double cheapness = Math.max(1, USUAL_NS_PER_BYTE * meanChunkBytes / Math.max(1, meanChunkNs));
+        return Math.min(MOST, Math.max(rate, minimum * cheapness));
     }
 }

@@ -18,7 +18,7 @@ final class CopyQueueTest {
     private final CopyQueue queue = new CopyQueue();
 
     private Copy ask(int slot) {
-        Copy copy = new Copy(keyspace.slot(slot), null, null, false, 0);
+        Copy copy = new Copy(keyspace.slot(slot), null, null, 0);
         queue.add(copy, false);
         return copy;
     }
@@ -80,7 +80,7 @@ final class CopyQueueTest {
     @Test
     void otherCopiesGoOnWhileNoActiveOneIsDue() {
         for (int slot = 0; slot < CopyQueue.MAX_ACTIVE; slot++) {
-            queue.addAgain(new Copy(keyspace.slot(slot), null, null, false, 0), false);
+            queue.addAgain(new Copy(keyspace.slot(slot), null, null, 0), false);
         }
         Copy other = ask(100);
         serve(other.slot);

@@ -10,9 +10,11 @@ final class SpareTimeRateTest {
     private static final long MS = 1_000_000;
 
     private final AtomicLong configured = new AtomicLong();
+    private long movingForNs;
     private long urgentForNs = -1;
     private boolean hasNoClients;
-    private final SpareTimeRate rate = new SpareTimeRate(configured::get, () -> urgentForNs, () -> hasNoClients);
+    private final SpareTimeRate rate =
+            new SpareTimeRate(configured::get, () -> movingForNs, () -> urgentForNs, () -> hasNoClients);
 
     private void sleep(int times, long lateNs) {
         for (int i = 0; i < times; i++) {
@@ -35,7 +37,7 @@ final class SpareTimeRateTest {
         hasNoClients = true;
         assertEquals(0, rate.getAsLong());
         hasNoClients = false;
-        assertEquals((long) SpareTimeRate.Purpose.BALANCE.minBytesPerSecond, rate.getAsLong());
+        assertEquals((long) SpareTimeRate.Purpose.BALANCE.firstMinimum, rate.getAsLong());
     }
 
     @Test
@@ -54,34 +56,70 @@ final class SpareTimeRateTest {
         sleep(50, 10 * MS);
         assertTrue(rate.getAsLong() < before / 5, "from " + before + " it fell to " + rate.getAsLong() + " only");
         sleep(1000, 10 * MS);
-        assertEquals((long) SpareTimeRate.Purpose.BALANCE.minBytesPerSecond, rate.getAsLong());
+        assertEquals((long) SpareTimeRate.Purpose.BALANCE.firstMinimum, rate.getAsLong());
     }
 
     @Test
     void whatIsUrgentMayBeInTheWayABit() {
         long lateNs = (SpareTimeRate.Purpose.BALANCE.lateNs + SpareTimeRate.Purpose.SAFETY.lateNs) / 2;
         sleep(1000, lateNs);
-        assertEquals((long) SpareTimeRate.Purpose.BALANCE.minBytesPerSecond, rate.getAsLong());
+        assertEquals((long) SpareTimeRate.Purpose.BALANCE.firstMinimum, rate.getAsLong());
         urgentForNs = 0;
         sleep(1000, lateNs);
-        assertTrue(rate.getAsLong() > 2 * SpareTimeRate.Purpose.SAFETY.minBytesPerSecond);
+        assertTrue(rate.getAsLong() > 2 * SpareTimeRate.Purpose.SAFETY.firstMinimum);
     }
 
     /** A slot with one copy, or a node that is to stop, can't wait for ever. */
     @Test
     void theLongerItIsUrgentTheMoreItMayCost() {
-        double least = SpareTimeRate.Purpose.SAFETY.minBytesPerSecond;
+        double least = SpareTimeRate.Purpose.SAFETY.firstMinimum;
         for (int doubled = 0; doubled <= 3; doubled++) {
-            urgentForNs = doubled * SpareTimeRate.DOUBLED_EACH_NS;
+            urgentForNs = doubled * SpareTimeRate.Purpose.SAFETY.doubledEachNs;
             sleep(1000, 10 * MS);
             assertEquals((long) (least * (1 << doubled)), rate.getAsLong());
         }
-        urgentForNs = 100 * SpareTimeRate.DOUBLED_EACH_NS;
+        urgentForNs = 100 * SpareTimeRate.Purpose.SAFETY.doubledEachNs;
         sleep(1000, 10 * MS);
         assertEquals((long) SpareTimeRate.MOST, rate.getAsLong());
         urgentForNs = -1;
         sleep(1000, 10 * MS);
-        assertEquals((long) SpareTimeRate.Purpose.BALANCE.minBytesPerSecond, rate.getAsLong());
+        assertEquals((long) SpareTimeRate.Purpose.BALANCE.firstMinimum, rate.getAsLong());
+    }
+
+    @Test
+    void movesForBalanceBeginSlowlyAndGetAFixedMinimumLater() {
+        long[] seconds = {0, 5, 10, 20, 3600};
+        long[] rates = {250_000, 500_000, 1_000_000, 4_000_000, 4_000_000};
+        for (int i = 0; i < seconds.length; i++) {
+            movingForNs = seconds[i] * 1000 * MS;
+            sleep(1000, 10 * MS);
+            assertEquals(rates[i], rate.getAsLong());
+        }
+    }
+
+    @Test
+    void urgentCopiesGetTheirMinimumBeforeTheFirstSleep() {
+        urgentForNs = 0;
+        assertEquals((long) SpareTimeRate.Purpose.SAFETY.firstMinimum, rate.getAsLong());
+    }
+
+    private void copy(int chunks, long bytes, double tookNs) {
+        for (int i = 0; i < chunks; i++) {
+            rate.copied(bytes, (long) tookNs);
+        }
+        sleep(1000, 10 * MS);
+    }
+
+    @Test
+    void cheapBytesRaiseTheMinimumAndDearOnesDoNotLowerIt() {
+        urgentForNs = 0;
+        double usual = SpareTimeRate.Purpose.SAFETY.firstMinimum;
+        copy(200, 50_000, 50_000 * SpareTimeRate.USUAL_NS_PER_BYTE / 10);
+        assertEquals(10 * usual, (double) rate.getAsLong(), usual / 100);
+        copy(200, 0, MS); // empty slots say nothing about bytes
+        assertEquals(10 * usual, (double) rate.getAsLong(), usual / 100);
+        copy(200, 5_000, 5_000 * SpareTimeRate.USUAL_NS_PER_BYTE * 10);
+        assertEquals((long) usual, rate.getAsLong());
     }
 
     @Test

@@ -10,11 +10,11 @@ import dev.rondo.membership.SlotTable;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class UrgencyTest {
+class MoveTimerTest {
     private static final int SLOT = 77;
 
     private long nowNs = -3;
-    private final Urgency urgency = new Urgency(() -> nowNs);
+    private final MoveTimer urgency = MoveTimer.ofUrgentMoves(() -> nowNs);
     private final Member one = SimulatedMembers.member(1);
     private final Member two = SimulatedMembers.member(2);
     private final Member three = SimulatedMembers.member(3);
@@ -54,5 +54,18 @@ class UrgencyTest {
         nowNs += 7;
         assertTrue(isUrgentWhileTwoLeaves(moving));
         assertEquals(0, urgency.lastsNs(), "it begins anew");
+    }
+
+    @Test
+    void theTimerOfAllMovesRunsFromTheFirstTableWithAMoveToTheLast() {
+        MoveTimer timer = MoveTimer.ofAllMoves(() -> nowNs);
+        List<Member> members = List.of(one, two, three);
+        List<NodeId> target = List.of(three.id(), one.id());
+        timer.tableChanged(table(members, List.of(one.id(), two.id()), target));
+        nowNs += 5;
+        timer.tableChanged(table(members, List.of(one.id(), three.id()), target));
+        assertEquals(5, timer.lastsNs());
+        timer.tableChanged(table(members, target, target));
+        assertTrue(timer.lastsNs() < 0);
     }
 }

@@ -47,7 +47,7 @@ final class Copies {
     private final Feeds feeds;
     private final SlotStates states;
     private final BiConsumer<Slot, PeerStream> followed;
-    private final Predicate<Slot> lacksReplicas;
+    private final Predicate<Copy> lacksReplicas;
     private final Predicate<PeerStream> mustCatchUp;
     private final PieceSender pieces;
     private final RecordWriter record = new RecordWriter();
@@ -74,6 +74,7 @@ final class Copies {
      *
      * @param followed called, under the slot's lock, when a peer has a complete copy and receives every effect from
      *     then on
+     * @param lacksReplicas whether the slot of a copy has too few other replicas
      * @param mustCatchUp whether a peer must apply what it was sent before it gets more
      */
     Copies(
@@ -81,7 +82,7 @@ final class Copies {
             Feeds feeds,
             SlotStates states,
             BiConsumer<Slot, PeerStream> followed,
-            Predicate<Slot> lacksReplicas,
+            Predicate<Copy> lacksReplicas,
             Predicate<PeerStream> mustCatchUp) {
         this.lacksReplicas = lacksReplicas;
         this.mustCatchUp = mustCatchUp;
@@ -130,15 +131,19 @@ final class Copies {
             old.drop();
         }
         Copy copy = new Copy(slot, stream, request, settings.nanoTime().getAsLong());
-        copy.isRefill = lacksReplicas.test(slot);
+        copy.isRefill = isRefill(copy);
         queue.add(copy, awaited.contains(slot));
         count();
     }
 
     /** Decides anew which copies are refills. A request can arrive before the table that makes it one. */
     void findRefills() {
-        byPeer.values().forEach(queue -> queue.findRefills(lacksReplicas));
+        byPeer.values().forEach(queue -> queue.findRefills(this::isRefill));
         count();
+    }
+
+    private boolean isRefill(Copy copy) {
+        return awaited.contains(copy.slot) || lacksReplicas.test(copy);
     }
 
     /**
@@ -154,6 +159,7 @@ final class Copies {
     void hurry(Slot slot) {
         if (awaited.contains(slot)) {
             byPeer.values().forEach(queue -> queue.hurry(slot));
+            count();
         }
     }
 

@@ -14,7 +14,10 @@ final class Copy {
     final Slot slot;
     final PeerStream stream;
     final SyncRequest request;
-    /** Whether the slot lacks replicas. Other copies only balance the load. While it is queued, its queue sets this. */
+    /**
+     * Whether the slot lacks replicas, or writes wait for this copy. Other copies only balance the load. While the copy
+     * is queued, only its queue may change this.
+     */
     boolean isRefill;
 
     private final long askedAtNs;

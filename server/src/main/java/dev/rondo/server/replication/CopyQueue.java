@@ -42,10 +42,11 @@ final class CopyQueue {
         return copy == null ? waiting.remove(slot) : copy;
     }
 
-    /** Moves the slot's copy behind the awaited ones, if there is such a copy. */
+    /** Moves the slot's copy behind the awaited ones and makes it a refill, if there is such a copy. */
     void hurry(Slot slot) {
         Copy copy = remove(slot);
         if (copy != null) {
+            copy.isRefill = true;
             awaited.add(copy);
         }
     }
@@ -59,11 +60,11 @@ final class CopyQueue {
         return refills > 0;
     }
 
-    /** Marks the copies of the slots that lack replicas as refills, and no others. */
-    void findRefills(Predicate<Slot> lacksReplicas) {
+    /** Decides anew for each copy whether it is a refill. */
+    void findRefills(Predicate<Copy> isRefill) {
         refills = 0;
         forEach(copy -> {
-            copy.isRefill = lacksReplicas.test(copy.slot);
+            copy.isRefill = isRefill.test(copy);
             refills += copy.isRefill ? 1 : 0;
         });
     }

@@ -307,7 +307,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         }
     }
 
-    /** Hands over the slots that the new table gives to other nodes. */
+    /** Hands over the slots that the new table gives to other nodes. Decides anew which copies are urgent. */
     public void tableChanged() {
         sync.tableChanged();
     }

@@ -122,12 +122,14 @@ final class SlotSync implements AutoCloseable {
 
     /**
      * Whether this node serves the slot, and fewer peers have a complete copy than the table wants. The table alone
-     * does not show this. After a handover, replicas still ask the old primary, which no longer knows their number.
+     * does not show this. The peer that asks does not count. After a handover, replicas still ask the old primary,
+     * which no longer knows their number.
      */
-    private boolean lacksReplicas(Slot slot) {
-        return slot.isPrimary()
-                && 1 + feeds.complete(slot.index())
-                        < table.get().target(slot.index()).size();
+    private boolean lacksReplicas(Copy copy) {
+        int slot = copy.slot.index();
+        Feeds.Feed own = feeds.find(slot, copy.stream);
+        int others = feeds.complete(slot) - (own != null && own.isComplete() ? 1 : 0);
+        return copy.slot.isPrimary() && 1 + others < table.get().target(slot).size();
     }
 
     /** Copies the (locked) slot before the others, because writes to it wait for a copy. */

@@ -38,7 +38,7 @@ public final class SpareTimeRate implements CopyRate {
         }
 
         double minimumAfter(long ns) {
-            return Math.min(lastMinimum, firstMinimum * Math.pow(2, Math.max(0, ns) / (double) doubledEachNs));
+            return Math.min(lastMinimum, firstMinimum * Math.pow(2, ns / (double) doubledEachNs));
         }
     }
 
@@ -49,6 +49,8 @@ public final class SpareTimeRate implements CopyRate {
      * minimum rate is higher by the same factor, so that it costs the thread the same time.
      */
     static final double USUAL_NS_PER_BYTE = 4;
+
+    private static final double MAX_CHEAPNESS = 10;
 
     /** A chunk counts with this time at most. If it takes longer, the thread has probably waited for the processor. */
     private static final long MAX_CHUNK_NS = 1_000_000;
@@ -63,6 +65,8 @@ public final class SpareTimeRate implements CopyRate {
     private final LongSupplier movingForNs;
     private final LongSupplier urgentForNs;
     private final BooleanSupplier hasNoClients;
+    private Purpose purpose = Purpose.BALANCE;
+    private long lastsNs; // how long the purpose has held
     private double bytesPerSecond;
     private double meanLateNs;
     private double meanChunkBytes = 1;
@@ -88,7 +92,11 @@ public final class SpareTimeRate implements CopyRate {
     @Override
     public long getAsLong() {
         long wanted = configured.getAsLong();
-        return wanted > 0 || hasNoClients.getAsBoolean() ? wanted : (long) atLeastMinimum(bytesPerSecond);
+        if (wanted > 0 || hasNoClients.getAsBoolean()) {
+            return wanted;
+        }
+        findPurpose();
+        return (long) withinLimits(bytesPerSecond);
     }
 
     @Override
@@ -113,17 +121,28 @@ public final class SpareTimeRate implements CopyRate {
         sleptNs += tookNs;
         if (sleptNs >= ADJUSTED_EACH_NS) {
             sleptNs = 0;
-            Purpose purpose = urgentForNs.getAsLong() < 0 ? Purpose.BALANCE : Purpose.SAFETY;
-            bytesPerSecond = atLeastMinimum(bytesPerSecond * (meanLateNs > purpose.lateNs ? DOWN : UP));
+            findPurpose();
+            bytesPerSecond = withinLimits(bytesPerSecond * (meanLateNs > purpose.lateNs ? DOWN : UP));
         }
     }
 
-    private double atLeastMinimum(double rate) {
+    /** Notes why slots move now. New moves and a new purpose begin at the minimum rate. */
+    private void findPurpose() {
         long urgentNs = urgentForNs.getAsLong();
-        double minimum = urgentNs < 0
-                ? Purpose.BALANCE.minimumAfter(movingForNs.getAsLong())
-                : Purpose.SAFETY.minimumAfter(urgentNs);
-        double cheapness = Math.max(1, USUAL_NS_PER_BYTE * meanChunkBytes / Math.max(1, meanChunkNs));
-        return Math.min(MOST, Math.max(rate, minimum * cheapness));
+        long movingNs = movingForNs.getAsLong();
+        Purpose present = urgentNs < 0 ? Purpose.BALANCE : Purpose.SAFETY;
+        long balanceNs = movingNs < 0 ? Long.MAX_VALUE : movingNs; // copies without moves need no slow start
+        long presentNs = urgentNs < 0 ? balanceNs : urgentNs;
+        if (present != purpose || presentNs < lastsNs) {
+            bytesPerSecond = 0;
+        }
+        purpose = present;
+        lastsNs = presentNs;
+    }
+
+    private double withinLimits(double rate) {
+        double cheapness = USUAL_NS_PER_BYTE * meanChunkBytes / Math.max(1, meanChunkNs);
+        double minimum = purpose.minimumAfter(lastsNs) * Math.max(1, Math.min(MAX_CHEAPNESS, cheapness));
+        return Math.min(MOST, Math.max(rate, minimum));
     }
 }

@@ -99,7 +99,7 @@ class MergesTest {
     private final SlotStates states = new SlotStates(keyspace);
     private final Feeds feeds = new Feeds(states, () -> SlotTable.NONE, peer -> null, () -> {});
     private final Copies copies =
-            new Copies(settings, feeds, states, (slot, stream) -> {}, slot -> false, stream -> false);
+            new Copies(settings, feeds, states, (slot, stream) -> {}, copy -> false, stream -> false);
     private final Merges merges = new Merges(settings, streams, copies);
     /** What was told of each merge when it was over. */
     private final List<Boolean> outcomes = new ArrayList<>();

@@ -98,6 +98,25 @@ final class SpareTimeRateTest {
     }
 
     @Test
+    void laterMovesBeginSlowlyToo() {
+        movingForNs = 30_000 * MS;
+        sleep(10_000, MS / 20);
+        movingForNs = 0;
+        assertEquals(250_000, rate.getAsLong());
+        urgentForNs = 0;
+        sleep(1000, MS / 20);
+        urgentForNs = -1;
+        assertEquals(250_000, rate.getAsLong());
+    }
+
+    @Test
+    void copiesWithoutMovesHaveNoSlowStart() {
+        movingForNs = -1;
+        sleep(1000, 10 * MS);
+        assertEquals(4_000_000, rate.getAsLong());
+    }
+
+    @Test
     void urgentCopiesGetTheirMinimumBeforeTheFirstSleep() {
         urgentForNs = 0;
         assertEquals((long) SpareTimeRate.Purpose.SAFETY.firstMinimum, rate.getAsLong());
@@ -117,6 +136,8 @@ final class SpareTimeRateTest {
         copy(200, 50_000, 50_000 * SpareTimeRate.USUAL_NS_PER_BYTE / 10);
         assertEquals(10 * usual, (double) rate.getAsLong(), usual / 100);
         copy(200, 0, MS); // empty slots say nothing about bytes
+        assertEquals(10 * usual, (double) rate.getAsLong(), usual / 100);
+        copy(1, 100_000_000, 500.0 * MS);
         assertEquals(10 * usual, (double) rate.getAsLong(), usual / 100);
         copy(200, 5_000, 5_000 * SpareTimeRate.USUAL_NS_PER_BYTE * 10);
         assertEquals((long) usual, rate.getAsLong());

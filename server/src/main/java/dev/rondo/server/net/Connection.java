@@ -56,6 +56,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private final Worker worker;
     private final Listener listener;
     private final RequestDecoder decoder;
+    private final Runnable finishRead = this::finishRead;
     private ChannelHandlerContext context;
     private Object session;
     private byte[] leftover = NOTHING;
@@ -219,12 +220,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (usesTls) { // Netty closes a TLS channel right after this call if the client has closed its side
             finishRead();
         } else {
-            worker.flushes.add(this);
+            worker.flushes.add(finishRead, ctx.executor());
         }
     }
 
     /** Sends the replies to what was read, and reads on if the client takes them. */
-    void finishRead() {
+    private void finishRead() {
         try {
             if (isOpen()) {
                 flush();

@@ -1,6 +1,7 @@
 package dev.rondo.server.net;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
 import jdk.internal.vm.annotation.Contended;
 
 /**
@@ -12,30 +13,37 @@ import jdk.internal.vm.annotation.Contended;
  */
 @Contended
 final class Flushes {
-    private static final int MAX_REQUESTS = 64;
+    // Replies leave early if both are reached. So a client with long pipelines is not woken for each connection.
+    private static final int ENOUGH_REQUESTS = 64;
+    private static final int ENOUGH_CONNECTIONS = 4;
+    private static final int MAX_REQUESTS = 512; // of any number of connections
 
-    private final ArrayDeque<Connection> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private final Runnable endOfRound = this::endRound;
     private boolean isScheduled;
     private int requests; // since the last flush
 
     /** Must be called before requests are answered. */
     void willAnswer(int count) {
-        if (requests >= MAX_REQUESTS && !waiting.isEmpty()) {
+        if (!waiting.isEmpty() && isDue()) {
             flush();
         }
         requests += count;
     }
 
-    /** Calls {@link Connection#finishRead} now, or before the loop waits for input again. */
-    void add(Connection connection) {
-        waiting.add(connection);
-        if (requests >= MAX_REQUESTS) {
+    /** Runs the flush of a connection now, or before {@code loop} waits for input again. It must not throw. */
+    void add(Runnable flush, Executor loop) {
+        waiting.add(flush);
+        if (isDue()) {
             flush();
         } else if (!isScheduled) {
-            connection.loop().execute(endOfRound);
+            loop.execute(endOfRound);
             isScheduled = true;
         }
+    }
+
+    private boolean isDue() {
+        return requests >= (waiting.size() >= ENOUGH_CONNECTIONS ? ENOUGH_REQUESTS : MAX_REQUESTS);
     }
 
     private void endRound() {
@@ -45,8 +53,8 @@ final class Flushes {
 
     private void flush() {
         requests = 0;
-        for (Connection next = waiting.poll(); next != null; next = waiting.poll()) {
-            next.finishRead();
+        for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
+            next.run();
         }
     }
 }

@@ -75,6 +75,12 @@ public final class RondoNodes {
                 .awaitPong();
     }
 
+    /** Starts a cluster of one with the launcher and a heap of this size, such as "64m". */
+    public static ServerProcess asUsersDoWithHeap(String heap) {
+        return launch(commandLineAsUsersDo(heap), FreePorts.takeOne(), List.of())
+                .awaitPong();
+    }
+
     /** Starts a cluster of one node that serves all slots. */
     public static ServerProcess clusterOfOne(String... directives) {
         return launch(FreePorts.takeOne(), List.of(), TestedCommitMode.addTo(List.of(directives)))

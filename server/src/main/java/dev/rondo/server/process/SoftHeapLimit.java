@@ -16,22 +16,26 @@ final class SoftHeapLimit {
     private static final Set<VMOption.Origin> CHOSEN_BY_JVM =
             EnumSet.of(VMOption.Origin.DEFAULT, VMOption.Origin.ERGONOMIC);
 
-    private static final long MIN_BYTES = 1L << 30;
+    private static final long MIN_BYTES = 640L << 20;
     /**
      * Heap size in relation to the data. A collection takes time for all data, so collections must become rarer as the
      * data grows.
      */
     private static final int TIMES_DATA = 3;
+    /**
+     * Shenandoah keeps 5 % of the whole heap for moving objects, and counts this reserve against the limit. It also wants
+     * 15 % of the limit to be free. Without this part of the heap on top, a large heap would be collected all the time.
+     */
+    private static final int PARTS_OF_HEAP = 16;
 
     private final HotSpotDiagnosticMXBean options;
     private final long heapBytes = Runtime.getRuntime().maxMemory();
     private final boolean isOurs;
-    private long bytes;
+    private long bytes; // the last wanted size that was set; 0 before the first
 
     SoftHeapLimit() {
         options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         isOurs = isOurs();
-        bytes = heapBytes;
     }
 
     /** Whether this JVM has the option, and the user has not set it. */
@@ -44,7 +48,7 @@ final class SoftHeapLimit {
         }
     }
 
-    /** The limit for a heap of any size. See {@link #follow}. */
+    /** The room that the node needs, without the collector's reserve. See {@link #follow}. */
     static long wantedBytes(long dataBytes, long otherBytes) {
         return TIMES_DATA * dataBytes + Math.max(MIN_BYTES, TIMES_DATA * otherBytes);
     }
@@ -57,7 +61,7 @@ final class SoftHeapLimit {
     void follow(long dataBytes, long otherBytes) {
         long wanted = Math.min(heapBytes, wantedBytes(dataBytes, otherBytes));
         if (isOurs && Math.abs(wanted - bytes) > bytes / 8) {
-            options.setVMOption(OPTION, Long.toString(wanted));
+            options.setVMOption(OPTION, Long.toString(Math.min(heapBytes, wanted + heapBytes / PARTS_OF_HEAP)));
             bytes = wanted;
         }
     }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SoftHeapLimitTest {
     private static final long GB = 1L << 30;
+    private static final long LEAST = 640L << 20;
 
     private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final String before = present();
@@ -29,15 +30,15 @@ class SoftHeapLimitTest {
         long heapBytes = Runtime.getRuntime().maxMemory();
         SoftHeapLimit limit = new SoftHeapLimit();
         limit.follow(0, 0);
-        assertEquals(Math.min(heapBytes, GB), Long.parseLong(present()));
+        assertEquals(Math.min(heapBytes, LEAST + heapBytes / 16), Long.parseLong(present()));
         limit.follow(heapBytes, 0);
         assertEquals(heapBytes, Long.parseLong(present()));
     }
 
-    /** Otherwise the collector runs all the time when the Raft logs have filled the first gigabyte. */
+    /** Otherwise the collector runs all the time when the Raft logs have filled the room for an empty node. */
     @Test
     void muchMemoryBesidesTheDataCountsToo() {
-        assertEquals(GB, SoftHeapLimit.wantedBytes(0, GB / 10));
+        assertEquals(LEAST, SoftHeapLimit.wantedBytes(0, GB / 10));
         assertEquals(3 * GB, SoftHeapLimit.wantedBytes(0, GB));
         assertEquals(9 * GB, SoftHeapLimit.wantedBytes(2 * GB, GB));
     }

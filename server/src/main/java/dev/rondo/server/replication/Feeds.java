@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -98,6 +99,8 @@ final class Feeds {
     /** See {@link #onlyStream}. Unlike the feeds of all slots, this fits into the processor's cache. */
     private final @Nullable PeerStream[] onlyStreams = new PeerStream[KeySlot.SLOTS];
 
+    private final AtomicInteger slotsWithFeeds = new AtomicInteger();
+
     private final Identity[][] required =
             Collections.nCopies(KeySlot.SLOTS, NOBODY).toArray(Identity[][]::new);
 
@@ -176,6 +179,11 @@ final class Feeds {
         return bySlot.get(slot);
     }
 
+    /** Whether no slot has a feed, as in a cluster of one. Unlike a question about one slot, it costs no cache miss. */
+    boolean isEmpty() {
+        return slotsWithFeeds.get() == 0;
+    }
+
     /** The stream of a (locked) slot that has exactly one feed, which is not copying; otherwise null. */
     @Nullable PeerStream onlyStream(int slot) {
         return onlyStreams[slot];
@@ -183,7 +191,8 @@ final class Feeds {
 
     private void set(int slot, Feed[] feeds) {
         onlyStreams[slot] = feeds.length == 1 && !feeds[0].copying ? feeds[0].stream : null;
-        bySlot.set(slot, feeds);
+        Feed[] before = bySlot.getAndSet(slot, feeds);
+        slotsWithFeeds.addAndGet(Integer.signum(feeds.length) - Integer.signum(before.length));
         lacksRequired[slot] = !includesRequired(slot, feeds);
     }
 

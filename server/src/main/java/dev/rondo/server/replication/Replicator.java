@@ -88,6 +88,9 @@ final class Replicator implements Journal {
     }
 
     private void append(Slot slot, Effects effects, long nowMs) {
+        if (feeds.isEmpty()) {
+            return;
+        }
         PeerStream only = feeds.onlyStream(slot.index());
         if (only != null) {
             RecordWriter record = writers.get();

@@ -24,6 +24,12 @@ class PlannerSimulationTest {
         joinAndDrain(4, 2, -120667);
     }
 
+    /** The old table of the new primary names the old primary as the target. */
+    @Example
+    void aSlotIsNotHandedBackByAnOlderTable() {
+        joinAndDrain(6, 1, 1229);
+    }
+
     private static void joinAndDrain(int first, int replicas, long seed) {
         SimulatedCluster sim = new SimulatedCluster(replicas, 3000, seed);
         for (int i = 0; i < first; i++) {

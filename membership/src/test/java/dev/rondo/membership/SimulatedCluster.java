@@ -82,8 +82,13 @@ public final class SimulatedCluster {
             newOwner.takenAt.put(slot, table.epoch());
         }
 
+        /** Whether the node got the slot by a newer table than its own. It then neither gives it up nor hands it on. */
+        private boolean isAheadOfTable(int slot) {
+            return takenAt.getOrDefault(slot, 0L) > table.epoch();
+        }
+
         private void apply(int slot, SlotTable previous, SlotTable next) {
-            if (primary.get(slot) && takenAt.getOrDefault(slot, 0L) > next.epoch()) {
+            if (primary.get(slot) && isAheadOfTable(slot)) {
                 return;
             }
             int place = next.ownerIndex(member.id(), slot);
@@ -226,7 +231,7 @@ public final class SimulatedCluster {
                     .filter(n -> n.member.id().equals(target.id()))
                     .findFirst()
                     .orElse(from);
-            if (newOwner != from && newOwner.inSync.get(slot) && random.nextInt(3) != 0) {
+            if (newOwner != from && newOwner.inSync.get(slot) && random.nextInt(3) != 0 && !from.isAheadOfTable(slot)) {
                 from.handOver(slot, newOwner);
             }
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.compat.process.ServerProcess;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Without maxmemory, a node takes data until its heap is nearly full. Then it refuses more, and goes on. */
@@ -56,6 +58,23 @@ class FullHeapIT {
             }
         });
         await().ignoreExceptions().untilAsserted(() -> assertEquals(value, client.get("key0")));
+    }
+
+    /** A new node has not collected garbage yet, so it has not measured how much memory it needs itself. */
+    @Test
+    void aPipelineThatIsFasterThanTheFirstCollection() {
+        try (ServerProcess fresh = RondoNodes.plainWithHeap(HEAP_MB + "m");
+                Jedis fast = new Jedis("127.0.0.1", fresh.port(), 30_000)) {
+            Pipeline pipeline = fast.pipelined();
+            byte[] value = new byte[10_000];
+            for (int i = 0; i < HEAP_MB * 100; i++) {
+                pipeline.set(("key" + i).getBytes(StandardCharsets.UTF_8), value);
+            }
+            pipeline.sync();
+            assertRefused(() -> fast.setrange("large", HEAP_MB << 18, "x"));
+            assertFalse(fresh.output().contains("OutOfMemoryError"), fresh::tail);
+            assertEquals("OK", fast.flushAll());
+        }
     }
 
     @Test

@@ -10,6 +10,9 @@ import java.util.random.RandomGenerator;
  * counts, and the limits. Slots report each change under their own lock. Sums may be a moment old. Thread-safe.
  */
 public final class MemoryUse {
+    /** With less room than this, clients could fill the heap between two calls of {@link #heapBytes}. */
+    private static final long AMPLE_BYTES = 512L << 20;
+
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
     private final LongAdder served = new LongAdder();
     private final LongAdder copies = new LongAdder();
@@ -91,7 +94,7 @@ public final class MemoryUse {
     /** Sets how many bytes can be in use before the heap is full. Must be called regularly. */
     public void heapBytes(long bytes) {
         heapBytes = bytes;
-        isHeapTight = usedBytes() > bytes / 2;
+        isHeapTight = bytes - usedBytes() < Math.max(bytes / 2, AMPLE_BYTES);
     }
 
     /** Whether the heap is full, regardless of the configured limit. */

@@ -36,6 +36,11 @@ public final class HeapMeter implements AutoCloseable {
     private static final double MOST_USED = 0.85;
 
     private static final int COLLECTIONS = 3;
+    /**
+     * The surplus until it is measured, but at most a quarter of the heap. Clients can fill a small heap before that.
+     */
+    private static final long ASSUMED_SURPLUS_BYTES = 32L << 20;
+
     /** The names that different collectors give to a collection of all objects. */
     private static final Set<String> WHOLE = Set.of("end of major GC", "end of GC cycle");
 
@@ -59,10 +64,12 @@ public final class HeapMeter implements AutoCloseable {
     public HeapMeter(MemoryUse memory, long heapBytes) {
         this.memory = memory;
         this.heapBytes = heapBytes;
+        Arrays.fill(surplus, Math.min(ASSUMED_SURPLUS_BYTES, heapBytes / 4));
     }
 
-    /** Starts to listen to the garbage collectors. */
+    /** Sets the first limit, and starts to listen to the garbage collectors. */
     public void start() {
+        tick();
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (collector instanceof NotificationEmitter emitter) {
                 emitter.addNotificationListener(listener, null, null);

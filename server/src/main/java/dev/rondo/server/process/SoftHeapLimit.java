@@ -23,8 +23,9 @@ final class SoftHeapLimit {
      */
     private static final int TIMES_DATA = 3;
     /**
-     * Shenandoah keeps 5 % of the whole heap for moving objects, and counts this reserve against the limit. It also wants
-     * 15 % of the limit to be free. Without this part of the heap on top, a large heap would be collected all the time.
+     * Shenandoah keeps 5 % of the whole heap for moving objects, and counts this reserve against the limit. It also
+     * wants up to 15 % of the limit to be free. So this part of the heap comes on top. Otherwise a large heap would be
+     * collected all the time.
      */
     private static final int PARTS_OF_HEAP = 16;
 

@@ -25,7 +25,23 @@ class HeapMeterTest {
     }
 
     @Test
+    void beforeTheFirstCollectionThereIsRoomForTheNodeItself() {
+        hold(59);
+        assertFalse(memory.isHeapFull());
+        hold(61);
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void aSmallHeapIsFullAtOnceAndNotAtTheNextTick() {
+        hold(1);
+        slot.add(Ascii.bytes("more"), new byte[60 * MB]);
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
     void theLastPartOfTheHeapIsForTheCollector() {
+        meter.collected(0);
         hold(84);
         assertFalse(memory.isHeapFull());
         hold(86);
@@ -37,6 +53,7 @@ class HeapMeterTest {
 
     @Test
     void whatCollectionsLeaveBeyondTheAccountCounts() {
+        meter.collected(0);
         hold(60);
         meter.collected(95L * MB);
         meter.collected(90L * MB);

@@ -124,7 +124,8 @@ class SlotEffectsTest {
     void aCommandThatBreaksOffLeavesItsSlotToBeCompared() {
         call("MULTI");
         call("INCR c");
-        call("SETRANGE c " + (Integer.MAX_VALUE - 100) + " x"); // more than there is memory for
+        // The heap of 2 GB has room for this, so the command begins. But none of its generations is large enough.
+        call("SETRANGE c 1500000000 x");
         call("INCR c");
         List<?> replies = assertInstanceOf(List.class, call("EXEC"));
         assertEquals(1L, replies.get(0));

@@ -255,6 +255,25 @@ class ConsoleIT {
         browser.awaitValue("0", BROKEN_LINES);
     }
 
+    /** The browser reports the end of a dialog with its next frame. A fast user has opened the next one by then. */
+    @Test
+    void eachOfTwoQuestionsInQuickSuccessionGetsItsOwnAnswer() {
+        show("Cluster");
+        String answers = browser.value(
+                """
+                import('/dom.js').then(async ({ confirmed }) => {
+                  const dialog = document.getElementById('question');
+                  const reported = new Promise((resolve) => dialog.addEventListener('close', resolve, { once: true }));
+                  const first = confirmed('First?', '', 'Yes');
+                  dialog.close();
+                  const second = confirmed('Second?', '', 'Yes');
+                  await reported;
+                  dialog.close('yes');
+                  return Promise.all([first, second]);
+                })""");
+        assertEquals("[false,true]", answers);
+    }
+
     /** This test is the last one, because slots move in it. */
     @Test
     @Order(Integer.MAX_VALUE)

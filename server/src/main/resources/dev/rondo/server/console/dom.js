@@ -75,9 +75,12 @@ export function duration(ms) {
   return seconds < 172800 ? `${whole.format(seconds / 3600)} h` : `${whole.format(seconds / 86400)} days`;
 }
 
+let settleQuestion = () => {};
+
 /** Asks before something dangerous. Resolves to true for yes. The further elements let the user choose. */
 export function confirmed(title, explanation, action, ...choices) {
   const dialog = find('question');
+  settleQuestion(); // the browser can report the end of the last question after this one has begun
   dialog.querySelector('h3').textContent = title;
   dialog.querySelector('p').textContent = explanation;
   dialog.querySelector('.danger').textContent = action;
@@ -85,7 +88,10 @@ export function confirmed(title, explanation, action, ...choices) {
   dialog.returnValue = 'no';
   dialog.showModal();
   return new Promise((resolve) => {
-    dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true });
+    settleQuestion = () => resolve(dialog.returnValue === 'yes');
+    dialog.onclose = () => {
+      if (!dialog.open) settleQuestion();
+    };
   });
 }
 

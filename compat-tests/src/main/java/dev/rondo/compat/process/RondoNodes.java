@@ -152,9 +152,13 @@ public final class RondoNodes {
         return java(JVM_FLAGS);
     }
 
-    /** Like {@link #commandLine()}, with this heap and the JVM flags that the launcher chooses. For measurements. */
+    /**
+     * Like {@link #commandLine()}, with the JVM flags that the launcher chooses, those of {@code RONDO_JAVA_OPTS}, and
+     * this heap. For measurements.
+     */
     public static List<String> commandLineAsUsersDo(String heap) {
-        return List.of("env", "RONDO_JAVA_OPTS=-Xmx" + heap, launcher(), "server");
+        String inherited = System.getenv().getOrDefault("RONDO_JAVA_OPTS", "");
+        return List.of("env", "RONDO_JAVA_OPTS=" + inherited + " -Xmx" + heap, launcher(), "server");
     }
 
     /** The start of a command line that runs another program with these arguments. The directives of a node follow. */

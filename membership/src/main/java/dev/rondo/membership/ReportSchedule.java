@@ -12,6 +12,9 @@ public final class ReportSchedule {
 
     /** Delay before a report, so that it covers changes that come together. */
     static final long DEBOUNCE_NS = 20_000_000;
+    /** The pause that a report waits for if it follows another one. Otherwise slow moves get a report for each slot. */
+    private static final long LONG_PAUSE_NS = 200_000_000;
+
     /** Maximum time for which a report waits for a pause. After 800 ms, the coordinator would repeat its table. */
     static final long MAX_DELAY_NS = 700_000_000;
 
@@ -24,7 +27,9 @@ public final class ReportSchedule {
     private volatile boolean isUrgent;
     private long dueNs = NOT_DUE;
     private long changedNs; // the first change that is not reported yet
+    private long lastChangedNs;
     private long reportedNs;
+    private boolean followsReport; // closely, and with no table in between
 
     /**
      * Starts with nothing to report. All times are those of {@link System#nanoTime}.
@@ -54,10 +59,24 @@ public final class ReportSchedule {
             long periodNs = Math.min(MAX_PERIOD_NS, members * PERIOD_PER_MEMBER_NS);
             dueNs = Math.max(nowNs + DEBOUNCE_NS, reportedNs + periodNs);
             changedNs = nowNs;
-        } else if (nowNs >= dueNs && !isUrgent && nowNs - changedNs < MAX_DELAY_NS && takeChange.getAsBoolean()) {
+            lastChangedNs = nowNs;
+            followsReport &= nowNs - reportedNs <= LONG_PAUSE_NS;
+        } else if (nowNs >= dueNs && !isUrgent && nowNs - changedNs < MAX_DELAY_NS && !hasPaused(nowNs)) {
             dueNs = nowNs + DEBOUNCE_NS;
         }
         return Math.max(0, dueNs - nowNs);
+    }
+
+    private boolean hasPaused(long nowNs) {
+        if (takeChange.getAsBoolean()) {
+            lastChangedNs = nowNs;
+        }
+        return nowNs - lastChangedNs >= (followsReport ? LONG_PAUSE_NS : DEBOUNCE_NS);
+    }
+
+    /** Called when the node has applied a table. The coordinator may wait for its effects before it plans more. */
+    public void tableApplied() {
+        followsReport = false;
     }
 
     /** Must be called before each report, including those that were asked for. */
@@ -65,5 +84,6 @@ public final class ReportSchedule {
         isUrgent = false;
         dueNs = NOT_DUE;
         reportedNs = nowNs;
+        followsReport = true;
     }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -37,9 +38,36 @@ class ReportScheduleTest {
         assertEquals(ReportSchedule.MAX_DELAY_NS, reportedAtNs());
     }
 
+    /** Makes a change every 50 ms for 7 s, and returns the number of reports. */
+    private int reportsOfSlowMoves(boolean eachGetsATable) {
+        int reports = 0;
+        for (long ms = 0; ms < 7000; ms++) {
+            changed.compareAndSet(false, ms % 50 == 0);
+            if (schedule.waitNs(MEMBERS, ms * 1_000_000) == 0) {
+                schedule.reporting(ms * 1_000_000);
+                reports++;
+                if (eachGetsATable) {
+                    schedule.tableApplied();
+                }
+            }
+        }
+        return reports;
+    }
+
+    @Test
+    void slotsThatMoveSlowlyShareReports() {
+        assertEquals(10, reportsOfSlowMoves(false));
+    }
+
+    @Test
+    void theEffectsOfATableAreReportedSoon() {
+        assertTrue(reportsOfSlowMoves(true) > 60);
+    }
+
     @Test
     void reportsFollowEachOtherLessCloselyInALargerCluster() {
         schedule.reporting(0);
+        schedule.tableApplied();
         assertEquals(MEMBERS * ReportSchedule.PERIOD_PER_MEMBER_NS, reportedAtNs());
     }
 

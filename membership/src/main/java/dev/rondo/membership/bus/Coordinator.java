@@ -5,6 +5,7 @@ import dev.rondo.membership.Holdings;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.PlanSchedule;
 import dev.rondo.membership.RestoredCopies;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
@@ -36,13 +37,6 @@ final class Coordinator {
 
     /** Delay before a plan, so that reports that arrive together are planned together. */
     private static final long DEBOUNCE_NS = 20_000_000;
-    /**
-     * Minimum time between two plans while slots move, for each member. Reports then contain little but progress, and
-     * the work for a table grows with the number of members.
-     */
-    private static final long PROGRESS_PER_MEMBER_NS = 100_000_000;
-
-    private static final long MAX_PROGRESS_NS = 500_000_000;
     /** How long the view must be unchanged before a new cluster assigns its slots without one of its seeds. */
     private static final long BIRTH_QUIET_NS = 300_000_000;
     /** The same while other nodes are known to be starting and have not joined yet. */
@@ -84,6 +78,7 @@ final class Coordinator {
     private final int seeds;
     private final RandomGenerator random;
     private final Epochs epochs;
+    private final PlanSchedule schedule = new PlanSchedule();
 
     private List<Identity> view = List.of();
     private long viewId;
@@ -144,6 +139,7 @@ final class Coordinator {
         viewId = newViewId;
         round = random.nextLong();
         viewNs = nowNs;
+        schedule.news(nowNs);
         asked = false;
         planned = false;
         dirty = false;
@@ -198,6 +194,11 @@ final class Coordinator {
             return;
         }
         reports.put(from, new Entry(report, number));
+        if (known == null
+                || !known.report.member().equals(report.member())
+                || !known.report.settings().equals(report.settings())) {
+            schedule.news(nowNs);
+        }
         if (report.table().epoch() > 0 && !isStranger(report)) {
             adopt(report.table());
         }
@@ -315,12 +316,8 @@ final class Coordinator {
         if (!dirty) {
             return idleNs(complete, nowNs);
         }
-        long soonNs = dirtySinceNs + DEBOUNCE_NS;
-        return Math.max(0, (isMoving() ? Math.max(soonNs, plannedNs + progressNs()) : soonNs) - nowNs);
-    }
-
-    private long progressNs() {
-        return Math.min(MAX_PROGRESS_NS, view.size() * PROGRESS_PER_MEMBER_NS);
+        long periodNs = schedule.periodNs(newest, this::reported, view.size(), nowNs);
+        return Math.max(0, Math.max(dirtySinceNs + DEBOUNCE_NS, plannedNs + periodNs) - nowNs);
     }
 
     /** How long there is nothing to do if no report comes. */
@@ -384,28 +381,9 @@ final class Coordinator {
         return diskPatienceNs > 0 && newest.epoch() == 0 && view.size() == 1 && seeds > 0;
     }
 
-    /** Whether a move can go on without a new table, as far as the reports show. */
-    private boolean isMoving() {
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            if (newest.isMoving(slot) && !needsTable(slot)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether a move is finished or handed over. After a handover, replicas learn their primary from the table. */
-    private boolean needsTable(int slot) {
-        List<Member> target = newest.target(slot);
-        boolean isHandover = !target.isEmpty() && !target.get(0).equals(newest.primary(slot));
-        for (int i = 0; i < (isHandover ? 1 : target.size()); i++) {
-            Entry entry = reports.get(Identity.of(target.get(i)));
-            Holdings holdings = entry == null ? Holdings.NONE : entry.report.holdings();
-            if (i == 0 ? !holdings.isPrimary(slot) : !holdings.isInSync(slot)) {
-                return false;
-            }
-        }
-        return true;
+    private Holdings reported(Member member) {
+        Entry entry = reports.get(Identity.of(member));
+        return entry == null ? Holdings.NONE : entry.report.holdings();
     }
 
     /** The reports to plan with: one for each node, and none of members that must be refused. */

@@ -370,6 +370,7 @@ final class Membership implements AutoCloseable {
             listener.tableChanged(actedBy, next);
             actedBy = next;
             clusterId = next.member(identity.id()) == null ? clusterId : next.clusterId();
+            reportSchedule.tableApplied();
             mailbox.holdingsChanged();
         }
     }

@@ -3,7 +3,6 @@ package dev.rondo.membership.bus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,52 +19,13 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CoordinatorTest {
-
-    private static final long MS = 1_000_000;
-
-    private final Member a = Samples.member(1);
-    private final Member b = Samples.member(2);
-    private final Member c = Samples.member(3);
-    private final List<Identity> both = List.of(Identity.of(a), Identity.of(b));
-    private long number;
-
-    private static Coordinator coordinator(BusConfig config, SlotTable known) {
-        return new Coordinator(config, known, new SplittableRandom(1));
-    }
-
-    private static BusConfig alone() {
-        return BusConfig.of("127.0.0.1", 17001, List.of());
-    }
-
-    private void answer(Coordinator coordinator, Member member, SlotTable table, long nowNs) {
-        BitSet primary = table.primarySlots(member.id());
-        SlotReport report = new SlotReport(member, table.epoch(), table, Holdings.of(primary, new BitSet(), slot -> 1));
-        coordinator.report(Identity.of(member), report, coordinator.round(), ++number, nowNs);
-    }
-
-    /** a and b each serve half of the slots, without replicas. */
-    private SlotTable halves() {
-        SlotTable.Builder builder = SlotTable.builder(500, List.of(a, b));
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            builder.owners(slot, List.of(slot < 8192 ? a.id() : b.id()));
-        }
-        return builder.build();
-    }
-
-    private static SlotTable published(Coordinator.Step step) {
-        @Nullable SlotTable table = step.publish();
-        assertNotNull(table);
-        return table;
-    }
+class CoordinatorTest extends CoordinatorFixture {
 
     @Test
     void whoDoesNotLeadDoesNothing() {
@@ -247,87 +207,6 @@ class CoordinatorTest {
         SlotReport empty = new SlotReport(b, 500, SlotTable.NONE, Holdings.NONE);
         coordinator.report(Identity.of(b), empty, coordinator.round(), 1, 0);
         assertNull(coordinator.step(0).publish(), "all is as the table says");
-    }
-
-    /** A coordinator of a and b, who serve half of the slots each, and of c, to whom the first two slots move. */
-    private Coordinator coordinatorOfMoves(int replicas) {
-        Coordinator coordinator = coordinator(alone().withReplicas(replicas).withMaxMovingSlots(2), halves());
-        coordinator.lead(9, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 0);
-        answer(coordinator, a, halves(), 0);
-        answer(coordinator, b, halves(), 0);
-        answer(coordinator, c, SlotTable.NONE, 0);
-        assertEquals(2, handovers(published(coordinator.step(0))).size());
-        return coordinator;
-    }
-
-    private static List<Integer> moving(SlotTable table) {
-        return IntStream.range(0, SlotTable.SLOTS)
-                .filter(table::isMoving)
-                .boxed()
-                .toList();
-    }
-
-    private List<Integer> handovers(SlotTable table) {
-        return moving(table).stream()
-                .filter(slot -> table.isTargetPrimary(c.id(), slot))
-                .toList();
-    }
-
-    /** Everybody reports that these slots have been handed over to c, and that all others have their copies. */
-    private void handedOver(Coordinator coordinator, List<Integer> slots, long nowNs) {
-        SlotTable table = coordinator.newest();
-        for (Member member : List.of(a, b, c)) {
-            BitSet primary = table.primarySlots(member.id());
-            slots.forEach(slot -> primary.set(slot, member.equals(c)));
-            BitSet inSync = new BitSet();
-            IntStream.range(0, SlotTable.SLOTS)
-                    .filter(slot -> table.target(slot).indexOf(member) > 0 && !slots.contains(slot))
-                    .forEach(inSync::set);
-            Holdings holdings = Holdings.of(primary, inSync, slot -> 1);
-            SlotReport report = new SlotReport(member, table.epoch(), SlotTable.NONE, holdings);
-            coordinator.report(Identity.of(member), report, coordinator.round(), ++number, nowNs);
-        }
-    }
-
-    @Test
-    void whenOnlyReplicasOfHandedOverSlotsAreMissingTheTableFollowsAtOnce() {
-        Coordinator coordinator = coordinatorOfMoves(1);
-        SlotTable table = coordinator.newest();
-        List<Integer> handovers = handovers(table);
-        handedOver(coordinator, handovers, 1 * MS);
-        assertEquals(c, published(coordinator.step(21 * MS)).primary(handovers.get(0)));
-    }
-
-    @Test
-    void whileSomeSlotsMoveTheProgressOfOthersWaitsForItsTime() {
-        Coordinator coordinator = coordinatorOfMoves(0);
-        List<Integer> moving = moving(coordinator.newest());
-        handedOver(coordinator, moving.subList(0, 1), 1 * MS);
-        Coordinator.Step patient = coordinator.step(250 * MS);
-        assertNull(patient.publish());
-        assertTrue(patient.waitNs() <= 50 * MS, "it looks again in time: " + patient.waitNs());
-        SlotTable next = published(coordinator.step(300 * MS));
-        assertEquals(c, next.primary(moving.get(0)));
-        assertEquals(2, moving(next).size(), "another slot takes the place of the one that has moved");
-    }
-
-    @Test
-    void whenAllSlotsHaveMovedTheNextOnesFollowAtOnce() {
-        Coordinator coordinator = coordinatorOfMoves(0);
-        List<Integer> moving = moving(coordinator.newest());
-        handedOver(coordinator, moving, 1 * MS);
-        SlotTable next = published(coordinator.step(21 * MS));
-        assertEquals(2, moving(next).size());
-        assertFalse(moving(next).contains(moving.get(0)));
-    }
-
-    @Test
-    void whoComesOrGoesWhileSlotsMoveIsPlannedForAtOnce() {
-        Coordinator coordinator = coordinatorOfMoves(0);
-        coordinator.lead(10, both, 1 * MS);
-        answer(coordinator, a, halves(), 2 * MS);
-        answer(coordinator, b, halves(), 2 * MS);
-        assertNull(published(coordinator.step(2 * MS)).member(c.id()));
     }
 
     /** Answers with copies of all slots from a disk that has this table. */

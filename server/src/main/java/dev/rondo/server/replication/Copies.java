@@ -37,6 +37,9 @@ final class Copies {
      */
     private static final double BURST_NS = 2e6;
 
+    /** The sync thread has other work too, and the rate can grow. So it never sleeps longer. */
+    private static final double MAX_REST_NS = 5e6;
+
     private static final double NS_PER_SECOND = 1e9;
     /** Copies to a peer ignore the rate while the changes that wait for pieces take this share of its limit. */
     private static final int HURRY_SHARE = 16;
@@ -116,6 +119,12 @@ final class Copies {
         owedBytes = Math.max(owedBytes - (nowNs - paidAtNs) / NS_PER_SECOND * rate, -BURST_NS / NS_PER_SECOND * rate);
         paidAtNs = nowNs;
         return owedBytes > 0;
+    }
+
+    /** How long the sync thread may sleep, because the rate forbids sending until then. */
+    long restNs() {
+        long rate = bytesPerSecond.getAsLong();
+        return rate == 0 ? 0 : (long) Math.min(MAX_REST_NS, owedBytes / rate * NS_PER_SECOND);
     }
 
     /** Whether a slow copy of a large value could fail, because too many changes would wait for it. */

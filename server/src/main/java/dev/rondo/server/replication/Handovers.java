@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * Hands slots over to the new primaries that the slot table names:
  *
  * <ol>
+ *   <li>While more slots are being copied, a ready one waits for a moment, so that they can go together.
  *   <li>The new primary catches up until its backlog is small, so that clients wait only for a short time. If there are
  *       no clients, any backlog will do.
  *   <li>The slot is parked, and the new primary is asked to take it. The question is repeated until there is an answer.
@@ -47,6 +48,9 @@ final class Handovers {
      * accepted.
      */
     private static final long PATIENCE_NS = 1_000_000_000;
+
+    /** How long a slot waits at most for others that are still being copied. */
+    private static final long GATHER_NS = 100_000_000;
 
     /** A slot that is parked once its new primary has caught up to an offset. */
     private record Ready(PeerStream stream, long offset, long sinceNs) {}
@@ -155,10 +159,27 @@ final class Handovers {
         return feed != null && !feed.copying;
     }
 
-    boolean step() {
+    /** {@code isCopying} tells whether copies are under way, so that more slots may be ready soon. */
+    boolean step(boolean isCopying) {
         if (size == 0) {
             return false;
         }
+        boolean progress = !(isCopying && isGathering()) && handOverReady();
+        askAgain();
+        askedOver.forEach(PeerStream::hurry); // only now, so that the questions share a message
+        askedOver.clear();
+        size = ready.size() + asked.size();
+        return progress;
+    }
+
+    /** Whether the ready slots should wait for more. A handover takes several messages, for one slot as for many. */
+    private boolean isGathering() {
+        return !ready.isEmpty()
+                && ready.size() < settings.maxParked()
+                && settings.nanoTime().getAsLong() - ready.values().iterator().next().sinceNs < GATHER_NS;
+    }
+
+    private boolean handOverReady() {
         boolean progress = false;
         Iterator<Map.Entry<Slot, Ready>> each = ready.entrySet().iterator();
         while (each.hasNext() && asked.size() < settings.maxParked()) {
@@ -172,10 +193,6 @@ final class Handovers {
             }
         }
         readyByPeer.keySet().forEach(PeerStream::wantAnswer); // only an answer shows that a peer has caught up
-        askAgain();
-        askedOver.forEach(PeerStream::hurry); // only now, so that the questions share a message
-        askedOver.clear();
-        size = ready.size() + asked.size();
         return progress;
     }
 

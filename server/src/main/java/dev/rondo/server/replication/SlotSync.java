@@ -204,15 +204,23 @@ final class SlotSync implements AutoCloseable {
     // ---- the loop ----
 
     private final class Worker implements Loops.Loop {
+
+        private final BooleanSupplier[] parts = {
+            SlotSync.this::reopenStreams,
+            SlotSync.this::runTasks,
+            requests::step,
+            copies::step,
+            merges::step,
+            () -> handovers.step(copies.size() > 0),
+            SlotSync.this::goOnWithInventory
+        };
+
         @Override
         public boolean step() {
-            boolean progress = part(SlotSync.this::reopenStreams);
-            progress |= part(SlotSync.this::runTasks);
-            progress |= part(requests::step);
-            progress |= part(copies::step);
-            progress |= part(merges::step);
-            progress |= part(handovers::step);
-            progress |= part(SlotSync.this::goOnWithInventory);
+            boolean progress = false;
+            for (BooleanSupplier each : parts) {
+                progress |= part(each);
+            }
             return progress;
         }
 
@@ -237,9 +245,10 @@ final class SlotSync implements AutoCloseable {
             if (isIdle()) {
                 LockSupport.parkNanos(IDLE_PARK_NS);
             } else {
+                long sleepNs = Math.max(POLL_NS, copies.restNs());
                 long fromNs = settings.nanoTime().getAsLong();
-                LockSupport.parkNanos(POLL_NS);
-                copies.slept(POLL_NS, settings.nanoTime().getAsLong() - fromNs);
+                LockSupport.parkNanos(sleepNs);
+                copies.slept(sleepNs, settings.nanoTime().getAsLong() - fromNs);
             }
         }
 

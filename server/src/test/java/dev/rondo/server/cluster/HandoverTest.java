@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,11 +40,8 @@ class HandoverTest {
         SimulatedNode.assertCopiesAgree(List.of(oldOwner, newOwner, witness), SLOT, OTHER_SLOT);
     }
 
-    /**
-     * Gives {@code oldOwner} two slots, and {@code newOwner} copies of them. Then {@code newOwner} should take over the
-     * first slot, but it has a large backlog.
-     */
-    private void begin(long seed) {
+    /** Gives {@code oldOwner} two slots, and {@code newOwner} copies of them. */
+    private void settle(long seed) {
         Random random = new Random(seed);
         bus = new SimulatedBus(random);
         oldOwner = node(0, random);
@@ -63,6 +61,12 @@ class HandoverTest {
             quiet();
         }
         assertTrue(newOwner.holdings().isInSync(SLOT) && newOwner.holdings().isInSync(OTHER_SLOT));
+    }
+
+    /** After {@link #settle}, {@code newOwner} should take over the first slot, but it has a large backlog. */
+    private void begin(long seed) {
+        settle(seed);
+        List<NodeId> present = List.of(oldOwner.id(), newOwner.id());
         write(MANY_WRITES);
         publish(table(2).owners(SLOT, present, List.of(newOwner.id(), oldOwner.id()))
                 .owners(OTHER_SLOT, present));
@@ -94,7 +98,7 @@ class HandoverTest {
         slot.lock();
         try {
             for (int i = 0; i < times; i++) {
-                byte[][] set = {Ascii.bytes("SET"), Ascii.bytes("key"), Ascii.bytes("value-" + i)};
+                byte[][] set = {Ascii.bytes("SET"), Ascii.bytes("key-" + i), Ascii.bytes("value")};
                 oldOwner.write(slot, NOW_MS, List.<byte[][]>of(set));
             }
         } finally {
@@ -145,6 +149,30 @@ class HandoverTest {
         assertEquals(Slot.Role.PARKED, role());
         quiet();
         assertTrue(newOwner.holdings().isPrimary(SLOT));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void whileOtherSlotsAreCopiedAReadyOneWaitsForThemButNotForLong(long seed) {
+        settle(seed);
+        write(MANY_WRITES);
+        oldOwner.replication.limitCopies(() -> 1);
+        List<NodeId> present = List.of(oldOwner.id(), newOwner.id());
+        List<NodeId> all = List.of(oldOwner.id(), newOwner.id(), witness.id());
+        publish(table(2).owners(SLOT, present).owners(OTHER_SLOT, all));
+        quiet();
+        publish(table(3).owners(SLOT, present, List.of(newOwner.id(), oldOwner.id()))
+                .owners(OTHER_SLOT, all));
+        quiet();
+        boolean isFullGroup = oldOwner.maxParked == 1;
+        assertEquals(isFullGroup, newOwner.holdings().isPrimary(SLOT));
+
+        nowNs += 100 * MS;
+        quiet();
+        assertTrue(newOwner.holdings().isPrimary(SLOT));
+        assertFalse(witness.holdings().isInSync(OTHER_SLOT));
+        oldOwner.replication.limitCopies(() -> 0);
+        quiet();
     }
 
     /** Clients may ask a node that is not involved in the handover, before a slot table contains it. */

@@ -42,6 +42,7 @@ final class SimulatedNode {
     private static final long NS_PER_MS = 1_000_000;
 
     final Member member;
+    final int maxParked;
     final SimulatedDisk disk;
     final Keyspace keyspace;
     final Replication replication;
@@ -103,6 +104,7 @@ final class SimulatedNode {
                 1 + random.nextInt(3),
                 1 + random.nextInt(3),
                 1);
+        this.maxParked = settings.maxParked();
         largeValueBytes = settings.largeValueBytes();
         replication = new Replication(
                 settings,

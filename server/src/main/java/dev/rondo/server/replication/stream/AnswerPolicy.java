@@ -6,15 +6,18 @@ package dev.rondo.server.replication.stream;
  * no message follows, an empty one asks at the end of the interval. Confined to the stream's sender.
  */
 final class AnswerPolicy {
-    static final long INTERVAL_NS = 20_000_000;
+    static final long INTERVAL_NS = 100_000_000;
+
+    /** A message asks in any case after this many full ones. A copy pauses if about twice as many are unanswered. */
+    private static final int MAX_FULL_MESSAGES = 2;
 
     private final int maxBytes;
     private long asked; // the offset after the last message that has asked
     private long askedAtNs;
 
-    /** {@code maxBytes} is the number of bytes after which a message asks in any case. */
-    AnswerPolicy(int maxBytes, long nowNs) {
-        this.maxBytes = maxBytes;
+    /** {@code messageBytes} is the number of the stream's bytes in a full message. */
+    AnswerPolicy(int messageBytes, long nowNs) {
+        this.maxBytes = MAX_FULL_MESSAGES * messageBytes;
         this.askedAtNs = nowNs - INTERVAL_NS;
     }
 

@@ -78,6 +78,7 @@ public final class PeerStream implements AutoCloseable {
     private long sent; // sender thread only
     private long sentAtNs; // sender thread only
     private final AnswerPolicy answers; // sender thread only
+    private final Linger linger; // sender thread only
 
     /**
      * Creates a stream that only collects records until {@link #start}.
@@ -97,6 +98,7 @@ public final class PeerStream implements AutoCloseable {
         this.acknowledgedAtNs = settings.nanoTime().getAsLong();
         this.peer = peer;
         this.answers = new AnswerPolicy(settings.messageBytes() - HEADER_BYTES, acknowledgedAtNs);
+        this.linger = new Linger(settings.lingerNs());
         this.tail = new byte[settings.messageBytes()];
         this.id = id;
         this.limitBytes = limitBytes;
@@ -358,11 +360,17 @@ public final class PeerStream implements AutoCloseable {
                         sent + size - HEADER_BYTES, needed, settings.nanoTime().getAsLong()));
         giveBack(message);
         if (size < settings.messageBytes() && !urgent && settings.lingerNs() > 0) {
-            isLingering = true;
-            LockSupport.parkNanos(settings.lingerNs());
-            isLingering = false;
+            linger();
         }
         return true;
+    }
+
+    private void linger() {
+        long fromNs = settings.nanoTime().getAsLong();
+        isLingering = true;
+        LockSupport.parkNanos(linger.ns());
+        isLingering = false;
+        linger.slept(settings.nanoTime().getAsLong() - fromNs);
     }
 
     /** Must not hold the lock, which event loops need, and which others take while they replace the stream. */

@@ -8,7 +8,8 @@ import java.util.function.LongSupplier;
  * @param nanoTime the clock for timeouts
  * @param messageBytes maximum size of a message on the bus, which reuses its arrays only for messages below 225 KB
  * @param unacknowledgedBytes maximum number of bytes on their way to a peer
- * @param lingerNs how long a stream's sender collects records after a message, so that not every record wakes it
+ * @param lingerNs how long a stream's sender collects records after a message, so that not every record wakes it;
+ *     longer while the processor is busy
  */
 public record StreamSettings(
         Loops loops, LongSupplier nanoTime, int messageBytes, long unacknowledgedBytes, long lingerNs) {

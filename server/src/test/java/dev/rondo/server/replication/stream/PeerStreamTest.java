@@ -135,7 +135,7 @@ class PeerStreamTest {
         int before = peer.acknowledgements;
         stream.await(stream.append(record(new byte[6 * 4000])));
         IntStream.range(0, 5).forEach(i -> sender.step());
-        assertEquals(before + 5, peer.acknowledgements, "each full message");
+        assertEquals(before + 2, peer.acknowledgements, "every second full message");
         sender.step();
         assertEquals(0, stream.backlog(), "the last message of the copy");
     }

@@ -15,6 +15,9 @@ public final class ReportSchedule {
     /** The pause that a report waits for if it follows another one. Otherwise slow moves get a report for each slot. */
     private static final long LONG_PAUSE_NS = 200_000_000;
 
+    /** These need no long pause: the report that confirms a table, and the one that tells what the table has caused. */
+    private static final int QUICK_REPORTS_OF_TABLE = 2;
+
     /** Maximum time for which a report waits for a pause. After 800 ms, the coordinator would repeat its table. */
     static final long MAX_DELAY_NS = 700_000_000;
 
@@ -29,7 +32,7 @@ public final class ReportSchedule {
     private long changedNs; // the first change that is not reported yet
     private long lastChangedNs;
     private long reportedNs;
-    private boolean followsReport; // closely, and with no table in between
+    private int quickReports; // how many of the next reports need no long pause
 
     /**
      * Starts with nothing to report. All times are those of {@link System#nanoTime}.
@@ -60,7 +63,7 @@ public final class ReportSchedule {
             dueNs = Math.max(nowNs + DEBOUNCE_NS, reportedNs + periodNs);
             changedNs = nowNs;
             lastChangedNs = nowNs;
-            followsReport &= nowNs - reportedNs <= LONG_PAUSE_NS;
+            quickReports = Math.max(quickReports, nowNs - reportedNs >= LONG_PAUSE_NS ? 1 : 0);
         } else if (nowNs >= dueNs && !isUrgent && nowNs - changedNs < MAX_DELAY_NS && !hasPaused(nowNs)) {
             dueNs = nowNs + DEBOUNCE_NS;
         }
@@ -71,12 +74,12 @@ public final class ReportSchedule {
         if (takeChange.getAsBoolean()) {
             lastChangedNs = nowNs;
         }
-        return nowNs - lastChangedNs >= (followsReport ? LONG_PAUSE_NS : DEBOUNCE_NS);
+        return nowNs - lastChangedNs >= (quickReports > 0 ? DEBOUNCE_NS : LONG_PAUSE_NS);
     }
 
     /** Called when the node has applied a table. The coordinator may wait for its effects before it plans more. */
     public void tableApplied() {
-        followsReport = false;
+        quickReports = QUICK_REPORTS_OF_TABLE;
     }
 
     /** Must be called before each report, including those that were asked for. */
@@ -84,6 +87,6 @@ public final class ReportSchedule {
         isUrgent = false;
         dueNs = NOT_DUE;
         reportedNs = nowNs;
-        followsReport = true;
+        quickReports = Math.max(0, quickReports - 1);
     }
 }

@@ -1,7 +1,6 @@
 package dev.rondo.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -38,17 +37,14 @@ class ReportScheduleTest {
         assertEquals(ReportSchedule.MAX_DELAY_NS, reportedAtNs());
     }
 
-    /** Makes a change every 50 ms for 7 s, and returns the number of reports. */
-    private int reportsOfSlowMoves(boolean eachGetsATable) {
+    /** Makes a change every 50 ms for some time, and returns the number of reports. */
+    private int reportsOfSlowMoves(long forMs) {
         int reports = 0;
-        for (long ms = 0; ms < 7000; ms++) {
+        for (long ms = 0; ms < forMs; ms++) {
             changed.compareAndSet(false, ms % 50 == 0);
             if (schedule.waitNs(MEMBERS, ms * 1_000_000) == 0) {
                 schedule.reporting(ms * 1_000_000);
                 reports++;
-                if (eachGetsATable) {
-                    schedule.tableApplied();
-                }
             }
         }
         return reports;
@@ -56,12 +52,13 @@ class ReportScheduleTest {
 
     @Test
     void slotsThatMoveSlowlyShareReports() {
-        assertEquals(10, reportsOfSlowMoves(false));
+        assertEquals(10, reportsOfSlowMoves(7000));
     }
 
     @Test
     void theEffectsOfATableAreReportedSoon() {
-        assertTrue(reportsOfSlowMoves(true) > 60);
+        schedule.tableApplied();
+        assertEquals(2, reportsOfSlowMoves(200));
     }
 
     @Test

@@ -142,7 +142,7 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Notes that the slots held by this node have changed. The next report covers all changes until then. It is sent
-     * when they have paused for 20 ms, or after 700 ms. Two reports are at least 20 ms for each member apart.
+     * when they have paused, or after 700 ms; see {@link dev.rondo.membership.ReportSchedule}.
      */
     public void holdingsChanged() {
         membership.holdingsChanged();

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class Copies {
     private static final Logger log = LoggerFactory.getLogger(Copies.class);
     /**
-     * The maximum burst, as a time at the current rate. The sync thread sleeps for about 1 ms, and sends many small
+     * The maximum burst, as a time at the current rate. The sync thread sleeps for 1 ms or more, and sends many small
      * slots at once after that.
      */
     private static final double BURST_NS = 2e6;
@@ -124,7 +124,7 @@ final class Copies {
     /** How long the sync thread may sleep, because the rate forbids sending until then. */
     long restNs() {
         long rate = bytesPerSecond.getAsLong();
-        return rate == 0 ? 0 : (long) Math.min(MAX_REST_NS, owedBytes / rate * NS_PER_SECOND);
+        return rate == 0 || size == 0 ? 0 : (long) Math.min(MAX_REST_NS, owedBytes / rate * NS_PER_SECOND);
     }
 
     /** Whether a slow copy of a large value could fail, because too many changes would wait for it. */

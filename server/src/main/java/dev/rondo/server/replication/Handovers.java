@@ -164,7 +164,10 @@ final class Handovers {
         if (size == 0) {
             return false;
         }
-        boolean progress = !(isCopying && isGathering()) && handOverReady();
+        boolean progress = false;
+        if (!isCopying || !isGathering()) {
+            progress = handOverReady();
+        }
         askAgain();
         askedOver.forEach(PeerStream::hurry); // only now, so that the questions share a message
         askedOver.clear();

@@ -8,16 +8,24 @@ package dev.rondo.server.replication.stream;
 final class AnswerPolicy {
     static final long INTERVAL_NS = 100_000_000;
 
-    /** A message asks in any case after this many full ones. A copy pauses if about twice as many are unanswered. */
+    /** A message asks in any case after this many full ones, so that copies need not pause for an answer. */
     private static final int MAX_FULL_MESSAGES = 2;
 
-    private final int maxBytes;
+    /** It asks earlier if the stream's limit is low, because bytes without an answer count towards that limit. */
+    private static final int PARTS_OF_LIMIT = 4;
+
+    private final long maxBytes;
     private long asked; // the offset after the last message that has asked
     private long askedAtNs;
 
-    /** {@code messageBytes} is the number of the stream's bytes in a full message. */
-    AnswerPolicy(int messageBytes, long nowNs) {
-        this.maxBytes = MAX_FULL_MESSAGES * messageBytes;
+    /**
+     * Begins so that the first message asks.
+     *
+     * @param messageBytes the number of the stream's bytes in a full message
+     * @param limitBytes the stream breaks if more bytes are not acknowledged
+     */
+    AnswerPolicy(int messageBytes, long limitBytes, long nowNs) {
+        this.maxBytes = Math.min(MAX_FULL_MESSAGES * (long) messageBytes, limitBytes / PARTS_OF_LIMIT);
         this.askedAtNs = nowNs - INTERVAL_NS;
     }
 

@@ -97,7 +97,7 @@ public final class PeerStream implements AutoCloseable {
         this.settings = settings;
         this.acknowledgedAtNs = settings.nanoTime().getAsLong();
         this.peer = peer;
-        this.answers = new AnswerPolicy(settings.messageBytes() - HEADER_BYTES, acknowledgedAtNs);
+        this.answers = new AnswerPolicy(settings.messageBytes() - HEADER_BYTES, limitBytes, acknowledgedAtNs);
         this.linger = new Linger(settings.lingerNs());
         this.tail = new byte[settings.messageBytes()];
         this.id = id;
@@ -224,10 +224,14 @@ public final class PeerStream implements AutoCloseable {
 
     /** Asks for the acknowledgement of everything appended so far, as soon as it has been sent in the usual way. */
     public void wantAnswer() {
+        wantAnswer(end());
+    }
+
+    private void wantAnswer(long offset) {
         boolean isNew;
         synchronized (this) {
-            isNew = appended > lastWanted;
-            lastWanted = Math.max(lastWanted, appended);
+            isNew = offset > lastWanted;
+            lastWanted = Math.max(lastWanted, offset);
         }
         if (isNew && senderIdle) {
             wake();
@@ -235,10 +239,12 @@ public final class PeerStream implements AutoCloseable {
     }
 
     /** Makes {@link #hasReachedAwaited} report when the offset is acknowledged. */
-    public synchronized void await(long offset) {
-        lastAwaited = Math.max(lastAwaited, offset);
-        lastWanted = Math.max(lastWanted, offset);
-        nextAwaited = Math.min(nextAwaited, offset);
+    public void await(long offset) {
+        synchronized (this) {
+            lastAwaited = Math.max(lastAwaited, offset);
+            nextAwaited = Math.min(nextAwaited, offset);
+        }
+        wantAnswer(offset);
     }
 
     /** Whether an awaited offset was acknowledged since the last call. */

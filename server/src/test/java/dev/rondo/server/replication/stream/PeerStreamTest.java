@@ -140,6 +140,14 @@ class PeerStreamTest {
         assertEquals(0, stream.backlog(), "the last message of the copy");
     }
 
+    @Test
+    void aStreamWithALowLimitAsksBeforeItWouldBreak() {
+        AnswerPolicy answers = new AnswerPolicy(4096, 4000, 0);
+        assertTrue(answers.asks(10, 0, 0));
+        assertFalse(answers.asks(1000, 0, 1));
+        assertTrue(answers.asks(1010, 0, 2));
+    }
+
     private static RecordWriter record(byte[] content) {
         RecordWriter writer = new RecordWriter().begin(RecordKind.PUBLISH).bytes(content);
         writer.end();

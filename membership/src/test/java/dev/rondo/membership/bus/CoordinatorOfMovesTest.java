@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** When the coordinator plans while slots move. */
 class CoordinatorOfMovesTest extends CoordinatorFixture {
 
-    /** A coordinator of a and b, who serve half of the slots each, and of c, to whom the first two slots move. */
+    /** Returns a coordinator with three members. Members a and b serve half of the slots each. Two slots move to c. */
     private Coordinator coordinatorOfMoves(int replicas) {
         Coordinator coordinator = coordinator(alone().withReplicas(replicas).withMaxMovingSlots(2), halves());
         coordinator.lead(9, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 0);
@@ -80,7 +80,7 @@ class CoordinatorOfMovesTest extends CoordinatorFixture {
         assertEquals(2, moving(next).size(), "another slot takes the place of the one that has moved");
     }
 
-    /** A coordinator that has planned at 10 s, long after the members have come, while 1024 slots move to c. */
+    /** Returns a coordinator whose last plan was at 10 s. The members came long before, and 1024 slots move to c. */
     private Coordinator coordinatorOfManyMoves(int replicas) {
         Coordinator coordinator = coordinator(alone().withReplicas(replicas), halves());
         coordinator.lead(9, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 0);

@@ -384,7 +384,8 @@ final class CommitSimulation {
 
     /**
      * Counts the complete copies that both the primary and the holder confirm. One side is not enough: the primary may
-     * count a replica that is gone, and the holder a copy that was complete only earlier.
+     * count a replica that is gone, and the holder a copy that was complete only earlier. The newest table must also
+     * list the holder. Otherwise the holder drops its copy as soon as it gets that table.
      */
     private int copies(SimulatedNode server, int index) {
         Map<NodeId, BitSet> complete = new HashMap<>();
@@ -403,7 +404,7 @@ final class CommitSimulation {
                 boolean follows = slot.role() == Slot.Role.REPLICA
                         && slot.isInSync()
                         && server.id().equals(node.replication.states().of(slot).source());
-                count += follows && complete.containsKey(node.id()) ? 1 : 0;
+                count += follows && complete.containsKey(node.id()) && cluster.newest.isOwner(node.id(), index) ? 1 : 0;
             } finally {
                 slot.unlock();
             }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>1d</td><td>the one with the highest sequence number;</td></tr>
  *   <tr><td>1e</td><td>the one with the lowest id.</td></tr>
  *   <tr><td>2</td><td>A member that serves the slot but has not seen the newest table does not count if that table
- *       names another member, and that member has a complete copy, or is gone and has left copies. Exception: it counts
- *       if it is on another side of a split, and that side has more copies.</td></tr>
+ *       names another member, and that member has a copy, or is gone and has left copies. Outdated copies are enough.
+ *       Exception: it counts if it is on another side of a split, and that side has more copies.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
  *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the one with the highest sequence number</td></tr>
@@ -220,13 +220,18 @@ public final class Succession {
             return Claim.NAMED;
         } else if (i == handedTo(slot) && named != NOBODY && i != named) {
             return Claim.HANDED_TO;
-        } else if (isInSync || holdings[i].isOutdated(slot)) {
+        } else if (wasComplete(i, slot)) {
             return isCopyOfLine(i, slot) ? Claim.COPY_OF_LINE : Claim.COPY;
         }
         if (holdings[i].isUnmerged(slot)) {
             return Claim.UNMERGED;
         }
         return holdings[i].restored().has(slot) ? Claim.RESTORED : Claim.NONE;
+    }
+
+    /** Whether a member has a copy that is complete or outdated. Both kinds can hold confirmed writes. */
+    private boolean wasComplete(int i, int slot) {
+        return holdings[i].isInSync(slot) || holdings[i].isOutdated(slot);
     }
 
     /** Whether a member's copy comes from the primary in the newest table, or from the member that it hands over to. */
@@ -314,12 +319,13 @@ public final class Succession {
             return false;
         }
         int alive = sameIncarnation(named);
-        if (alive != NOBODY && !holdings[alive].isInSync(slot)) {
+        if (alive != NOBODY && !wasComplete(alive, slot)) {
             return false;
         }
         int copies = alive == NOBODY ? 0 : 1;
         for (int i = 0; i < reports.size(); i++) {
-            copies += i != alive && holdings[i].isInSync(slot) && isCopyOfLine(i, slot) ? 1 : 0;
+            boolean counts = alive == NOBODY && isKnown[i] ? wasComplete(i, slot) : holdings[i].isInSync(slot);
+            copies += i != alive && counts && isCopyOfLine(i, slot) ? 1 : 0;
         }
         return copies > (isKnown[server] ? 0 : followers(server, slot));
     }
@@ -349,6 +355,22 @@ public final class Succession {
         return newest.isMoving(slot) && !newest.target(slot).isEmpty()
                 ? sameIncarnation(newest.target(slot).get(0))
                 : NOBODY;
+    }
+
+    /**
+     * The target that the next table may have for the slot. It is {@code wanted}, unless this starts a handover to a
+     * former primary that still serves the slot. That member must give the slot up first, and is a replica until then.
+     * Otherwise, if the primary died, nobody could tell its old data from that of a completed handover.
+     */
+    public List<NodeId> allowedTarget(int slot, int primary, List<NodeId> wanted) {
+        int first = indexOf(wanted.get(0));
+        boolean hasStarted = first == handedTo(slot) && primary == sameIncarnation(newest.primary(slot));
+        if (first == primary || hasStarted || !holdings[first].isPrimary(slot)) {
+            return wanted;
+        }
+        List<NodeId> target = new ArrayList<>(List.of(members.get(primary).id()));
+        wanted.forEach(id -> addOnce(target, id));
+        return target.subList(0, wanted.size());
     }
 
     /** The index of a member of the newest table; {@link #NOBODY} if it is gone or was restarted since. */

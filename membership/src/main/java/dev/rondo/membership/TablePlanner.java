@@ -290,7 +290,7 @@ public final class TablePlanner {
             }
         }
         for (int first : waiting) {
-            budget -= beginMoves(table, first, ideal.owners(first), budget);
+            budget -= beginMoves(table, first, target(first, ideal), budget);
         }
         return table.build();
     }
@@ -317,7 +317,7 @@ public final class TablePlanner {
         List<NodeId> best = ideal.owners(slot);
         int newOwner = succession.handedTo(slot);
         if (newOwner == NOBODY || newOwner == real[slot] || !isNamed(real[slot], slot)) {
-            return best;
+            return succession.allowedTarget(slot, real[slot], best);
         }
         List<NodeId> target = new ArrayList<>();
         for (Member member : newest.target(slot)) {

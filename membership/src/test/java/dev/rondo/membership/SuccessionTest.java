@@ -144,6 +144,28 @@ class SuccessionTest {
     }
 
     @Test
+    void rule2AnOutdatedCopyOfTheDeadSuccessorGoesBeforeAReplacedServer() {
+        report(b, EPOCH, Held.OUTDATED, 7, a);
+        report(c, EPOCH - 1, Held.PRIMARY, 9, null);
+        assertPrimary(b);
+    }
+
+    @Test
+    void rule2ASuccessorWithAnOutdatedCopyGoesBeforeAReplacedServer() {
+        report(a, EPOCH - 1, Held.OUTDATED, 7, d);
+        report(c, EPOCH - 2, Held.PRIMARY, 9, null);
+        assertPrimary(a);
+    }
+
+    @Test
+    void rule2AnOutdatedCopyFromBeforeASplitDoesNotReplaceTheServerOfItsOwnSide() {
+        known = List.of(a, b);
+        report(c, EPOCH - 1, Held.PRIMARY, 9, null);
+        report(d, EPOCH - 1, Held.OUTDATED, 7, a);
+        assertPrimary(c);
+    }
+
+    @Test
     void rule2AServerOfTheOtherSideWithMoreFollowersCounts() {
         known = List.of(a, b);
         report(a, EPOCH, Held.COPY, 7, a);

@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -408,6 +409,25 @@ class TablePlannerTest {
             assertEquals(a, merged.primary(slot));
             assertEquals(a, next.primary(slot), "slot " + slot + ", whose target is " + merged.target(slot));
         }
+    }
+
+    /** Otherwise the former primary would pass for the new one, and its old data would replace the copy. */
+    @Test
+    void noSlotIsHandedToAFormerPrimaryUntilItHasGivenTheSlotUp() {
+        SlotTable table = allTo(List.of(a.id(), b.id()));
+        SlotReport copy = all(b, table.epoch(), Held.COPY, 7, a);
+        SlotReport former = all(c, table.epoch() - 1, Held.PRIMARY, 9, null);
+        SlotTable back = TablePlanner.plan(
+                table.epoch() + 1, table, List.of(all(a, table.epoch(), Held.PRIMARY, 7, null), copy, former), WAIT);
+        assertAllServedBy(b, TablePlanner.plan(back.epoch() + 1, back, List.of(copy, former), WAIT));
+
+        List<SlotReport> givenUp = List.of(
+                all(a, back.epoch(), Held.PRIMARY, 7, null), copy, all(c, back.epoch(), Held.UNMERGED, 9, null));
+        SlotTable next = TablePlanner.plan(back.epoch() + 1, back, givenUp, WAIT);
+        long handedBack = IntStream.range(0, SLOTS)
+                .filter(slot -> next.isHandover(a.id(), c.id(), slot))
+                .count();
+        assertEquals(SLOTS / 3.0, (double) handedBack, 1);
     }
 
     /** The table of a side of a split on which a member was alone, newer than all that the others know. */

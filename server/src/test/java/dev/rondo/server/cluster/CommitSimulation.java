@@ -13,7 +13,6 @@ import dev.rondo.server.commit.ReplicaCondition;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * key or deletes one.
  *
  * <p>Only one node at a time has a fault: it crashes, hangs, or is excluded while it still serves clients and knows
- * nothing of the exclusion. The next fault comes only after all slots have their copies again.
+ * nothing of the exclusion. The next fault comes only after all slots have their copies again. A node that is taken
+ * back may get the slot tables late. That is no fault, so another node may crash meanwhile.
  */
 final class CommitSimulation {
     private static final int[] SLOTS = {0, 77, 16383};
@@ -49,7 +49,7 @@ final class CommitSimulation {
     private final Random random;
     private final SimulationTrace trace;
     private final SimulatedMembers cluster;
-    private final int copies;
+    private final CopyCensus copies;
     private final Map<NodeId, CommitLedger> ledgers = new HashMap<>();
     private final Map<Integer, NavigableSet<String>> confirmed = new HashMap<>();
     private final Map<Integer, Set<String>> deleted = new HashMap<>();
@@ -69,8 +69,9 @@ final class CommitSimulation {
         this.trace = trace;
         this.random = new Random(seed);
         int count = 3 + random.nextInt(2);
-        this.copies = 2 + random.nextInt(2);
-        this.cluster = new SimulatedMembers(random, SLOTS, copies, () -> nowNs, trace);
+        int wanted = 2 + random.nextInt(2);
+        this.cluster = new SimulatedMembers(random, SLOTS, wanted, () -> nowNs, trace);
+        this.copies = new CopyCensus(cluster, SLOTS, wanted);
         for (int slot : SLOTS) {
             confirmed.put(slot, new TreeSet<>());
             deleted.put(slot, new TreeSet<>());
@@ -147,7 +148,9 @@ final class CommitSimulation {
         } else if (what < 980) {
             cluster.assertCopiesAgree();
         } else if (what < 985) {
-            cluster.any(running()).roles.requestMissing();
+            SimulatedNode node = cluster.any(running());
+            node.getsNoTables = false;
+            node.roles.requestMissing();
         } else {
             next();
         }
@@ -234,10 +237,10 @@ final class CommitSimulation {
         }
         switch (trouble) {
             case NONE -> {
-                if (wasComplete()) {
+                if (copies.areComplete()) {
                     checkConfirmed();
                 }
-                if (isSafe()) {
+                if (copies.areEnough()) {
                     fault();
                 }
             }
@@ -328,113 +331,11 @@ final class CommitSimulation {
 
     private void takeBack() {
         cluster.note(SimulatedMembers.number(odd) + " is taken back");
+        odd.getsNoTables = random.nextBoolean();
         trouble = Trouble.NONE;
         odd = null;
         viewChanged();
         plan(false);
-    }
-
-    /**
-     * Whether every slot has all its copies, according to both its owners and its primary. One side is not enough: a
-     * node that was excluded without noticing it regards an old copy as complete until the new stream of the primary
-     * corrects this.
-     */
-    private boolean wasComplete() {
-        for (SimulatedNode node : cluster.nodes.values()) {
-            if (node.nextView != null || node.nextTable != null || node.table.epoch() != cluster.newest.epoch()) {
-                return false;
-            }
-        }
-        for (int index : SLOTS) {
-            List<Member> owners = cluster.newest.owners(index);
-            if (owners.size() < 2 || !owners.equals(cluster.newest.target(index)) || !areInSync(index, owners)) {
-                return false;
-            }
-            if (copies(cluster.nodes.get(owners.get(0).id()), index) < owners.size() - 1) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Whether every slot has enough complete copies, on any nodes, according to both the primary and the holders. Slots
-     * may still be about to move, and a node that has returned may still have entries to merge.
-     */
-    private boolean isSafe() {
-        for (int index : SLOTS) {
-            Member primary = cluster.newest.primary(index);
-            SimulatedNode server = primary == null ? null : cluster.nodes.get(primary.id());
-            if (server == null || !isSafe(server, index)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean isSafe(SimulatedNode server, int index) {
-        Slot slot = server.keyspace.slot(index);
-        slot.lock();
-        try {
-            return slot.isPrimary() && copies(server, index) >= copies - 1;
-        } finally {
-            slot.unlock();
-        }
-    }
-
-    /**
-     * Counts the complete copies that both the primary and the holder confirm. One side is not enough: the primary may
-     * count a replica that is gone, and the holder a copy that was complete only earlier. The newest table must also
-     * list the holder. Otherwise the holder drops its copy as soon as it gets that table.
-     */
-    private int copies(SimulatedNode server, int index) {
-        Map<NodeId, BitSet> complete = new HashMap<>();
-        Slot served = server.keyspace.slot(index);
-        served.lock();
-        try {
-            server.replication.addFollowers(complete, served);
-        } finally {
-            served.unlock();
-        }
-        int count = 0;
-        for (SimulatedNode node : cluster.nodes.values()) {
-            Slot slot = node.keyspace.slot(index);
-            slot.lock();
-            try {
-                boolean follows = slot.role() == Slot.Role.REPLICA
-                        && slot.isInSync()
-                        && server.id().equals(node.replication.states().of(slot).source());
-                count += follows && complete.containsKey(node.id()) && cluster.newest.isOwner(node.id(), index) ? 1 : 0;
-            } finally {
-                slot.unlock();
-            }
-        }
-        return count;
-    }
-
-    private boolean areInSync(int index, List<Member> owners) {
-        for (Member owner : owners) {
-            SimulatedNode node = cluster.nodes.get(owner.id());
-            Slot slot = node.keyspace.slot(index);
-            slot.lock();
-            try {
-                boolean primary = owner.equals(owners.get(0));
-                if (slot.role() != (primary ? Slot.Role.PRIMARY : Slot.Role.REPLICA)
-                        || !slot.isInSync()
-                        || !primary
-                                && !owners.get(0)
-                                        .id()
-                                        .equals(node.replication
-                                                .states()
-                                                .of(slot)
-                                                .source())) {
-                    return false;
-                }
-            } finally {
-                slot.unlock();
-            }
-        }
-        return true;
     }
 
     // ---- the checks ----
@@ -464,13 +365,16 @@ final class CommitSimulation {
         while (trouble != Trouble.NONE) {
             next();
         }
+        members().forEach(node -> node.getsNoTables = false);
         int idleRounds = 0;
         for (int round = 0; round < 200 && idleRounds < ReplicationSimulation.MAX_IDLE_ROUNDS; round++) {
             idleRounds = quiet() ? 0 : idleRounds + 1;
             nowNs += 1_000_000_000L;
             members().forEach(node -> node.roles.requestMissing());
         }
-        assertTrue(wasComplete(), () -> "the slots do not get their copies: " + cluster.newest + "\n" + cluster.log());
+        assertTrue(
+                copies.areComplete(),
+                () -> "the slots do not get their copies: " + cluster.newest + "\n" + cluster.log());
         checkConfirmed();
         cluster.assertCopiesAgree();
         assertTrue(pending.isEmpty(), () -> "not decided: " + pending + "\n" + cluster.log());

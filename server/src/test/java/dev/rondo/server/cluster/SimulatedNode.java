@@ -59,6 +59,8 @@ final class SimulatedNode {
     @Nullable Set<Member> nextView;
 
     @Nullable SlotTable nextTable;
+    /** While this is true, {@link #nextTable} waits. */
+    boolean getsNoTables;
 
     boolean hasNews;
     int urgentReports;
@@ -195,9 +197,9 @@ final class SimulatedNode {
     /** Processes the newest view and table, as the membership thread does. */
     boolean hear() {
         Set<Member> view = nextView;
-        SlotTable next = nextTable;
+        SlotTable next = getsNoTables ? null : nextTable;
         nextView = null;
-        nextTable = null;
+        nextTable = getsNoTables ? nextTable : null;
         if (view != null) {
             replication.reachable(view.stream()
                     .filter(member -> !member.id().equals(id()))

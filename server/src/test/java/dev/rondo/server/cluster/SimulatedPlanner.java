@@ -62,7 +62,7 @@ final class SimulatedPlanner {
         if (!pending && !move && !target.contains(id(real))) {
             target = wanted(List.of(id(real)));
         }
-        target = wanted(target);
+        target = succession.allowedTarget(slot, real, wanted(target));
         boolean isReached = succession.isReached(slot, real, target);
         table.owners(slot, isReached ? target : succession.keepers(slot, real, target), target);
     }

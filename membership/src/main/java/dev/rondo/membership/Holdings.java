@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Holdings {
 
-    /** Nothing held. */
-    public static final Holdings NONE = of(new BitSet(), new BitSet(), slot -> 0);
+    /** Nothing held, and no followers. It also stands for a member that has not reported. */
+    public static final Holdings NONE =
+            of(new BitSet(), new BitSet(), slot -> 0).withFollowers(Map.of());
 
     private static final short NOBODY = -1;
 
@@ -169,7 +170,7 @@ public final class Holdings {
         return new Holdings(this, stale, copy, restored);
     }
 
-    /** The same with copies from the node's disk, which must not be in any other set except the stale copies. */
+    /** The same with copies from the node's disk, which may also be stale or outdated copies. */
     public Holdings withRestored(RestoredCopies copies) {
         return new Holdings(this, stale, followers, copies);
     }

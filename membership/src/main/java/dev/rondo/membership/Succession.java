@@ -1,18 +1,17 @@
 package dev.rondo.membership;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which live member is the primary of each slot, based on the reports of the members and the newest slot table.
- * It also decides who keeps copies until other members have them. Members are identified by their index in the order of
- * their ids. Immutable; any thread.
+ * Members are identified by their index in the order of their ids. Immutable; any thread.
  *
  * <p>The first rule that applies decides. {@code SuccessionTest} has a test for each.
  *
@@ -24,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>1c</td><td>the one that is the primary in the newest table;</td></tr>
  *   <tr><td>1d</td><td>the one with the highest sequence number;</td></tr>
  *   <tr><td>1e</td><td>the one with the lowest id.</td></tr>
- *   <tr><td>2</td><td>A member that serves the slot but has not seen the newest table does not count if that table
- *       names another member, and that member has a copy, or is gone and has left copies. Outdated copies are enough.
- *       Exception: it counts if it is on another side of a split, and that side has more copies.</td></tr>
+ *   <tr><td>2</td><td>A member that serves the slot does not count if the newest table has replaced it, and there is a
+ *       complete or outdated copy from its successor. Exception: it counts if it is on another side of a split, and
+ *       that side has more copies.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
  *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the one with the highest sequence number</td></tr>
@@ -37,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  *       it up. Otherwise it waits without a primary until a member with its data returns.</td></tr>
  * </table>
  *
- * <p>Rules 5 to 8 wait until all members have reported, unless the copy is in sync. Rules 8 and 9 also wait for the
- * last owners of the slot, but not forever. One of them may have newer data on its disk.
+ * <p>Rules 5 to 8 wait until all members have reported, unless the copy is in sync. If members write an append-only
+ * log, a slot without a copy in sync also waits for its last owners, but not forever. One of them may have newer data
+ * on its disk, so the best outdated copy is then compared with the copies of rule 8.
  */
 public final class Succession {
     /** The index that stands for no member. */
@@ -67,7 +67,7 @@ public final class Succession {
          * slot.
          */
         UNMERGED,
-        /** The member has loaded a copy from its disk. Copies of members that have gone on running are newer. */
+        /** The member has restarted, and has loaded a copy from its disk. */
         RESTORED,
         NONE
     }
@@ -189,23 +189,53 @@ public final class Succession {
         if (server != NOBODY) {
             return alone[server];
         }
-        Claim bestClaim = Claim.NONE;
         int[] best = NONE;
         for (int i = 0; i < reports.size(); i++) {
-            Claim claim = claim(i, slot);
-            int order = claim == Claim.NONE ? -1 : bestClaim.compareTo(claim);
-            order = order == 0 ? compareCopies(i, best[0], slot) : order;
-            if (order >= 0) {
-                int keep = order > 0 ? 0 : best.length;
-                best = Arrays.copyOf(best, keep + 1);
-                best[keep] = i;
-                bestClaim = claim;
+            if (claim(i, slot) != Claim.NONE) {
+                best = better(best, i, best.length == 0 ? 1 : compareClaims(i, best[0], slot));
             }
         }
-        boolean isSure = isComplete
-                || bestClaim.compareTo(Claim.COPY_OF_LINE) < 0
-                || best.length > 0 && holdings[best[0]].isInSync(slot);
-        return isSure && !(bestClaim == Claim.RESTORED && isAwaited(slot)) ? best : NONE;
+        if (best.length == 0 || claim(best[0], slot).compareTo(Claim.COPY_OF_LINE) < 0) {
+            return best;
+        }
+        if (holdings[best[0]].restored().has(slot) && !hasCurrentCopy(slot)) {
+            return isComplete && !isAwaited(slot) ? withCopiesFromDisk(best, slot) : NONE;
+        }
+        return isComplete || holdings[best[0]].isInSync(slot) ? best : NONE;
+    }
+
+    /** The best members after comparing one more with them; {@code order} is positive if that one is better. */
+    private static int[] better(int[] best, int i, int order) {
+        if (order < 0) {
+            return best;
+        }
+        int[] next = Arrays.copyOf(best, order > 0 ? 1 : best.length + 1);
+        next[next.length - 1] = i;
+        return next;
+    }
+
+    private int compareClaims(int i, int other, int slot) {
+        int order = claim(other, slot).compareTo(claim(i, slot));
+        return order == 0 ? compareCopies(i, other, slot) : order;
+    }
+
+    /** Whether any member has a copy that was in sync with the last primary until the end. */
+    private boolean hasCurrentCopy(int slot) {
+        return IntStream.range(0, holdings.length).anyMatch(i -> holdings[i].isInSync(slot) && isCopyOfLine(i, slot));
+    }
+
+    /** Compares the best outdated copies with the copies that restarted members have loaded, which may be newer. */
+    private int[] withCopiesFromDisk(int[] freshest, int slot) {
+        if (claim(freshest[0], slot) == Claim.RESTORED) {
+            return freshest; // they were compared already
+        }
+        int[] best = freshest;
+        for (int i = 0; i < holdings.length; i++) {
+            if (claim(i, slot) == Claim.RESTORED) {
+                best = better(best, i, compareCopies(i, best[0], slot));
+            }
+        }
+        return best;
     }
 
     /** Whether the slot waits for a last owner that is away and may have newer data on its disk. */
@@ -234,11 +264,18 @@ public final class Succession {
         return holdings[i].isInSync(slot) || holdings[i].isOutdated(slot);
     }
 
-    /** Whether a member's copy comes from the primary in the newest table, or from the member that it hands over to. */
+    /**
+     * Whether a member's copy comes from the primary in the newest table, or from the member that it hands over to. For
+     * a lost slot, the last primary counts.
+     */
     private boolean isCopyOfLine(int i, int slot) {
         Identity origin = holdings[i].origin(slot);
-        return origin != null
-                && (isIncarnation(newest.owners(slot), origin) || isIncarnation(newest.target(slot), origin));
+        if (origin == null) {
+            return false;
+        }
+        return newest.primary(slot) == null
+                ? newest.lastOwners(slot).indexOf(origin.id()) == 0
+                : isIncarnation(newest.owners(slot), origin) || isIncarnation(newest.target(slot), origin);
     }
 
     /**
@@ -309,25 +346,28 @@ public final class Succession {
         return Long.compare(holdings[i].seq(slot), holdings[other].seq(slot));
     }
 
-    /** Whether rule 2 applies: the newest table, which the server has not seen, gave the slot to another member. */
+    /** Whether rule 2 applies: the newest table gave the slot to another member than the server. */
     private boolean isOverruled(int server, int slot) {
-        Member named = newest.primary(slot);
-        if (named == null
-                || named.id().equals(members.get(server).id())
-                || server == handedTo(slot)
-                || reports.get(server).epoch() >= newest.epoch()) {
+        boolean isLost = newest.primary(slot) == null;
+        int named = isLost ? lastPrimary(slot) : sameIncarnation(newest.primary(slot));
+        // A server that has seen the table has taken the slot over since. If the slot is lost, it has just kept it.
+        boolean hasTakenOver =
+                server == handedTo(slot) || !isLost && reports.get(server).epoch() >= newest.epoch();
+        if (hasTakenOver || named != NOBODY && holdings[named].isPrimary(slot)) {
             return false;
         }
-        int alive = sameIncarnation(named);
-        if (alive != NOBODY && !wasComplete(alive, slot)) {
-            return false;
-        }
-        int copies = alive == NOBODY ? 0 : 1;
+        int copies = 0;
         for (int i = 0; i < reports.size(); i++) {
-            boolean counts = alive == NOBODY && isKnown[i] ? wasComplete(i, slot) : holdings[i].isInSync(slot);
-            copies += i != alive && counts && isCopyOfLine(i, slot) ? 1 : 0;
+            boolean isCopy = isKnown[i] ? wasComplete(i, slot) : !isLost && holdings[i].isInSync(slot);
+            copies += isCopy && (i == named || isCopyOfLine(i, slot)) ? 1 : 0;
         }
         return copies > (isKnown[server] ? 0 : followers(server, slot));
+    }
+
+    /** The member that was the last primary of the slot, even if it has restarted; {@link #NOBODY} if it is gone. */
+    int lastPrimary(int slot) {
+        List<NodeId> lastOwners = newest.lastOwners(slot);
+        return lastOwners.isEmpty() ? NOBODY : indexOf(lastOwners.get(0));
     }
 
     /**
@@ -343,7 +383,7 @@ public final class Succession {
     }
 
     /** Whether a member has a complete copy that a server keeps up to date. Both must say so. */
-    private boolean follows(int index, int server, int slot) {
+    boolean follows(int index, int server, int slot) {
         Identity origin = holdings[index].origin(slot);
         return holdings[index].isInSync(slot)
                 && (origin == null || isIncarnation(members.get(server), origin))
@@ -355,22 +395,6 @@ public final class Succession {
         return newest.isMoving(slot) && !newest.target(slot).isEmpty()
                 ? sameIncarnation(newest.target(slot).get(0))
                 : NOBODY;
-    }
-
-    /**
-     * The target that the next table may have for the slot. It is {@code wanted}, unless this starts a handover to a
-     * former primary that still serves the slot. That member must give the slot up first, and is a replica until then.
-     * Otherwise, if the primary died, nobody could tell its old data from that of a completed handover.
-     */
-    public List<NodeId> allowedTarget(int slot, int primary, List<NodeId> wanted) {
-        int first = indexOf(wanted.get(0));
-        boolean hasStarted = first == handedTo(slot) && primary == sameIncarnation(newest.primary(slot));
-        if (first == primary || hasStarted || !holdings[first].isPrimary(slot)) {
-            return wanted;
-        }
-        List<NodeId> target = new ArrayList<>(List.of(members.get(primary).id()));
-        wanted.forEach(id -> addOnce(target, id));
-        return target.subList(0, wanted.size());
     }
 
     /** The index of a member of the newest table; {@link #NOBODY} if it is gone or was restarted since. */
@@ -385,86 +409,6 @@ public final class Succession {
 
     private static boolean isIncarnation(Member member, Identity origin) {
         return member.incarnation() == origin.incarnation() && member.id().equals(origin.id());
-    }
-
-    /**
-     * Whether the member has a complete copy that the slot's primary keeps up to date. Both must say so, and the newest
-     * table must list the member. A copy of the old primary does not count: when the member hears of the handover, it
-     * makes a new one.
-     */
-    public boolean hasCopy(int index, int primary, int slot) {
-        return isListed(index, slot) && follows(index, primary, slot);
-    }
-
-    /**
-     * Whether the first member of the target serves the slot and all other members of the target have complete copies.
-     */
-    public boolean isReached(int slot, int primary, List<NodeId> target) {
-        if (indexOf(target.get(0)) != primary) {
-            return false;
-        }
-        for (int i = 1; i < target.size(); i++) {
-            if (!hasCopy(indexOf(target.get(i)), primary, slot)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Whether there are fewer complete copies than {@code wanted}, including the primary's. */
-    boolean lacksCopies(int slot, int primary, int wanted) {
-        int copies = 1;
-        for (int i = 0; i < holdings.length; i++) {
-            copies += i != primary && hasCopy(i, primary, slot) ? 1 : 0;
-        }
-        return copies < wanted;
-    }
-
-    /**
-     * The owners of the slot until the target is reached: the current primary, then the target, then all other copies.
-     *
-     * <p>An old primary that has handed the slot over stays an owner. Its last report is from before the handover, and
-     * it has the only copy until the other members have made new ones. While copies are missing, two more kinds of
-     * members stay owners:
-     *
-     * <ul>
-     *   <li>Members with a copy in progress. It may be complete by now, and may have confirmed writes.
-     *   <li>Members with data that could replace a lost primary. Without them, the death of the primary would lose the
-     *       slot.
-     * </ul>
-     */
-    public List<NodeId> keepers(int slot, int primary, List<NodeId> target) {
-        List<NodeId> owners = new ArrayList<>();
-        owners.add(members.get(primary).id());
-        target.forEach(id -> addOnce(owners, id));
-        int oldOwner = primary == handedTo(slot) ? sameIncarnation(newest.primary(slot)) : NOBODY;
-        boolean lacking = lacksCopies(slot, primary, target.size());
-        for (int i = 0; i < holdings.length; i++) {
-            if (holdings[i].isInSync(slot) || i == oldOwner || lacking && (isListed(i, slot) || isReserve(i, slot))) {
-                addOnce(owners, members.get(i).id());
-            }
-        }
-        return owners;
-    }
-
-    /**
-     * Whether the member has an outdated copy, or has served the slot on the other side of a split. Its data replaces a
-     * lost primary if there is no complete copy.
-     */
-    private boolean isReserve(int index, int slot) {
-        Holdings held = holdings[index];
-        return held.isOutdated(slot) || held.isPrimary(slot) || held.isUnmerged(slot);
-    }
-
-    static void addOnce(List<NodeId> list, NodeId id) {
-        if (!list.contains(id)) {
-            list.add(id);
-        }
-    }
-
-    /** Whether the newest table lists the member, in its current incarnation, among the slot's owners. */
-    private boolean isListed(int index, int slot) {
-        return isKnown[index] && newest.isOwner(members.get(index).id(), slot);
     }
 
     /**

@@ -53,6 +53,7 @@ public final class TablePlanner {
     private final SlotTable newest;
     private final Config config;
     private final Succession succession;
+    private final MoveRules moves;
     private final List<Member> members;
     /** Neighbouring slots with equal results so far. All steps but {@link #promote} plan only the first of them. */
     private final SlotRuns runs;
@@ -75,6 +76,7 @@ public final class TablePlanner {
         this.newest = newest;
         this.config = config;
         this.succession = new Succession(newest, reports, config.lostSlots, config.isComplete, config.isPatient);
+        this.moves = new MoveRules(newest, succession);
         this.members = succession.members();
         this.realCount = new int[members.size()];
         this.input = new int[2 * members.size() + 1];
@@ -156,8 +158,7 @@ public final class TablePlanner {
      * is among the freshest copies. The ring must know that it stays, or it would move the slot away and back.
      */
     private int returnedPrimary(int slot, int[] freshest) {
-        List<NodeId> lastOwners = newest.lastOwners(slot);
-        int former = lastOwners.isEmpty() ? NOBODY : succession.indexOf(lastOwners.get(0));
+        int former = succession.lastPrimary(slot);
         for (int candidate : freshest) {
             if (candidate == former || candidate == succession.handedTo(slot)) {
                 return candidate;
@@ -317,7 +318,7 @@ public final class TablePlanner {
         List<NodeId> best = ideal.owners(slot);
         int newOwner = succession.handedTo(slot);
         if (newOwner == NOBODY || newOwner == real[slot] || !isNamed(real[slot], slot)) {
-            return succession.allowedTarget(slot, real[slot], best);
+            return moves.allowedTarget(slot, real[slot], best);
         }
         List<NodeId> target = new ArrayList<>();
         for (Member member : newest.target(slot)) {
@@ -326,7 +327,7 @@ public final class TablePlanner {
             }
         }
         for (int i = 0; i < best.size() && target.size() < best.size(); i++) {
-            Succession.addOnce(target, best.get(i));
+            MoveRules.addOnce(target, best.get(i));
         }
         return target;
     }
@@ -336,21 +337,21 @@ public final class TablePlanner {
     }
 
     private boolean isReached(int slot, List<NodeId> target) {
-        return succession.isReached(slot, real[slot], target);
+        return moves.isReached(slot, real[slot], target);
     }
 
     /** Whether copies are missing and the primary stays the same. */
     private boolean isRefill(int slot, List<NodeId> target) {
-        return succession.lacksCopies(slot, real[slot], target.size())
+        return moves.lacksCopies(slot, real[slot], target.size())
                 && members.get(real[slot]).id().equals(target.get(0));
     }
 
     private boolean hasCopy(int index, int slot) {
-        return succession.hasCopy(index, real[slot], slot);
+        return moves.hasCopy(index, real[slot], slot);
     }
 
     private List<NodeId> moving(int slot, List<NodeId> target) {
-        return succession.keepers(slot, real[slot], target);
+        return moves.owners(slot, real[slot], target);
     }
 
     /**
@@ -362,16 +363,16 @@ public final class TablePlanner {
         owners.add(members.get(real[slot]).id());
         for (NodeId id : target) {
             if (owners.size() < target.size() && hasCopy(succession.indexOf(id), slot)) {
-                Succession.addOnce(owners, id);
+                MoveRules.addOnce(owners, id);
             }
         }
         for (int i = 0; i < members.size() && owners.size() < target.size(); i++) {
             if (hasCopy(i, slot)) {
-                Succession.addOnce(owners, members.get(i).id());
+                MoveRules.addOnce(owners, members.get(i).id());
             }
         }
         for (int i = 0; i < target.size() && owners.size() < target.size(); i++) {
-            Succession.addOnce(owners, target.get(i));
+            MoveRules.addOnce(owners, target.get(i));
         }
         return owners;
     }

@@ -7,7 +7,7 @@
  * planner.
  *
  * <p>Reading order: {@code NodeId}, {@code Member}, {@code SlotTable}, {@code Assignment}, {@code HashRing},
- * {@code Holdings}, {@code SlotReport}, {@code Succession}, {@code TablePlanner}.
+ * {@code Holdings}, {@code SlotReport}, {@code Succession}, {@code MoveRules}, {@code TablePlanner}.
  */
 @NullMarked
 package dev.rondo.membership;

@@ -141,6 +141,41 @@ class RestoredCopiesTest {
         assertEquals(b.id(), primary(LostSlots.WAIT, true));
     }
 
+    /** A member that goes on running reports a copy from {@code a}, whose stream has broken. */
+    private void outdated(Member member, long version, long sequence) {
+        BitSet none = new BitSet();
+        Holdings holdings = Holdings.of(none, none, slot(), none, slot -> sequence, slot -> Identity.of(a))
+                .withRestored(RestoredCopies.of(slot(), slot -> version, slot -> sequence));
+        reports.add(new SlotReport(member, EPOCH, SlotTable.NONE, holdings));
+    }
+
+    @Test
+    void anOutdatedCopyWaitsForTheDiskOfItsPrimary() {
+        outdated(b, 7, 90);
+        assertNull(primary(LostSlots.WAIT, true));
+        restored(a, 7, 91);
+        assertEquals(a.id(), primary(LostSlots.WAIT, true));
+    }
+
+    @Test
+    void anOutdatedCopyGoesBeforeAnOlderOneFromDisk() {
+        outdated(b, 7, 90);
+        restored(a, 7, 89);
+        assertEquals(b.id(), primary(LostSlots.WAIT, true));
+    }
+
+    @Test
+    void aReplacedPrimaryDoesNotGetASlotThatWaits() {
+        outdated(b, 7, 90);
+        Holdings serving = Holdings.of(slot(), new BitSet(), slot -> 95);
+        reports.add(new SlotReport(c, EPOCH - 1, SlotTable.NONE, serving));
+        assertNull(primary(LostSlots.WAIT, true));
+
+        reports.set(1, new SlotReport(c, newest.epoch(), SlotTable.NONE, serving)); // the table names no successor
+        assertNull(primary(LostSlots.WAIT, true));
+        assertEquals(b.id(), primary(LostSlots.WAIT, false));
+    }
+
     @Test
     void copiesOfRunningNodesAreNewer() {
         restored(a, 7, 90);

@@ -158,6 +158,15 @@ class SuccessionTest {
     }
 
     @Test
+    void rule2ASuccessorThatHasNotReportedGoesBeforeAReplacedServer() {
+        isComplete = false;
+        report(a, 0, Held.NOTHING, 0, null);
+        report(b, EPOCH, Held.COPY, 7, a);
+        report(c, EPOCH - 1, Held.PRIMARY, 9, null);
+        assertPrimary(a);
+    }
+
+    @Test
     void rule2AnOutdatedCopyFromBeforeASplitDoesNotReplaceTheServerOfItsOwnSide() {
         known = List.of(a, b);
         report(c, EPOCH - 1, Held.PRIMARY, 9, null);

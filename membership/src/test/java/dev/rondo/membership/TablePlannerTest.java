@@ -430,6 +430,16 @@ class TablePlannerTest {
         assertEquals(SLOTS / 3.0, (double) handedBack, 1);
     }
 
+    /** A member that was cut off may regard an old copy as in sync. Only the primary can tell. */
+    @Test
+    void noCopyIsGivenUpWhileThePrimaryHasNotReported() {
+        SlotTable table = moving(List.of(a.id(), c.id(), b.id()), List.of(a.id(), c.id()));
+        List<SlotReport> reports =
+                List.of(empty(a), all(b, table.epoch(), Held.COPY, 9, a), all(c, table.epoch() - 1, Held.COPY, 7, a));
+        SlotTable next = TablePlanner.plan(table.epoch() + 1, table, reports, WAIT);
+        assertTrue(IntStream.range(0, SLOTS).allMatch(slot -> next.isOwner(b.id(), slot)));
+    }
+
     /** The table of a side of a split on which a member was alone, newer than all that the others know. */
     private static SlotTable ofIsolated(Member member) {
         return SlotTable.ofOne(99, member);

@@ -55,7 +55,9 @@ final class HeldSlots {
                 }
                 switch (state.phase()) {
                     case PRIMARY -> {
-                        primary.set(i);
+                        // A script may keep a slot here that the table has given to another node.
+                        boolean isReplaced = state.isPostponed() && state.takenEpoch() == 0;
+                        (isReplaced ? unmerged : primary).set(i);
                         replication.addFollowers(followers, slot);
                     }
                     case HANDING_OVER, IN_SYNC, ORPHANED -> inSync.set(i); // the new primary may serve it by now
@@ -64,7 +66,7 @@ final class HeldSlots {
                         // Other disks may have newer copies. The planner compares those that are reported as restored.
                         boolean isComparable = state.isRestored() || areKept.getAsBoolean() && state.hasTerm();
                         restored.set(i, slot.wasComplete() && isComparable);
-                        outdated.set(i, slot.wasComplete() && !isComparable);
+                        outdated.set(i, slot.wasComplete() && !state.isRestored());
                         stale.set(i, stale.get(i) || state.isRestored());
                     }
                     case ABSENT -> {}

@@ -216,6 +216,7 @@ final class SlotRoles {
     private void beOwner(SlotTable next, SlotState state, PendingWork pendingWork) {
         Slot slot = state.slot();
         state.decidedBy(next);
+        state.isPostponed(false);
         if (slot.isPrimary()) {
             replication.retainFollowers(slot, next.owners(slot.index()));
             return;

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only one node at a time has a fault: it crashes, hangs, or is excluded while it still serves clients and knows
  * nothing of the exclusion. The next fault comes only after all slots have their copies again. A node that is taken
- * back may get the slot tables late. That is no fault, so another node may crash meanwhile.
+ * back may get the slot tables late. That is no fault, so another node may crash meanwhile. In half of the schedules,
+ * the nodes report their copies as if they had append-only logs.
  */
 final class CommitSimulation {
     private static final int[] SLOTS = {0, 77, 16383};
@@ -50,6 +51,7 @@ final class CommitSimulation {
     private final SimulationTrace trace;
     private final SimulatedMembers cluster;
     private final CopyCensus copies;
+    private final boolean haveLogs;
     private final Map<NodeId, CommitLedger> ledgers = new HashMap<>();
     private final Map<Integer, NavigableSet<String>> confirmed = new HashMap<>();
     private final Map<Integer, Set<String>> deleted = new HashMap<>();
@@ -72,6 +74,7 @@ final class CommitSimulation {
         int wanted = 2 + random.nextInt(2);
         this.cluster = new SimulatedMembers(random, SLOTS, wanted, () -> nowNs, trace);
         this.copies = new CopyCensus(cluster, SLOTS, wanted);
+        this.haveLogs = random.nextBoolean();
         for (int slot : SLOTS) {
             confirmed.put(slot, new TreeSet<>());
             deleted.put(slot, new TreeSet<>());
@@ -86,6 +89,9 @@ final class CommitSimulation {
 
     private void start(int number) {
         SimulatedNode node = cluster.start(number);
+        if (haveLogs) {
+            node.reportAsWithLog();
+        }
         CommitMode mode = node.replication.replicaMode(new SimulatedRules());
         ledgers.put(node.id(), mode.newLedger(() -> {}));
     }
@@ -212,9 +218,17 @@ final class CommitSimulation {
         }
     }
 
-    /** Makes a slot table, unless the coordinator waits for the report of a stopped node. */
+    /** Makes a slot table. A stopped node does not report for it, and a node that gets no tables may not either. */
     private boolean plan(boolean move) {
-        return trouble != Trouble.STOPPED && cluster.plan(move, members());
+        if (trouble == Trouble.STOPPED) {
+            return cluster.planWithout(odd, members());
+        }
+        for (SimulatedNode node : members()) {
+            if (node.getsNoTables && random.nextInt(4) == 0) {
+                return cluster.planWithout(node, members());
+            }
+        }
+        return cluster.plan(move, members());
     }
 
     private void viewChanged() {

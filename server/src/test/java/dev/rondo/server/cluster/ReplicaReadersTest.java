@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
@@ -170,6 +171,29 @@ class ReplicaReadersTest {
         assertTrue(copy.isPrimary());
         assertEquals("1", valueOf(copy));
         assertFalse(reader.reads());
+    }
+
+    /** Otherwise the planner would prefer its old data to a copy from the successor. */
+    @Test
+    void aReplacedPrimaryReportsASlotAsLostWhileAScriptKeepsIt() {
+        Slot served = primary.keyspace.slot(SLOT);
+        served.lock();
+        try {
+            assertTrue(new SimulatedReader(primary, served).reads());
+        } finally {
+            served.unlock();
+        }
+        List<Member> members = List.of(primary.member, replica.member);
+        publish(SlotTable.builder(2, members)
+                .owners(SLOT, List.of(replica.id(), primary.id()))
+                .build());
+        assertTrue(served.isPrimary());
+        assertTrue(primary.holdings().isUnmerged(SLOT));
+
+        publish(SlotTable.builder(3, members)
+                .owners(SLOT, List.of(primary.id()))
+                .build());
+        assertTrue(primary.holdings().isPrimary(SLOT));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.membership.Holdings;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotReport;
@@ -35,6 +36,9 @@ final class SimulatedMembers {
     private final SimulationTrace trace;
     private final List<SimulatedNode> incarnations = new ArrayList<>();
     private final Map<NodeId, SlotReport> reports = new HashMap<>();
+    /** Also from earlier views. */
+    private final Map<Member, SlotReport> lastReports = new HashMap<>();
+
     private final StringBuilder log = new StringBuilder();
     private long epoch;
     private long incarnation;
@@ -99,7 +103,9 @@ final class SimulatedMembers {
 
     void report(SimulatedNode node) {
         node.hasNews = false;
-        reports.put(node.id(), new SlotReport(node.member, node.table.epoch(), SlotTable.NONE, node.holdings()));
+        SlotReport report = new SlotReport(node.member, node.table.epoch(), SlotTable.NONE, node.holdings());
+        reports.put(node.id(), report);
+        lastReports.put(node.member, report);
     }
 
     /** Reports what the coordinator does not know yet. Returns false if there is nothing to report. */
@@ -131,7 +137,31 @@ final class SimulatedMembers {
         members.stream().filter(node -> !reports.containsKey(node.id())).forEach(this::report);
         List<SlotReport> ofMembers =
                 members.stream().map(node -> reports.get(node.id())).toList();
-        SlotTable next = planner.plan(++epoch, newest, ofMembers, move);
+        return publish(planner.plan(++epoch, newest, ofMembers, move, true), members);
+    }
+
+    /**
+     * Makes the next table although one member has not reported on the view. Returns false if nothing has changed. A
+     * new coordinator knows nothing of that member, and an old one has its last report.
+     */
+    boolean planWithout(SimulatedNode silent, List<SimulatedNode> members) {
+        note(number(silent) + " does not report");
+        List<SlotReport> known = new ArrayList<>();
+        for (SimulatedNode node : members) {
+            if (node != silent) {
+                report(node);
+                known.add(reports.get(node.id()));
+            } else if (lastReports.containsKey(node.member) && random.nextBoolean()) {
+                known.add(lastReports.get(node.member));
+            } else if (node.member.equals(newest.member(node.id()))) {
+                known.add(new SlotReport(node.member, 0, SlotTable.NONE, Holdings.NONE));
+            }
+        }
+        reports.remove(silent.id());
+        return publish(planner.plan(++epoch, newest, known, false, false), members);
+    }
+
+    private boolean publish(SlotTable next, List<SimulatedNode> members) {
         boolean same = newest.members().equals(next.members());
         for (int slot : slots) {
             same &= newest.owners(slot).equals(next.owners(slot))

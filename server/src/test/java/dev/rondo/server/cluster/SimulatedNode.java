@@ -131,6 +131,11 @@ final class SimulatedNode {
                 (from, incarnation, message) -> replication.received(from, incarnation, message, 0, message.length));
     }
 
+    /** Makes the node report its copies as one with an append-only log does. */
+    void reportAsWithLog() {
+        heldSlots.areKept = () -> true;
+    }
+
     NodeId id() {
         return member.id();
     }

@@ -2,6 +2,7 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.LostSlots;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MoveRules;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
@@ -31,9 +32,10 @@ final class SimulatedPlanner {
         this.copies = copies;
     }
 
-    SlotTable plan(long epoch, SlotTable newestTable, Collection<SlotReport> reports, boolean move) {
+    SlotTable plan(
+            long epoch, SlotTable newestTable, Collection<SlotReport> reports, boolean move, boolean isComplete) {
         newest = newestTable;
-        succession = new Succession(newest, reports, LostSlots.WAIT, true, true);
+        succession = new Succession(newest, reports, LostSlots.WAIT, isComplete, true);
         SlotTable.Builder table = SlotTable.builder(epoch, succession.members());
         for (int slot : slots) {
             plan(table, slot, move);
@@ -62,9 +64,10 @@ final class SimulatedPlanner {
         if (!pending && !move && !target.contains(id(real))) {
             target = wanted(List.of(id(real)));
         }
-        target = succession.allowedTarget(slot, real, wanted(target));
-        boolean isReached = succession.isReached(slot, real, target);
-        table.owners(slot, isReached ? target : succession.keepers(slot, real, target), target);
+        MoveRules moves = new MoveRules(newest, succession);
+        target = moves.allowedTarget(slot, real, wanted(target));
+        boolean isReached = moves.isReached(slot, real, target);
+        table.owners(slot, isReached ? target : moves.owners(slot, real, target), target);
     }
 
     private NodeId id(int index) {

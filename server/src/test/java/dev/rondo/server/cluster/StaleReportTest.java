@@ -63,7 +63,7 @@ class StaleReportTest {
         boolean isDuringConfirmed = outcome(during) == State.CONFIRMED;
         boolean isAfterConfirmed = outcome(after) == State.CONFIRMED;
 
-        publish(planner.plan(3, primary.table, oldReports, false), all);
+        publish(planner.plan(3, primary.table, oldReports, false, true), all);
         assertFalse(oldReplica.holds(SLOT, "early"), "the old replica has dropped its copy");
         primaryDies();
 
@@ -179,7 +179,7 @@ class StaleReportTest {
             node.hear();
         }
         List<SlotReport> reports = List.of(report(oldReplica), report(newReplica));
-        publish(planner.plan(4, newReplica.table, reports, false), survivors);
+        publish(planner.plan(4, newReplica.table, reports, false, true), survivors);
     }
 
     private ReplicaCondition write(String key) {

@@ -1,0 +1,124 @@
+package dev.rondo.membership;
+
+import static dev.rondo.membership.Succession.NOBODY;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides which steps of a slot towards its target are safe, so that no copy is given up too early. Members are
+ * identified by their index in {@link Succession}. Immutable; any thread.
+ */
+public final class MoveRules {
+    private final SlotTable newest;
+    private final Succession succession;
+
+    /** Takes the newest table, and the succession that was made from it. */
+    public MoveRules(SlotTable newest, Succession succession) {
+        this.newest = newest;
+        this.succession = succession;
+    }
+
+    /**
+     * Whether the member has a complete copy that the slot's primary keeps up to date. Both must say so, and the newest
+     * table must list the member. A copy of the old primary does not count: when the member hears of the handover, it
+     * makes a new one.
+     */
+    public boolean hasCopy(int index, int primary, int slot) {
+        return isListed(index, slot) && succession.follows(index, primary, slot);
+    }
+
+    /**
+     * Whether the first member of the target serves the slot and all other members of the target have complete copies.
+     */
+    public boolean isReached(int slot, int primary, List<NodeId> target) {
+        if (succession.indexOf(target.get(0)) != primary) {
+            return false;
+        }
+        for (int i = 1; i < target.size(); i++) {
+            if (!hasCopy(succession.indexOf(target.get(i)), primary, slot)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether there are fewer complete copies than {@code wanted}, including the primary's. */
+    boolean lacksCopies(int slot, int primary, int wanted) {
+        int copies = 1;
+        for (int i = 0; i < succession.members().size(); i++) {
+            copies += i != primary && hasCopy(i, primary, slot) ? 1 : 0;
+        }
+        return copies < wanted;
+    }
+
+    /**
+     * The owners of the slot until the target is reached: the current primary, then the target, then all other copies.
+     *
+     * <p>An old primary that has handed the slot over stays an owner. Its last report is from before the handover, and
+     * it has the only copy until the other members have made new ones. While copies are missing, two more kinds of
+     * members stay owners:
+     *
+     * <ul>
+     *   <li>Members with a copy in progress. It may be complete by now, and may have confirmed writes.
+     *   <li>Members with data that could replace a lost primary. Without them, the death of the primary would lose the
+     *       slot.
+     * </ul>
+     */
+    public List<NodeId> owners(int slot, int primary, List<NodeId> target) {
+        List<NodeId> owners = new ArrayList<>();
+        owners.add(id(primary));
+        target.forEach(id -> addOnce(owners, id));
+        int oldOwner = primary == succession.handedTo(slot) ? succession.sameIncarnation(newest.primary(slot)) : NOBODY;
+        boolean lacking = lacksCopies(slot, primary, target.size());
+        for (int i = 0; i < succession.members().size(); i++) {
+            if (succession.holdings(i).isInSync(slot)
+                    || i == oldOwner
+                    || lacking && (isListed(i, slot) || isReserve(i, slot))) {
+                addOnce(owners, id(i));
+            }
+        }
+        return owners;
+    }
+
+    /**
+     * Whether the member has an outdated copy, or has served the slot on the other side of a split. Its data replaces a
+     * lost primary if there is no complete copy.
+     */
+    private boolean isReserve(int index, int slot) {
+        Holdings held = succession.holdings(index);
+        return held.isOutdated(slot) || held.isPrimary(slot) || held.isUnmerged(slot);
+    }
+
+    static void addOnce(List<NodeId> list, NodeId id) {
+        if (!list.contains(id)) {
+            list.add(id);
+        }
+    }
+
+    /** Whether the newest table lists the member, in its current incarnation, among the slot's owners. */
+    private boolean isListed(int index, int slot) {
+        return succession.isKnown(index) && newest.isOwner(id(index), slot);
+    }
+
+    /**
+     * The target that the next table may have for the slot. It is {@code wanted}, unless this starts a handover to a
+     * former primary that still serves the slot. Then the primary stays first until that member has given the slot up.
+     * Otherwise, if the primary died, the member's report would look like a completed handover.
+     */
+    public List<NodeId> allowedTarget(int slot, int primary, List<NodeId> wanted) {
+        int first = succession.indexOf(wanted.get(0));
+        boolean hasStarted =
+                first == succession.handedTo(slot) && primary == succession.sameIncarnation(newest.primary(slot));
+        if (first == primary || hasStarted || !succession.holdings(first).isPrimary(slot)) {
+            return wanted;
+        }
+        List<NodeId> target = new ArrayList<>(List.of(id(primary)));
+        wanted.forEach(id -> addOnce(target, id));
+        return target.subList(0, wanted.size());
+    }
+
+    private NodeId id(int index) {
+        return succession.members().get(index).id();
+    }
+}

@@ -33,9 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Holdings {
 
-    /** Nothing held, and no followers. It also stands for a member that has not reported. */
-    public static final Holdings NONE =
-            of(new BitSet(), new BitSet(), slot -> 0).withFollowers(Map.of());
+    /** Nothing held. */
+    public static final Holdings NONE = of(new BitSet(), new BitSet(), slot -> 0);
 
     private static final short NOBODY = -1;
 

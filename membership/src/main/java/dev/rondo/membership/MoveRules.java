@@ -35,6 +35,9 @@ public final class MoveRules {
         if (succession.indexOf(target.get(0)) != primary) {
             return false;
         }
+        if (!succession.hasTable(primary) && newest.owners(slot).size() > target.size()) {
+            return false; // only the primary can tell which copies are current, so none is given up without its report
+        }
         for (int i = 1; i < target.size(); i++) {
             if (!hasCopy(succession.indexOf(target.get(i)), primary, slot)) {
                 return false;
@@ -70,7 +73,7 @@ public final class MoveRules {
         owners.add(id(primary));
         target.forEach(id -> addOnce(owners, id));
         int oldOwner = primary == succession.handedTo(slot) ? succession.sameIncarnation(newest.primary(slot)) : NOBODY;
-        boolean lacking = lacksCopies(slot, primary, target.size());
+        boolean lacking = !succession.hasTable(primary) || lacksCopies(slot, primary, target.size());
         for (int i = 0; i < succession.members().size(); i++) {
             if (succession.holdings(i).isInSync(slot)
                     || i == oldOwner
@@ -116,6 +119,17 @@ public final class MoveRules {
         List<NodeId> target = new ArrayList<>(List.of(id(primary)));
         wanted.forEach(id -> addOnce(target, id));
         return target.subList(0, wanted.size());
+    }
+
+    /**
+     * The last owners of a slot that has no primary now. If it was being handed over, the new primary comes first,
+     * because it may have taken the slot.
+     */
+    public List<NodeId> lastOwners(int slot) {
+        List<NodeId> owners = new ArrayList<>();
+        newest.target(slot).stream().limit(1).forEach(member -> owners.add(member.id()));
+        newest.lastOwners(slot).forEach(id -> addOnce(owners, id));
+        return owners;
     }
 
     private NodeId id(int index) {

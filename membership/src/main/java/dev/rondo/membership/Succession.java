@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>1c</td><td>the one that is the primary in the newest table;</td></tr>
  *   <tr><td>1d</td><td>the one with the highest sequence number;</td></tr>
  *   <tr><td>1e</td><td>the one with the lowest id.</td></tr>
- *   <tr><td>2</td><td>A member that serves the slot does not count if the newest table has replaced it, and there is a
- *       complete or outdated copy from its successor. Exception: it counts if it is on another side of a split, and
- *       that side has more copies.</td></tr>
+ *   <tr><td>2</td><td>A member that serves the slot does not count if the newest table names another primary, and there
+ *       is a complete or outdated copy of that primary's data. Exception: it counts if it is on another side of a
+ *       split, and that side has more copies.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
  *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the one with the highest sequence number</td></tr>
@@ -144,6 +144,11 @@ public final class Succession {
     /** What a member holds. */
     public Holdings holdings(int index) {
         return holdings[index];
+    }
+
+    /** Whether a member has reported that it follows a slot table. */
+    boolean hasTable(int index) {
+        return reports.get(index).epoch() > 0;
     }
 
     /** The index of a live member; {@link #NOBODY} if the member is not alive. */
@@ -266,7 +271,7 @@ public final class Succession {
 
     /**
      * Whether a member's copy comes from the primary in the newest table, or from the member that it hands over to. For
-     * a lost slot, the last primary counts.
+     * a lost slot, the table does not tell these from the other last owners, so all of them count.
      */
     private boolean isCopyOfLine(int i, int slot) {
         Identity origin = holdings[i].origin(slot);
@@ -274,7 +279,7 @@ public final class Succession {
             return false;
         }
         return newest.primary(slot) == null
-                ? newest.lastOwners(slot).indexOf(origin.id()) == 0
+                ? newest.lastOwners(slot).contains(origin.id())
                 : isIncarnation(newest.owners(slot), origin) || isIncarnation(newest.target(slot), origin);
     }
 
@@ -350,7 +355,7 @@ public final class Succession {
     private boolean isOverruled(int server, int slot) {
         boolean isLost = newest.primary(slot) == null;
         int named = isLost ? lastPrimary(slot) : sameIncarnation(newest.primary(slot));
-        // A server that has seen the table has taken the slot over since. If the slot is lost, it has just kept it.
+        // A replaced server gives the slot up when it sees a table that names a primary. So this one came later.
         boolean hasTakenOver =
                 server == handedTo(slot) || !isLost && reports.get(server).epoch() >= newest.epoch();
         if (hasTakenOver || named != NOBODY && holdings[named].isPrimary(slot)) {
@@ -358,10 +363,20 @@ public final class Succession {
         }
         int copies = 0;
         for (int i = 0; i < reports.size(); i++) {
-            boolean isCopy = isKnown[i] ? wasComplete(i, slot) : !isLost && holdings[i].isInSync(slot);
-            copies += isCopy && (i == named || isCopyOfLine(i, slot)) ? 1 : 0;
+            copies += (isLost ? isWaitingCopy(i, server, slot) : isCopyOfSuccessor(i, named, slot)) ? 1 : 0;
         }
         return copies > (isKnown[server] ? 0 : followers(server, slot));
+    }
+
+    /** An outdated copy of a member that the newest table does not know may be from before a split. */
+    private boolean isCopyOfSuccessor(int i, int named, int slot) {
+        boolean isCopy = isKnown[i] ? wasComplete(i, slot) : holdings[i].isInSync(slot);
+        return isCopy && (i == named || isCopyOfLine(i, slot));
+    }
+
+    /** Whether a member has a copy of a lost slot that does not come from the server. */
+    private boolean isWaitingCopy(int i, int server, int slot) {
+        return isKnown[i] && wasComplete(i, slot) && !incarnations[server].equals(holdings[i].origin(slot));
     }
 
     /** The member that was the last primary of the slot, even if it has restarted; {@link #NOBODY} if it is gone. */

@@ -271,7 +271,7 @@ public final class TablePlanner {
         for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
             int end = runs.end(first);
             if (lost.get(first)) {
-                List<NodeId> lastOwners = newest.lastOwners(first);
+                List<NodeId> lastOwners = moves.lastOwners(first);
                 IntStream.range(first, end).forEach(slot -> table.lost(slot, lastOwners));
                 continue;
             }

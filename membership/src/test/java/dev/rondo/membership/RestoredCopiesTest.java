@@ -141,17 +141,17 @@ class RestoredCopiesTest {
         assertEquals(b.id(), primary(LostSlots.WAIT, true));
     }
 
-    /** A member that goes on running reports a copy from {@code a}, whose stream has broken. */
-    private void outdated(Member member, long version, long sequence) {
+    /** A member that goes on running reports a copy whose stream from the origin has broken. */
+    private void outdated(Member member, Member origin, long version, long sequence) {
         BitSet none = new BitSet();
-        Holdings holdings = Holdings.of(none, none, slot(), none, slot -> sequence, slot -> Identity.of(a))
+        Holdings holdings = Holdings.of(none, none, slot(), none, slot -> sequence, slot -> Identity.of(origin))
                 .withRestored(RestoredCopies.of(slot(), slot -> version, slot -> sequence));
         reports.add(new SlotReport(member, EPOCH, SlotTable.NONE, holdings));
     }
 
     @Test
     void anOutdatedCopyWaitsForTheDiskOfItsPrimary() {
-        outdated(b, 7, 90);
+        outdated(b, a, 7, 90);
         assertNull(primary(LostSlots.WAIT, true));
         restored(a, 7, 91);
         assertEquals(a.id(), primary(LostSlots.WAIT, true));
@@ -159,14 +159,14 @@ class RestoredCopiesTest {
 
     @Test
     void anOutdatedCopyGoesBeforeAnOlderOneFromDisk() {
-        outdated(b, 7, 90);
+        outdated(b, a, 7, 90);
         restored(a, 7, 89);
         assertEquals(b.id(), primary(LostSlots.WAIT, true));
     }
 
     @Test
     void aReplacedPrimaryDoesNotGetASlotThatWaits() {
-        outdated(b, 7, 90);
+        outdated(b, a, 7, 90);
         Holdings serving = Holdings.of(slot(), new BitSet(), slot -> 95);
         reports.add(new SlotReport(c, EPOCH - 1, SlotTable.NONE, serving));
         assertNull(primary(LostSlots.WAIT, true));
@@ -174,6 +174,39 @@ class RestoredCopiesTest {
         reports.set(1, new SlotReport(c, newest.epoch(), SlotTable.NONE, serving)); // the table names no successor
         assertNull(primary(LostSlots.WAIT, true));
         assertEquals(b.id(), primary(LostSlots.WAIT, false));
+    }
+
+    private void handOverFromAToC() {
+        newest = SlotTable.builder(EPOCH, List.of(a, b, c))
+                .owners(SLOT, List.of(a.id(), c.id(), b.id()), List.of(c.id(), b.id()))
+                .build();
+    }
+
+    @Test
+    void aCopyFromAfterAHandoverIsServedWhenTheWaitEnds() {
+        handOverFromAToC();
+        outdated(a, c, 8, 95);
+        outdated(b, a, 7, 90);
+        assertNull(primary(LostSlots.WAIT, true));
+        assertEquals(a.id(), primary(LostSlots.WAIT, false));
+    }
+
+    @Test
+    void aCopyFromThePrimaryBeatsAnOlderOneFromThePlannedPrimary() {
+        handOverFromAToC();
+        outdated(c, a, 8, 95); // c has just handed the slot to a, and is to get it back
+        outdated(b, c, 7, 90);
+        assertNull(primary(LostSlots.WAIT, true));
+        assertEquals(c.id(), primary(LostSlots.WAIT, false));
+    }
+
+    @Test
+    void theWaitEndsWhenTheNewPrimaryOfAHandoverReports() {
+        handOverFromAToC();
+        outdated(b, a, 7, 90);
+        assertNull(primary(LostSlots.WAIT, true));
+        reports.add(new SlotReport(c, EPOCH, SlotTable.NONE, Holdings.of(slot(), new BitSet(), slot -> 95)));
+        assertEquals(c.id(), primary(LostSlots.WAIT, true));
     }
 
     @Test

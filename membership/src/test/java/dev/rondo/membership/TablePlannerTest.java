@@ -440,6 +440,15 @@ class TablePlannerTest {
         assertTrue(IntStream.range(0, SLOTS).allMatch(slot -> next.isOwner(b.id(), slot)));
     }
 
+    @Test
+    void movesAreLimitedAlsoWhileThePrimaryHasNotReported() {
+        SlotTable table = allTo(List.of(a.id(), b.id()));
+        List<SlotReport> reports = List.of(empty(a), all(b, table.epoch(), Held.COPY, 9, a), empty(c));
+        SlotTable next =
+                TablePlanner.plan(table.epoch() + 1, table, reports, new TablePlanner.Config(1, LostSlots.WAIT, 100));
+        assertTrue(IntStream.range(0, SLOTS).filter(next::isMoving).count() <= 100);
+    }
+
     /** The table of a side of a split on which a member was alone, newer than all that the others know. */
     private static SlotTable ofIsolated(Member member) {
         return SlotTable.ofOne(99, member);

@@ -175,7 +175,7 @@ class ReplicaReadersTest {
 
     /** Otherwise the planner would prefer its old data to a copy from the successor. */
     @Test
-    void aReplacedPrimaryReportsASlotAsLostWhileAScriptKeepsIt() {
+    void aReplacedPrimaryReportsASlotAsUnmergedWhileAScriptKeepsIt() {
         Slot served = primary.keyspace.slot(SLOT);
         served.lock();
         try {

@@ -121,17 +121,6 @@ public final class MoveRules {
         return target.subList(0, wanted.size());
     }
 
-    /**
-     * The last owners of a slot that has no primary now. If it was being handed over, the new primary comes first,
-     * because it may have taken the slot.
-     */
-    public List<NodeId> lastOwners(int slot) {
-        List<NodeId> owners = new ArrayList<>();
-        newest.target(slot).stream().limit(1).forEach(member -> owners.add(member.id()));
-        newest.lastOwners(slot).forEach(id -> addOnce(owners, id));
-        return owners;
-    }
-
     private NodeId id(int index) {
         return succession.members().get(index).id();
     }

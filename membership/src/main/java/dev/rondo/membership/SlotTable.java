@@ -59,8 +59,8 @@ public final class SlotTable {
     private final List<Member>[] owners;
     private final List<Member>[] target;
     private final BitSet born;
-    /** For each distinct list of last owners, the lost slots that had these owners. */
-    private final Map<List<NodeId>, BitSet> lost;
+    /** The lost slots, by their last owners. */
+    private final Map<LastOwners, BitSet> lost;
 
     private final ClusterSettings settings;
     private final List<Range> ranges;
@@ -73,7 +73,7 @@ public final class SlotTable {
             List<Member>[] owners,
             List<Member>[] target,
             BitSet born,
-            Map<List<NodeId>, BitSet> lost,
+            Map<LastOwners, BitSet> lost,
             ClusterSettings settings) {
         this.clusterId = clusterId;
         this.epoch = epoch;
@@ -145,21 +145,21 @@ public final class SlotTable {
         return target[slot];
     }
 
-    /** The owners of the slot; if it is lost, those that it had last. They need not be members any more. */
-    public List<NodeId> lastOwners(int slot) {
+    /** The owners of the slot; if it is lost, those that it had last. */
+    public LastOwners lastOwners(int slot) {
         if (!owners[slot].isEmpty()) {
-            return owners[slot].stream().map(Member::id).toList();
+            return LastOwners.of(owners[slot], target[slot].isEmpty() ? owners[slot] : target[slot]);
         }
-        for (Map.Entry<List<NodeId>, BitSet> each : lost.entrySet()) {
+        for (Map.Entry<LastOwners, BitSet> each : lost.entrySet()) {
             if (each.getValue().get(slot)) {
                 return each.getKey();
             }
         }
-        return List.of();
+        return LastOwners.NONE;
     }
 
-    /** For each distinct list of last owners, the lost slots that had these owners. Must not be changed. */
-    public Map<List<NodeId>, BitSet> lost() {
+    /** The lost slots, by their last owners. Must not be changed. */
+    public Map<LastOwners, BitSet> lost() {
         return lost;
     }
 
@@ -321,7 +321,7 @@ public final class SlotTable {
         private final List<Member>[] owners = emptyLists();
         private final List<Member>[] target = emptyLists();
         private final BitSet born = new BitSet(SLOTS);
-        private final Map<List<NodeId>, BitSet> lost = new LinkedHashMap<>();
+        private final Map<LastOwners, BitSet> lost = new LinkedHashMap<>();
         private List<NodeId> lastIds = List.of();
         private List<Member> lastMembers = List.of();
 
@@ -373,9 +373,9 @@ public final class SlotTable {
         }
 
         /** Sets the last owners of a slot without owners. They need not be members. */
-        public Builder lost(int slot, List<NodeId> lastOwners) {
-            if (!lastOwners.isEmpty()) {
-                lost.computeIfAbsent(lastOwners, list -> new BitSet()).set(slot);
+        public Builder lost(int slot, LastOwners lastOwners) {
+            if (!lastOwners.ids().isEmpty()) {
+                lost.computeIfAbsent(lastOwners, last -> new BitSet()).set(slot);
             }
             return this;
         }

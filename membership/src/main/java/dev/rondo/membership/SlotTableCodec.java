@@ -21,7 +21,7 @@ import java.util.Map;
  *   <li>runs of slots: length, number of the owners list, and number of the target list + 1, or 0 if both lists are
  *       equal;
  *   <li>the slots that start empty in this epoch;
- *   <li>the distinct lists of last owners, each with the lost slots that had these owners;
+ *   <li>the distinct lists of last owners, each with the last primaries and the lost slots;
  *   <li>the settings.
  * </ul>
  */
@@ -30,8 +30,9 @@ final class SlotTableCodec {
     /** Maximum number of members of a table. */
     static final int MAX_MEMBERS = 4096;
 
-    private static final int FORMAT = 5;
-    /** The files of earlier builds have this format. */
+    private static final int FORMAT = 6;
+    // The files of earlier builds have these formats.
+    private static final int FORMAT_WITHOUT_LAST_PRIMARIES = 5;
     private static final int FORMAT_WITHOUT_CLUSTER_ID = 4;
 
     private SlotTableCodec() {}
@@ -71,18 +72,22 @@ final class SlotTableCodec {
         table.settings().write(out);
     }
 
-    private static void writeLost(Map<List<NodeId>, BitSet> lost, DataOutput out) throws IOException {
+    private static void writeLost(Map<LastOwners, BitSet> lost, DataOutput out) throws IOException {
         Wire.writeVarint(out, lost.size());
-        for (Map.Entry<List<NodeId>, BitSet> each : lost.entrySet()) {
-            Wire.writeVarint(out, each.getKey().size());
-            for (NodeId id : each.getKey()) {
+        for (Map.Entry<LastOwners, BitSet> each : lost.entrySet()) {
+            Wire.writeVarint(out, each.getKey().ids().size());
+            for (NodeId id : each.getKey().ids()) {
                 id.write(out);
+            }
+            Wire.writeVarint(out, each.getKey().primaries().size());
+            for (Identity primary : each.getKey().primaries()) {
+                primary.write(out);
             }
             Wire.writeBits(out, each.getValue(), SlotTable.SLOTS);
         }
     }
 
-    private static void readLost(DataInput in, SlotTable.Builder builder) throws IOException {
+    private static void readLost(DataInput in, int format, SlotTable.Builder builder) throws IOException {
         int lists = Wire.readBounded(in, SlotTable.SLOTS, "lists of last owners");
         for (int i = 0; i < lists; i++) {
             int size = Wire.readBounded(in, MAX_MEMBERS, "last owners");
@@ -90,7 +95,13 @@ final class SlotTableCodec {
             for (int j = 0; j < size; j++) {
                 ids.add(NodeId.read(in));
             }
-            Wire.readBits(in, SlotTable.SLOTS).stream().forEach(slot -> builder.lost(slot, ids));
+            int count = format > FORMAT_WITHOUT_LAST_PRIMARIES ? Wire.readBounded(in, 2, "last primaries") : 0;
+            List<Identity> primaries = new ArrayList<>(count);
+            for (int j = 0; j < count; j++) {
+                primaries.add(Identity.read(in));
+            }
+            LastOwners last = new LastOwners(ids, primaries);
+            Wire.readBits(in, SlotTable.SLOTS).stream().forEach(slot -> builder.lost(slot, last));
         }
     }
 
@@ -127,10 +138,10 @@ final class SlotTableCodec {
 
     static SlotTable read(DataInput in) throws IOException {
         int format = in.readUnsignedByte();
-        if (format != FORMAT && format != FORMAT_WITHOUT_CLUSTER_ID) {
+        if (format > FORMAT || format < FORMAT_WITHOUT_CLUSTER_ID) {
             throw new StreamCorruptedException("unknown slot table format " + format);
         }
-        long clusterId = format == FORMAT ? in.readLong() : 0;
+        long clusterId = format > FORMAT_WITHOUT_CLUSTER_ID ? in.readLong() : 0;
         long epoch = in.readLong();
         int count = Wire.readBounded(in, MAX_MEMBERS, "member count");
         List<Member> members = new ArrayList<>(count);
@@ -143,7 +154,7 @@ final class SlotTableCodec {
             if (in.readBoolean()) {
                 Wire.readBits(in, SlotTable.SLOTS).stream().forEach(builder::born);
             }
-            readLost(in, builder);
+            readLost(in, format, builder);
             return builder.build().numbered(clusterId, epoch).with(ClusterSettings.read(in));
         } catch (IllegalArgumentException e) {
             throw (IOException) new StreamCorruptedException("bad slot table: " + e.getMessage()).initCause(e);

@@ -245,7 +245,8 @@ public final class Succession {
 
     /** Whether the slot waits for a last owner that is away and may have newer data on its disk. */
     private boolean isAwaited(int slot) {
-        return isPatient && !indexes.keySet().containsAll(newest.lastOwners(slot));
+        return isPatient
+                && !indexes.keySet().containsAll(newest.lastOwners(slot).ids());
     }
 
     private Claim claim(int i, int slot) {
@@ -271,7 +272,7 @@ public final class Succession {
 
     /**
      * Whether a member's copy comes from the primary in the newest table, or from the member that it hands over to. For
-     * a lost slot, the table does not tell these from the other last owners, so all of them count.
+     * a lost slot, the last table with a primary counts.
      */
     private boolean isCopyOfLine(int i, int slot) {
         Identity origin = holdings[i].origin(slot);
@@ -279,7 +280,7 @@ public final class Succession {
             return false;
         }
         return newest.primary(slot) == null
-                ? newest.lastOwners(slot).contains(origin.id())
+                ? newest.lastOwners(slot).primaries().contains(origin)
                 : isIncarnation(newest.owners(slot), origin) || isIncarnation(newest.target(slot), origin);
     }
 
@@ -356,8 +357,9 @@ public final class Succession {
         boolean isLost = newest.primary(slot) == null;
         int named = isLost ? lastPrimary(slot) : sameIncarnation(newest.primary(slot));
         // A replaced server gives the slot up when it sees a table that names a primary. So this one came later.
-        boolean hasTakenOver =
-                server == handedTo(slot) || !isLost && reports.get(server).epoch() >= newest.epoch();
+        boolean hasTakenOver = isLost
+                ? newest.lastOwners(slot).primaries().contains(incarnations[server])
+                : server == handedTo(slot) || reports.get(server).epoch() >= newest.epoch();
         if (hasTakenOver || named != NOBODY && holdings[named].isPrimary(slot)) {
             return false;
         }
@@ -381,7 +383,7 @@ public final class Succession {
 
     /** The member that was the last primary of the slot, even if it has restarted; {@link #NOBODY} if it is gone. */
     int lastPrimary(int slot) {
-        List<NodeId> lastOwners = newest.lastOwners(slot);
+        List<NodeId> lastOwners = newest.lastOwners(slot).ids();
         return lastOwners.isEmpty() ? NOBODY : indexOf(lastOwners.get(0));
     }
 

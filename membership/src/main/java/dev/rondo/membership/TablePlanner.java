@@ -271,7 +271,7 @@ public final class TablePlanner {
         for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
             int end = runs.end(first);
             if (lost.get(first)) {
-                List<NodeId> lastOwners = moves.lastOwners(first);
+                LastOwners lastOwners = newest.lastOwners(first);
                 IntStream.range(first, end).forEach(slot -> table.lost(slot, lastOwners));
                 continue;
             }
@@ -332,8 +332,19 @@ public final class TablePlanner {
         return target;
     }
 
+    /**
+     * Whether the slot starts empty, and can have its target at once. A primary that has not reported may serve the
+     * slot already. So the owners that it was born with must stay.
+     */
     private boolean isBorn(int slot, List<NodeId> target) {
-        return born.get(slot) && members.get(real[slot]).id().equals(target.get(0));
+        return born.get(slot)
+                && members.get(real[slot]).id().equals(target.get(0))
+                && (!isNamed(real[slot], slot) || keepsLiveOwners(slot, target));
+    }
+
+    private boolean keepsLiveOwners(int slot, List<NodeId> target) {
+        return newest.owners(slot).stream()
+                .allMatch(owner -> succession.sameIncarnation(owner) == NOBODY || target.contains(owner.id()));
     }
 
     private boolean isReached(int slot, List<NodeId> target) {

@@ -210,6 +210,28 @@ class RestoredCopiesTest {
     }
 
     @Test
+    void theOldPrimaryOfAHandoverEndsTheWaitIfItStillServes() {
+        handOverFromAToC();
+        outdated(b, c, 7, 90); // from an earlier time in which c was the primary
+        assertNull(primary(LostSlots.WAIT, true));
+        reports.add(new SlotReport(a, EPOCH, SlotTable.NONE, Holdings.of(slot(), new BitSet(), slot -> 95)));
+        assertEquals(a.id(), primary(LostSlots.WAIT, true));
+    }
+
+    /** The longer copy has writes that no replica has confirmed, and lacks those of the next primary. */
+    @Test
+    void aCopyFromAnEarlierPrimaryLosesAlsoIfThatOneIsAmongTheLastOwners() {
+        Member earlier = Samples.member(3);
+        newest = SlotTable.builder(EPOCH, List.of(a, b, c, earlier))
+                .owners(SLOT, List.of(a.id(), b.id(), c.id(), earlier.id()))
+                .build();
+        outdated(b, earlier, 9, 110);
+        outdated(c, a, 8, 103);
+        assertNull(primary(LostSlots.WAIT, true));
+        assertEquals(c.id(), primary(LostSlots.WAIT, false));
+    }
+
+    @Test
     void copiesOfRunningNodesAreNewer() {
         restored(a, 7, 90);
         Holdings copy = Holdings.of(new BitSet(), slot(), slot -> 2);
@@ -228,6 +250,6 @@ class RestoredCopiesTest {
         primary(LostSlots.WAIT, true);
         SlotTable table = Samples.read(Samples.bytes(newest::write), SlotTable::read);
         assertEquals(newest, table);
-        assertEquals(List.of(a.id(), b.id()), table.lastOwners(SLOT));
+        assertEquals(new LastOwners(List.of(a.id(), b.id()), List.of(Identity.of(a))), table.lastOwners(SLOT));
     }
 }

@@ -85,7 +85,12 @@ final class SlotRunsTest {
         for (int i = 0; i < PIECES; i++) {
             List<NodeId> owners = someMembers(random);
             if (random.nextInt(PIECES) == 0) {
-                IntStream.range(bounds[i], bounds[i + 1]).forEach(slot -> table.lost(slot, owners));
+                List<Identity> primaries = members.stream()
+                        .filter(member -> member.id().equals(owners.get(0)))
+                        .map(Identity::of)
+                        .toList();
+                LastOwners last = new LastOwners(owners, primaries);
+                IntStream.range(bounds[i], bounds[i + 1]).forEach(slot -> table.lost(slot, last));
                 continue;
             }
             int middle = (bounds[i] + bounds[i + 1]) / 2;

@@ -440,6 +440,14 @@ class TablePlannerTest {
         assertTrue(IntStream.range(0, SLOTS).allMatch(slot -> next.isOwner(b.id(), slot)));
     }
 
+    /** The first table of a cluster stays the newest one until something changes, so its slots can have data. */
+    @Test
+    void noCopyIsGivenUpWhileThePrimaryOfTheFirstTableHasNotReported() {
+        SlotTable table = TablePlanner.plan(10, SlotTable.NONE, List.of(empty(a), empty(b)), WAIT);
+        SlotTable next = TablePlanner.plan(11, table, List.of(empty(a), faithful(b, table), empty(c)), WAIT);
+        assertTrue(IntStream.range(0, SLOTS).allMatch(slot -> next.isOwner(b.id(), slot)));
+    }
+
     @Test
     void movesAreLimitedAlsoWhileThePrimaryHasNotReported() {
         SlotTable table = allTo(List.of(a.id(), b.id()));

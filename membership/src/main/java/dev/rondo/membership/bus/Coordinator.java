@@ -3,6 +3,7 @@ package dev.rondo.membership.bus;
 import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.Holdings;
 import dev.rondo.membership.Identity;
+import dev.rondo.membership.LastOwners;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.PlanSchedule;
@@ -334,7 +335,7 @@ final class Coordinator {
     }
 
     private void noteAwaiting(boolean isPatient, SlotTable next) {
-        Map<List<NodeId>, BitSet> lost = next.lost();
+        Map<LastOwners, BitSet> lost = next.lost();
         if (isPatient && !isAwaiting && !lost.isEmpty()) {
             LOG.warn(
                     "{} slots have no primary. They wait up to {} s for nodes that may have their newest data on disk:"
@@ -351,13 +352,13 @@ final class Coordinator {
         isAwaiting = isPatient && !lost.isEmpty();
     }
 
-    private static int slotsOf(Map<List<NodeId>, BitSet> lost) {
+    private static int slotsOf(Map<LastOwners, BitSet> lost) {
         return lost.values().stream().mapToInt(BitSet::cardinality).sum();
     }
 
-    private Set<NodeId> away(Map<List<NodeId>, BitSet> lost) {
+    private Set<NodeId> away(Map<LastOwners, BitSet> lost) {
         Set<NodeId> away = new TreeSet<>();
-        lost.keySet().forEach(away::addAll);
+        lost.keySet().forEach(last -> away.addAll(last.ids()));
         view.forEach(member -> away.remove(member.id()));
         return away;
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster;
 
+import java.nio.channels.ClosedByInterruptException;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.persistence.Folders;
@@ -80,6 +81,8 @@ final class KnownTable {
             Folders.force(file.toAbsolutePath().getParent());
             kept = newest;
             isKept = true;
+        } catch (ClosedByInterruptException e) {
+            log.debug("The node stops, so {} may keep an older slot table", file);
         } catch (IOException e) {
             if (isKept) {
                 log.warn("The slot table can't be kept in {}; trying again", file, e);

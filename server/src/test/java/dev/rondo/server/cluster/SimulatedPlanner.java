@@ -44,7 +44,6 @@ final class SimulatedPlanner {
     }
 
     private void plan(SlotTable.Builder table, int slot, boolean move) {
-        MoveRules moves = new MoveRules(newest, succession);
         int[] primaries = succession.primaries(slot);
         boolean born = succession.isBorn(slot, primaries);
         if (born) {
@@ -54,7 +53,7 @@ final class SimulatedPlanner {
             if (born) {
                 table.owners(slot, wanted(List.of()));
             } else {
-                table.lost(slot, moves.lastOwners(slot));
+                table.lost(slot, newest.lastOwners(slot));
             }
             return;
         }
@@ -65,6 +64,7 @@ final class SimulatedPlanner {
         if (!pending && !move && !target.contains(id(real))) {
             target = wanted(List.of(id(real)));
         }
+        MoveRules moves = new MoveRules(newest, succession);
         target = moves.allowedTarget(slot, real, wanted(target));
         boolean isReached = moves.isReached(slot, real, target);
         table.owners(slot, isReached ? target : moves.owners(slot, real, target), target);

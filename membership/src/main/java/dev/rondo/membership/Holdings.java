@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *       yet.
  * </ul>
  *
- * <p>Each held slot has a sequence number, and each copy has an origin, which is its primary. For the slots that the
- * node serves, the followers are the members that have reported a complete copy to it. The node may also keep stale
+ * <p>Each held slot has a sequence number. Each copy has an origin, which is its primary, and a term. For the slots that
+ * the node serves, the followers are the members that have reported a complete copy to it. The node may also keep stale
  * copies, which can soon be made complete, and {@link RestoredCopies} from its disk.
  */
 public final class Holdings {
@@ -54,6 +54,8 @@ public final class Holdings {
 
     private final short[] origins;
     private final List<Identity> incarnations;
+    /** The term of each held slot, in the same order. */
+    private final long[] terms;
 
     private Holdings(
             BitSet primary,
@@ -83,6 +85,7 @@ public final class Holdings {
         }
         this.seqs = new long[all.cardinality()];
         this.origins = new short[seqs.length];
+        this.terms = new long[seqs.length];
         Map<Identity, Short> indexes = new HashMap<>();
         List<Identity> distinct = new ArrayList<>();
         int i = 0;
@@ -104,7 +107,12 @@ public final class Holdings {
         this.incarnations = List.copyOf(distinct);
     }
 
-    private Holdings(Holdings held, BitSet stale, @Nullable Map<Identity, BitSet> followers, RestoredCopies restored) {
+    private Holdings(
+            Holdings held,
+            BitSet stale,
+            @Nullable Map<Identity, BitSet> followers,
+            RestoredCopies restored,
+            long[] terms) {
         this.primary = held.primary;
         this.inSync = held.inSync;
         this.outdated = held.outdated;
@@ -117,6 +125,7 @@ public final class Holdings {
         this.seqs = held.seqs;
         this.origins = held.origins;
         this.incarnations = held.incarnations;
+        this.terms = terms;
     }
 
     /** Creates holdings without outdated or unmerged slots, and with unknown origins. */
@@ -159,19 +168,30 @@ public final class Holdings {
 
     /** The same with stale copies of these slots. Held slots are ignored, unless their copy is outdated. */
     public Holdings withStale(BitSet copies) {
-        return new Holdings(this, without(copies, primary, inSync, unmerged), followers, restored);
+        return new Holdings(this, without(copies, primary, inSync, unmerged), followers, restored, terms);
     }
 
     /** The same with followers: for each member, the served slots of which it has a complete copy. */
     public Holdings withFollowers(Map<Identity, BitSet> slotsOf) {
         Map<Identity, BitSet> copy = new HashMap<>();
         slotsOf.forEach((member, slots) -> copy.put(member, (BitSet) slots.clone()));
-        return new Holdings(this, stale, copy, restored);
+        return new Holdings(this, stale, copy, restored, terms);
     }
 
     /** The same with copies from the node's disk, which may also be stale or outdated copies. */
     public Holdings withRestored(RestoredCopies copies) {
-        return new Holdings(this, stale, followers, copies);
+        return new Holdings(this, stale, followers, copies, terms);
+    }
+
+    /** The same with the {@linkplain #term terms} of the copies. The function is called once for each held slot. */
+    public Holdings withTerms(IntToLongFunction termOf) {
+        long[] epochs = new long[seqs.length];
+        BitSet all = held();
+        int at = 0;
+        for (int slot = all.nextSetBit(0); slot >= 0; slot = all.nextSetBit(slot + 1)) {
+            epochs[at++] = termOf.applyAsLong(slot);
+        }
+        return new Holdings(this, stale, followers, restored, epochs);
     }
 
     /** The copies from the node's disk that nobody has compared with others yet. */
@@ -248,7 +268,16 @@ public final class Holdings {
         return at < 0 || origins[at] == NOBODY ? null : incarnations.get(origins[at]);
     }
 
-    /** Splits runs until their slots differ only in their sequence numbers, and in the positions of restored copies. */
+    /**
+     * The epoch of the table that made the origin of a copy the primary; 0 if it is unknown. While the node waits for
+     * the answer to a handover, this is the table that ordered the handover.
+     */
+    public long term(int slot) {
+        int at = find(slot);
+        return at < 0 ? 0 : terms[at];
+    }
+
+    /** Splits runs until their slots differ only in their positions: terms, sequence numbers and versions. */
     void split(SlotRuns runs) {
         List.of(primary, inSync, outdated, unmerged, stale).forEach(runs::split);
         if (followers != null) {
@@ -280,6 +309,7 @@ public final class Holdings {
      *   <li>the sets as run lengths;
      *   <li>the sequence number of each held slot;
      *   <li>the distinct origins, and runs of slots with the same origin;
+     *   <li>runs of slots with the same term;
      *   <li>the copies from the disk;
      *   <li>the number of followers plus 1, and the followers; or 0 if they are unknown.
      * </ul>
@@ -297,17 +327,24 @@ public final class Holdings {
         for (Identity life : incarnations) {
             life.write(out);
         }
-        for (int from = 0; from < origins.length; ) {
+        writeRuns(out, at -> origins[at] + 1L);
+        writeRuns(out, at -> terms[at]);
+        restored.write(out);
+        writeFollowers(out);
+    }
+
+    /** Writes a number for each held slot, as pairs of a count and a number. */
+    private void writeRuns(DataOutput out, IntToLongFunction numberAt) throws IOException {
+        for (int from = 0; from < seqs.length; ) {
+            long number = numberAt.applyAsLong(from);
             int to = from + 1;
-            while (to < origins.length && origins[to] == origins[from]) {
+            while (to < seqs.length && numberAt.applyAsLong(to) == number) {
                 to++;
             }
             Wire.writeVarint(out, to - from);
-            Wire.writeVarint(out, origins[from] + 1L);
+            Wire.writeVarint(out, number);
             from = to;
         }
-        restored.write(out);
-        writeFollowers(out);
     }
 
     private void writeFollowers(DataOutput out) throws IOException {
@@ -341,8 +378,10 @@ public final class Holdings {
         for (int slot = held.nextSetBit(0); slot >= 0; slot = held.nextSetBit(slot + 1)) {
             seqs[slot] = Wire.readVarint(in);
         }
-        @Nullable Identity[] origins = readOrigins(in, held);
-        Holdings holdings = of(primary, inSync, outdated, unmerged, slot -> seqs[slot], slot -> origins[slot])
+        IntFunction<@Nullable Identity> origins = readOrigins(in, held);
+        long[] terms = readRuns(in, held, Long.MAX_VALUE, "term");
+        Holdings holdings = of(primary, inSync, outdated, unmerged, slot -> seqs[slot], origins)
+                .withTerms(slot -> terms[slot])
                 .withStale(stale)
                 .withRestored(RestoredCopies.read(in));
         int members = Wire.readBounded(in, SlotTableCodec.MAX_MEMBERS + 1, "followers") - 1;
@@ -356,24 +395,30 @@ public final class Holdings {
         return holdings.withFollowers(followers);
     }
 
-    private static @Nullable Identity[] readOrigins(DataInput in, BitSet held) throws IOException {
+    private static IntFunction<@Nullable Identity> readOrigins(DataInput in, BitSet held) throws IOException {
         Identity[] incarnations = new Identity[Wire.readBounded(in, SlotTableCodec.MAX_MEMBERS, "lives")];
         for (int i = 0; i < incarnations.length; i++) {
             incarnations[i] = Identity.read(in);
         }
-        @Nullable Identity[] origins = new Identity[SlotTable.SLOTS];
+        long[] numbers = readRuns(in, held, incarnations.length, "origin");
+        return slot -> numbers[slot] == 0 ? null : incarnations[(int) numbers[slot] - 1];
+    }
+
+    /** Reads what {@link #writeRuns} has written. Returns the numbers by slot. */
+    private static long[] readRuns(DataInput in, BitSet held, long max, String what) throws IOException {
+        long[] numbers = new long[SlotTable.SLOTS];
         int slot = held.nextSetBit(0);
         while (slot >= 0) {
-            int run = Wire.readBounded(in, SlotTable.SLOTS, "copies of one life");
-            int index = Wire.readBounded(in, incarnations.length, "life");
-            if (run == 0) {
-                throw new StreamCorruptedException("no copies of a life");
+            int run = Wire.readBounded(in, SlotTable.SLOTS, "slots of one " + what);
+            long number = Wire.readVarint(in);
+            if (run == 0 || number < 0 || number > max) {
+                throw new StreamCorruptedException(run + " slots with " + what + " " + number);
             }
             for (int i = 0; i < run && slot >= 0; i++) {
-                origins[slot] = index == 0 ? null : incarnations[index - 1];
+                numbers[slot] = number;
                 slot = held.nextSetBit(slot + 1);
             }
         }
-        return origins;
+        return numbers;
     }
 }

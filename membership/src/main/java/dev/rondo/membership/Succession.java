@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *       split, and that side has more copies.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
- *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the one with the highest sequence number</td></tr>
+ *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the one with the latest term, then the highest sequence number</td></tr>
  *   <tr><td>6</td><td>{@link Claim#COPY}: the one with the highest sequence number</td></tr>
  *   <tr><td>7</td><td>{@link Claim#UNMERGED}: the one with the highest sequence number</td></tr>
  *   <tr><td>8</td><td>{@link Claim#RESTORED}: the one with the newest position</td></tr>
@@ -221,7 +221,20 @@ public final class Succession {
 
     private int compareClaims(int i, int other, int slot) {
         int order = claim(other, slot).compareTo(claim(i, slot));
+        if (order == 0 && claim(i, slot) == Claim.COPY_OF_LINE) {
+            order = byTerm(i, other, slot);
+        }
         return order == 0 ? compareCopies(i, other, slot) : order;
+    }
+
+    /**
+     * A member can name the right origin and still have old data. It may have been cut off while it was handing the
+     * slot over to that origin, or while the origin was the primary for an earlier time.
+     */
+    private int byTerm(int i, int other, int slot) {
+        long term = holdings[i].term(slot);
+        long otherTerm = holdings[other].term(slot);
+        return term == 0 || otherTerm == 0 ? 0 : Long.compare(term, otherTerm);
     }
 
     /** Whether any member has a copy that was in sync with the last primary until the end. */

@@ -183,7 +183,13 @@ class SlotTableTest {
         Identity one = Identity.of(A);
         Identity two = new Identity(A.id(), A.incarnation() + 1);
         Holdings holdings = Holdings.of(
-                primary, inSync, outdated, unmerged, slot -> 1, slot -> slot < 100 ? one : slot < 200 ? null : two);
+                        primary,
+                        inSync,
+                        outdated,
+                        unmerged,
+                        slot -> 1,
+                        slot -> slot < 100 ? one : slot < 200 ? null : two)
+                .withTerms(slot -> slot / 1000L << 40);
         Holdings back = Samples.read(Samples.bytes(holdings::write), Holdings::read);
 
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
@@ -193,6 +199,7 @@ class SlotTableTest {
             assertEquals(slot >= 9002 && slot < 9004, back.isUnmerged(slot), "a slot in several sets counts once");
             Identity origin = slot >= 9002 || slot == 7 ? null : slot < 100 ? one : slot < 200 ? null : two;
             assertEquals(origin, back.origin(slot));
+            assertEquals(slot < 9004 ? slot / 1000L << 40 : 0, back.term(slot));
         }
         assertEquals(1, back.seq(9000));
         assertEquals(1, back.seq(9003));

@@ -66,6 +66,13 @@ class SuccessionTest {
         reports.add(new SlotReport(member, epoch, SlotTable.NONE, holdings.withFollowers(copies)));
     }
 
+    /** A member reports a complete copy from {@code a}, which was the primary in this term. */
+    private void reportCopy(Member member, long term, long seq) {
+        report(member, EPOCH, Held.COPY, seq, a);
+        Holdings holdings = reports.remove(reports.size() - 1).holdings().withTerms(slot -> term);
+        reports.add(new SlotReport(member, EPOCH, SlotTable.NONE, holdings));
+    }
+
     private Succession succession() {
         SlotTable.Builder table = SlotTable.builder(EPOCH, known);
         List<NodeId> present = owners.stream().map(Member::id).toList();
@@ -206,6 +213,21 @@ class SuccessionTest {
         report(b, EPOCH, Held.OUTDATED, 5, a);
         report(c, EPOCH, Held.OUTDATED, 6, a);
         report(d, EPOCH, Held.COPY, 9, d);
+        assertPrimary(c);
+    }
+
+    /** The longer copy is that of a primary that was cut off while it was handing the slot over to {@code a}. */
+    @Test
+    void rule5ALaterTermGoesBeforeMoreWrites() {
+        reportCopy(b, 6, 4);
+        reportCopy(c, 3, 5);
+        assertPrimary(b);
+    }
+
+    @Test
+    void rule5SequenceNumbersDecideIfATermIsUnknown() {
+        reportCopy(b, 6, 4);
+        reportCopy(c, 0, 5);
         assertPrimary(c);
     }
 

@@ -40,6 +40,7 @@ final class HeldSlots {
         BitSet unmerged = new BitSet(KeySlot.SLOTS);
         BitSet stale = new BitSet(KeySlot.SLOTS);
         long[] sequences = new long[KeySlot.SLOTS];
+        long[] terms = new long[KeySlot.SLOTS];
         long[] versions = new long[KeySlot.SLOTS];
         BitSet restored = new BitSet(KeySlot.SLOTS);
         @Nullable Identity[] origins = new Identity[KeySlot.SLOTS];
@@ -72,6 +73,7 @@ final class HeldSlots {
                     case ABSENT -> {}
                 }
                 sequences[i] = slot.sequence();
+                terms[i] = state.termEpoch();
                 versions[i] = slot.lastVersion();
                 origins[i] = state.origin();
             } finally {
@@ -79,6 +81,7 @@ final class HeldSlots {
             }
         }
         return Holdings.of(primary, inSync, outdated, unmerged, slot -> sequences[slot], slot -> origins[slot])
+                .withTerms(slot -> terms[slot])
                 .withStale(stale)
                 .withRestored(RestoredCopies.of(restored, slot -> versions[slot], slot -> sequences[slot]))
                 .withFollowers(incarnations(followers));

@@ -1,6 +1,5 @@
 package dev.rondo.server.cluster;
 
-import java.nio.channels.ClosedByInterruptException;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.persistence.Folders;
@@ -9,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -255,6 +255,12 @@ public final class SlotState {
         return isRestored;
     }
 
+    /** The epoch of the copy's term; 0 if it is unknown. During a handover, the term of the new primary counts. */
+    public long termEpoch() {
+        Term of = phase == Phase.HANDING_OVER ? nextTerm : term;
+        return of == null ? 0 : of.epoch();
+    }
+
     /** Whether the position of the contents in the slot's history is known. */
     public boolean hasTerm() {
         return term != null;

@@ -1,11 +1,13 @@
 package dev.rondo.compat.bytes;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,10 +20,40 @@ class ByteTargetsTest {
         return new ByteTargets().all();
     }
 
+    /** Changes of an input that is refused in its first bytes reach little code. */
+    @ParameterizedTest
+    @MethodSource("targets")
+    void acceptsAnExample(ByteTarget target) throws IOException {
+        assertTrue(examples(target).stream().anyMatch(example -> accepts(target, example)));
+    }
+
+    /** These formats change most often, and each example is the only one of its kind. */
+    @Test
+    void acceptsAllExamplesOfTablesAndReports() throws IOException {
+        ByteTarget mail = targets().stream()
+                .filter(target -> target.name().equals("bus-mail"))
+                .findFirst()
+                .orElseThrow();
+        assertTrue(examples(mail).stream().allMatch(example -> accepts(mail, example)));
+    }
+
+    private static boolean accepts(ByteTarget target, byte[] input) {
+        try {
+            target.parser().take(input);
+            return true;
+        } catch (Exception refusal) {
+            return false;
+        }
+    }
+
+    private static List<byte[]> examples(ByteTarget target) throws IOException {
+        return new Examples(Path.of("src/test/bytes")).inputs(target);
+    }
+
     @ParameterizedTest
     @MethodSource("targets")
     void takesWhateverComes(ByteTarget target) throws IOException {
-        List<byte[]> examples = new Examples(Path.of("src/test/bytes")).inputs(target);
+        List<byte[]> examples = examples(target);
         assertFalse(examples.isEmpty());
         examples.forEach(target::take);
         Mutations mutations = new Mutations(1, examples);

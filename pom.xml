@@ -366,6 +366,34 @@
   </build>
 
   <profiles>
+    <!--
+      Java 17, 21 and 25 compile Rondo without a warning. A later JDK can have new warnings, and Error Prone and the
+      formatter depend on the internals of its compiler. None of this may keep a user from building.
+    -->
+    <profile>
+      <id>later-jdk</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.self="override">
+                  <arg>-XDstringConcat=inline</arg>
+                </compilerArgs>
+                <annotationProcessorPaths combine.self="override" />
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- What a Maven repository wants besides the jars: mvn -Prelease -DskipTests deploy -DaltDeploymentRepository=ID::URL -->
     <profile>
       <id>release</id>

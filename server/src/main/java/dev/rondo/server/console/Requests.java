@@ -74,7 +74,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        final HttpResponseStatus status;
+        final transient HttpResponseStatus status;
 
         RefusedException(HttpResponseStatus status, String sentence) {
             super(sentence);

@@ -2,14 +2,14 @@ package dev.rondo.server;
 
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.process.FreePorts;
 import dev.rondo.server.process.LogSetup;
 import java.io.IOException;
 import java.util.UUID;
 
 /**
- * Starts a cluster of two nodes and one with Raft on loopback, uses them and stops them, so that a JVM run with {@code
- * -XX:ArchiveClassesAtExit} records the classes that a start needs. The launcher does this after each build. With the
- * archive, nodes start in about half the time.
+ * Starts nodes of several kinds on loopback, uses them and stops them, so that the JVM records the classes that a start
+ * needs. The launcher does this after each build. With the resulting archive, nodes start in half the time or less.
  */
 final class StartRehearsal {
     private static final int TIMEOUT_MS = 5_000;
@@ -19,18 +19,22 @@ final class StartRehearsal {
     private StartRehearsal() {}
 
     /** Takes no arguments. */
-    public static void main(String[] args) throws IOException, StartException {
+    public static void main(String[] args) throws IOException, StartException, InterruptedException {
         LogSetup.install();
+        Subcommands.run(new String[] {"--version"});
         // The installation of a package runs this as root. So other users of the machine must not get in.
         String secret = UUID.randomUUID().toString();
         String forClients = "requirepass " + secret;
         String forNodes = "cluster-secret " + secret;
-        try (LocalCluster cluster = LocalCluster.start(2, forClients, forNodes)) {
+        try (LocalCluster cluster = LocalCluster.start(2, forClients, forNodes, "appendonly yes")) {
             for (RondoServer node : cluster.nodes()) {
                 use(node, secret, ATTEMPTS);
             }
         }
         try (LocalCluster cluster = LocalCluster.start(1, forClients, forNodes, "commit-mode raft")) {
+            use(cluster.nodes().get(0), secret, 0);
+        }
+        try (LocalCluster cluster = LocalCluster.start(1, forClients, "console-port " + FreePorts.takeOne())) {
             use(cluster.nodes().get(0), secret, 0);
         }
     }
@@ -39,6 +43,7 @@ final class StartRehearsal {
         try (RespClient client = RespClient.connect("127.0.0.1", server.port(), TIMEOUT_MS)) {
             client.command("HELLO", "2", "AUTH", "default", password);
             client.command("CLUSTER", "SLOTS");
+            client.command("CLUSTER", "INFO");
             client.command("INFO");
             for (int i = 0; i < attempts && !isCopied(client, "key" + i); i++) {
                 client.command("PING");

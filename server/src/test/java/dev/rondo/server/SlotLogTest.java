@@ -105,6 +105,41 @@ class SlotLogTest {
         }
     }
 
+    @Test
+    void keysThatWereCopiedFromAnotherNodeAreInTheLog() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1, "appendonly yes", "enable-debug-command yes");
+                WireClient client = WireClient.to(cluster.nodes().get(0).port())) {
+            client.call("SET", "{a}number", "12");
+            client.call("SET", "{a}expiring", "x".repeat(100_000), "PXAT", "99999999999999");
+            client.call("SETRANGE", "{a}grown", "3", "text");
+            client.call("RPUSH", "{a}list", "x".repeat(100), "y");
+            client.call("PEXPIREAT", "{a}list", "88888888888888");
+            Object digest = client.call("DEBUG", "DIGEST");
+            try (WireClient joined = WireClient.to(cluster.add().port())) {
+                Path log = Path.of(
+                        ((List<?>) joined.call("CONFIG", "GET", "dir")).get(1).toString(), "appendonlydir");
+                await().until(() -> digest.equals(loaded(log, "DEBUG", "DIGEST")));
+                assertEquals(99999999999999L, loaded(log, "PEXPIRETIME", "{a}expiring"));
+                assertEquals(88888888888888L, loaded(log, "PEXPIRETIME", "{a}list"));
+            }
+        }
+    }
+
+    /** The reply of a server without a cluster that has started on a copy of the log. */
+    private Object loaded(Path log, String... command) throws Exception {
+        Path copy = Files.createTempDirectory(folder, "copy");
+        Path target = Files.createDirectory(copy.resolve(log.getFileName()));
+        try (Stream<Path> files = Files.list(log)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, target.resolve(file.getFileName()));
+            }
+        }
+        try (RondoServer plain = PlainNode.on(copy, "appendonly", "yes");
+                WireClient client = WireClient.to(plain.port())) {
+            return client.call(command);
+        }
+    }
+
     /** Begins a rewrite when a script has deleted a key. The script then counts to a million. */
     private static void rewriteDuringScript(WireClient client, WireClient other) throws InterruptedException {
         client.send(

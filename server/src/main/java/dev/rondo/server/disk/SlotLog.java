@@ -11,6 +11,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.DumpPayload;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.type.StringValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,6 +53,8 @@ public final class SlotLog implements Journal, BaseListener {
     }
 
     private static final byte[] DEL = Ascii.bytes("DEL");
+    private static final byte[] SET = Ascii.bytes("SET");
+    private static final byte[] EXPIRE_AT = Ascii.bytes("PXAT");
     private static final byte[] RESTORE = Ascii.bytes("RESTORE");
     private static final byte[] REPLACE = Ascii.bytes("REPLACE");
     private static final byte[] ABSOLUTE = Ascii.bytes("ABSTTL");
@@ -235,11 +238,22 @@ public final class SlotLog implements Journal, BaseListener {
             if (entry == null) {
                 unit.delete(Math.max(NOBODY_DELETED, slot.deletedAt(key)), List.of(key));
             } else {
-                byte[] expiry = Ascii.decimal(entry.hasExpiry() ? entry.expireAtMs() : 0);
-                byte[] value = DumpPayload.of(entry.value());
-                unit.add(entry.version(), RESTORE, key, expiry, value, REPLACE, ABSOLUTE);
+                unit.add(entry.version(), commandFor(key, entry));
             }
         }
+    }
+
+    /** The command that gives a key its present value. A node that is being filled runs this for every key. */
+    private static byte[][] commandFor(byte[] key, Entry entry) {
+        Object value = entry.value();
+        if (!StringValue.isString(value)) {
+            byte[] expiry = Ascii.decimal(entry.hasExpiry() ? entry.expireAtMs() : 0);
+            return new byte[][] {RESTORE, key, expiry, DumpPayload.uncompressed(value), REPLACE, ABSOLUTE};
+        }
+        byte[] string = StringValue.bytes(value);
+        return entry.hasExpiry()
+                ? new byte[][] {SET, key, string, EXPIRE_AT, Ascii.decimal(entry.expireAtMs())}
+                : new byte[][] {SET, key, string};
     }
 
     @Override

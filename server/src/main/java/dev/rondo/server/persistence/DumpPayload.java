@@ -11,7 +11,15 @@ public final class DumpPayload {
     private DumpPayload() {}
 
     public static byte[] of(Object value) {
-        RdbWriter writer = new RdbWriter();
+        return of(value, new RdbWriter());
+    }
+
+    /** As {@link #of}, for cases where time matters more than size. */
+    public static byte[] uncompressed(Object value) {
+        return of(value, RdbWriter.uncompressed());
+    }
+
+    private static byte[] of(Object value, RdbWriter writer) {
         int type = RdbWriter.typeOf(value);
         writer.writeByte(type);
         writer.writeValue(value);

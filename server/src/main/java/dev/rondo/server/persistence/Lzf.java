@@ -15,6 +15,11 @@ final class Lzf {
     /** A match is stored as its length - 2. This value means that another byte must be added. */
     private static final int LONG_MATCH = 7;
 
+    /** After this many bytes without a match, the search takes steps that are one byte longer, as in LZ4. */
+    private static final int LITERALS_PER_STEP = 128;
+
+    private static final int MAX_STEP = 32;
+
     private static final int MIN_TABLE_BITS = 8;
     private static final int MAX_TABLE_BITS = 14;
 
@@ -26,10 +31,10 @@ final class Lzf {
     private int outLimit;
 
     /**
-     * Compresses {@code in[0..length)} into {@code target}. Returns the compressed size; 0 if {@code target} is too
-     * small.
+     * Compresses {@code in[0..length)} into {@code target}. Returns the compressed size; 0 if it would be more than
+     * {@code maxBytes}.
      */
-    int compress(byte[] in, int length, byte[] target) {
+    int compress(byte[] in, int length, byte[] target, int maxBytes) {
         int bits =
                 Math.max(MIN_TABLE_BITS, Math.min(MAX_TABLE_BITS, Integer.SIZE - Integer.numberOfLeadingZeros(length)));
         if (lastSeen.length < 1 << bits) {
@@ -39,7 +44,7 @@ final class Lzf {
         }
         out = target;
         outSize = 0;
-        outLimit = target.length;
+        outLimit = maxBytes;
         int literals = 0; // number of bytes before the current one that are not written yet
         int at = 0;
         while (at + MIN_MATCH <= length) {
@@ -48,8 +53,9 @@ final class Lzf {
             lastSeen[hash] = at + 1;
             int match = seen >= 0 && at - seen <= MAX_DISTANCE ? matchLength(in, seen, at, length) : 0;
             if (match < MIN_MATCH) {
-                at++;
-                literals++;
+                int step = Math.min(MAX_STEP, 1 + literals / LITERALS_PER_STEP);
+                at += step;
+                literals += step;
                 continue;
             }
             if (!writeLiterals(in, at, literals) || !writeReference(at - seen, match)) {
@@ -67,6 +73,9 @@ final class Lzf {
     }
 
     private static int matchLength(byte[] in, int earlier, int at, int length) {
+        if (in[earlier] != in[at]) { // only the hashes are equal
+            return 0;
+        }
         int most = Math.min(MAX_MATCH, length - at);
         int mismatch = Arrays.mismatch(in, earlier, earlier + most, in, at, at + most);
         return mismatch < 0 ? most : mismatch;

@@ -19,6 +19,9 @@ public final class RdbWriter {
 
     private static final int SHORTEST_COMPRESSED = 21;
     private static final int MIN_BYTES_SAVED = 4;
+    /** A larger array for compressed bytes is not kept for shorter strings. */
+    private static final int MAX_KEPT_BYTES = 1 << 20;
+
     private static final int LONGEST_INTEGER_CHARS = 11;
 
     private byte[] buffer;
@@ -161,10 +164,11 @@ public final class RdbWriter {
     }
 
     private boolean writeCompressed(Lzf lzf, byte[] bytes, int length) {
-        if (compressed.length != length - MIN_BYTES_SAVED) {
-            compressed = new byte[length - MIN_BYTES_SAVED];
+        int maxBytes = length - MIN_BYTES_SAVED;
+        if (compressed.length < maxBytes || compressed.length > Math.max(maxBytes, MAX_KEPT_BYTES)) {
+            compressed = new byte[maxBytes];
         }
-        int compressedLength = lzf.compress(bytes, length, compressed);
+        int compressedLength = lzf.compress(bytes, length, compressed, maxBytes);
         if (compressedLength == 0) {
             return false;
         }

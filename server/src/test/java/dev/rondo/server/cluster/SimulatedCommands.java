@@ -5,8 +5,6 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.ReplicaCondition;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.DumpPayload;
-import dev.rondo.server.persistence.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.Packing;
 import dev.rondo.server.type.StringValue;
@@ -78,8 +76,12 @@ final class SimulatedCommands {
                 }
                 set(slot, version, command[1], command[2]);
             }
-            case "SET" -> set(slot, version, command[1], command[2]);
-            case "RESTORE" -> restore(slot, version, command);
+            case "SET" -> {
+                Entry entry = set(slot, version, command[1], command[2]);
+                if (command.length > 3) { // PXAT, which only the log has
+                    slot.setExpiry(entry, Ascii.toLong(command[4]));
+                }
+            }
             case "APPEND" -> {
                 Entry entry = slot.find(command[1]);
                 String old = entry == null ? "" : text(entry);
@@ -127,18 +129,6 @@ final class SimulatedCommands {
             default -> throw new IllegalArgumentException(name(command));
         }
         return true;
-    }
-
-    /** Runs a command that only the log has. */
-    private static void restore(Slot slot, long version, byte[][] command) {
-        try {
-            byte[] value = StringValue.bytes(DumpPayload.parse(command[3]));
-            long expireAtMs = Ascii.toLong(command[2]);
-            Entry entry = set(slot, version, command[1], value);
-            slot.setExpiry(entry, expireAtMs == 0 ? Entry.NO_EXPIRY : expireAtMs);
-        } catch (RdbFormatException e) {
-            throw new IllegalArgumentException(e);
-        }
     }
 
     private static Entry set(Slot slot, long version, byte[] key, byte[] value) {

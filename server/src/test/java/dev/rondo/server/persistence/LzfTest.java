@@ -20,7 +20,7 @@ class LzfTest {
 
     private byte[] compress(byte[] bytes) {
         byte[] target = new byte[bytes.length + bytes.length / 32 + 1];
-        return Arrays.copyOf(target, lzf.compress(bytes, bytes.length, target));
+        return Arrays.copyOf(target, lzf.compress(bytes, bytes.length, target, target.length));
     }
 
     private static byte[] expand(byte[] compressed, int length) throws RdbFormatException {
@@ -71,7 +71,19 @@ class LzfTest {
         assertTrue(compress(new byte[10_000]).length < 200);
         byte[] noise = new byte[1_000];
         new Random(1).nextBytes(noise);
-        assertEquals(0, lzf.compress(noise, noise.length, new byte[noise.length - 4]));
+        assertEquals(0, lzf.compress(noise, noise.length, new byte[2 * noise.length], noise.length - 4));
+    }
+
+    /** The search takes long steps through noise. */
+    @Property(tries = 100)
+    void textAfterNoiseShrinks(@ForAll @IntRange(min = 1, max = 20_000) int noiseBytes) throws RdbFormatException {
+        byte[] text = Ascii.bytes("the same sentence, again and again. ".repeat(300));
+        byte[] bytes = new byte[2 * noiseBytes + text.length];
+        new Random(noiseBytes).nextBytes(bytes);
+        System.arraycopy(text, 0, bytes, noiseBytes, text.length);
+        byte[] compressed = compress(bytes);
+        assertTrue(compressed.length < 2 * noiseBytes * 33 / 32 + text.length / 10);
+        assertArrayEquals(bytes, expand(compressed, bytes.length));
     }
 
     @Property

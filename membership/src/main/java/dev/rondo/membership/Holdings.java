@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  *       yet.
  * </ul>
  *
- * <p>Each held slot has a sequence number. Each copy has an origin, which is its primary, and a term. For the slots that
- * the node serves, the followers are the members that have reported a complete copy to it. The node may also keep stale
- * copies, which can soon be made complete, and {@link RestoredCopies} from its disk.
+ * <p>Each held slot has a sequence number. Each copy has an origin, which is its primary, and a term. For the slots
+ * that the node serves, the followers are the members that have reported a complete copy to it. The node may also keep
+ * stale copies, which can soon be made complete, and {@link RestoredCopies} from its disk.
  */
 public final class Holdings {
 

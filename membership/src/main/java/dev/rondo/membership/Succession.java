@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *       split, and that side has more copies.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
- *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the one with the latest term, then the highest sequence number</td></tr>
+ *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the one with the highest sequence number</td></tr>
  *   <tr><td>6</td><td>{@link Claim#COPY}: the one with the highest sequence number</td></tr>
  *   <tr><td>7</td><td>{@link Claim#UNMERGED}: the one with the highest sequence number</td></tr>
  *   <tr><td>8</td><td>{@link Claim#RESTORED}: the one with the newest position</td></tr>
@@ -57,7 +58,7 @@ public final class Succession {
          * The member has a copy that is or was complete. The copy comes from the primary in the newest table, or from
          * the member that this primary hands over to. It goes before any other copy for two reasons. Sequence numbers
          * from two sides of a split cannot be compared. And a member that was cut off may regard an old copy as in
-         * sync.
+         * sync. Of several copies from one of these members, only those of its latest term count.
          */
         COPY_OF_LINE,
         /** The member has another copy. */
@@ -221,20 +222,24 @@ public final class Succession {
 
     private int compareClaims(int i, int other, int slot) {
         int order = claim(other, slot).compareTo(claim(i, slot));
-        if (order == 0 && claim(i, slot) == Claim.COPY_OF_LINE) {
-            order = byTerm(i, other, slot);
-        }
         return order == 0 ? compareCopies(i, other, slot) : order;
     }
 
     /**
-     * A member can name the right origin and still have old data. It may have been cut off while it was handing the
-     * slot over to that origin, or while the origin was the primary for an earlier time.
+     * Whether another member has a copy from a later term of the same origin. A member can name the right origin and
+     * still have old data. It may have been cut off while it was handing the slot over to that origin, or while the
+     * origin was the primary for an earlier time. Terms of different origins say nothing: the side of a split with the
+     * later term may have lost.
      */
-    private int byTerm(int i, int other, int slot) {
+    private boolean isFromEarlierTerm(int i, int slot) {
         long term = holdings[i].term(slot);
-        long otherTerm = holdings[other].term(slot);
-        return term == 0 || otherTerm == 0 ? 0 : Long.compare(term, otherTerm);
+        for (int other = 0; term != 0 && other < holdings.length; other++) {
+            if (holdings[other].term(slot) > term
+                    && Objects.equals(holdings[other].origin(slot), holdings[i].origin(slot))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether any member has a copy that was in sync with the last primary until the end. */
@@ -270,7 +275,7 @@ public final class Succession {
         } else if (i == handedTo(slot) && named != NOBODY && i != named) {
             return Claim.HANDED_TO;
         } else if (wasComplete(i, slot)) {
-            return isCopyOfLine(i, slot) ? Claim.COPY_OF_LINE : Claim.COPY;
+            return isCopyOfLine(i, slot) && !isFromEarlierTerm(i, slot) ? Claim.COPY_OF_LINE : Claim.COPY;
         }
         if (holdings[i].isUnmerged(slot)) {
             return Claim.UNMERGED;

@@ -66,9 +66,9 @@ class SuccessionTest {
         reports.add(new SlotReport(member, epoch, SlotTable.NONE, holdings.withFollowers(copies)));
     }
 
-    /** A member reports a complete copy from {@code a}, which was the primary in this term. */
-    private void reportCopy(Member member, long term, long seq) {
-        report(member, EPOCH, Held.COPY, seq, a);
+    /** A member reports a complete copy from the origin, which was the primary in this term. */
+    private void reportCopy(Member member, Member origin, long term, long seq) {
+        report(member, EPOCH, Held.COPY, seq, origin);
         Holdings holdings = reports.remove(reports.size() - 1).holdings().withTerms(slot -> term);
         reports.add(new SlotReport(member, EPOCH, SlotTable.NONE, holdings));
     }
@@ -219,15 +219,24 @@ class SuccessionTest {
     /** The longer copy is that of a primary that was cut off while it was handing the slot over to {@code a}. */
     @Test
     void rule5ALaterTermGoesBeforeMoreWrites() {
-        reportCopy(b, 6, 4);
-        reportCopy(c, 3, 5);
+        reportCopy(b, a, 6, 4);
+        reportCopy(c, a, 3, 5);
+        assertPrimary(b);
+    }
+
+    /** {@code c} has lost a split, in which it was promoted, and is now to get the slot by a handover. */
+    @Test
+    void rule5TermsOfDifferentOriginsAreNotCompared() {
+        target = List.of(c, d);
+        reportCopy(b, a, 5, 9);
+        reportCopy(d, c, 8, 7);
         assertPrimary(b);
     }
 
     @Test
     void rule5SequenceNumbersDecideIfATermIsUnknown() {
-        reportCopy(b, 6, 4);
-        reportCopy(c, 0, 5);
+        reportCopy(b, a, 6, 4);
+        reportCopy(c, a, 0, 5);
         assertPrimary(c);
     }
 

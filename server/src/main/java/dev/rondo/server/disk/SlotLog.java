@@ -6,6 +6,7 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -64,6 +65,9 @@ public final class SlotLog implements Journal, BaseListener {
      * is older than every write, so that the deletion does not count when copies are merged.
      */
     private static final long NOBODY_DELETED = 1;
+
+    /** A larger collection is compressed, because it must fit into one argument of a command. */
+    private static final long MAX_UNCOMPRESSED_BYTES = 64L << 20;
 
     private final Target log;
     private final Keyspace keyspace;
@@ -248,7 +252,9 @@ public final class SlotLog implements Journal, BaseListener {
         Object value = entry.value();
         if (!StringValue.isString(value)) {
             byte[] expiry = Ascii.decimal(entry.hasExpiry() ? entry.expireAtMs() : 0);
-            return new byte[][] {RESTORE, key, expiry, DumpPayload.uncompressed(value), REPLACE, ABSOLUTE};
+            boolean isHuge = Footprint.of(entry) > MAX_UNCOMPRESSED_BYTES;
+            byte[] payload = isHuge ? DumpPayload.of(value) : DumpPayload.uncompressed(value);
+            return new byte[][] {RESTORE, key, expiry, payload, REPLACE, ABSOLUTE};
         }
         byte[] string = StringValue.bytes(value);
         return entry.hasExpiry()

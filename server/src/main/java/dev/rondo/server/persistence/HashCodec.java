@@ -66,12 +66,19 @@ final class HashCodec implements ValueCodec<HashValue> {
     }
 
     private static HashValue readPairs(RdbReader in) throws RdbFormatException {
-        HashValue hash = new HashValue();
-        for (int left = in.readCount(); left > 0; left--) {
+        int count = in.readCount();
+        HashValue hash = expecting(count);
+        for (int left = count; left > 0; left--) {
             if (!hash.put(in.readStringBytes(), in.readStringBytes(), Limits.DEFAULT)) {
                 throw repeated();
             }
         }
+        return hash;
+    }
+
+    private static HashValue expecting(int fields) {
+        HashValue hash = new HashValue();
+        hash.expect(fields, Limits.DEFAULT);
         return hash;
     }
 
@@ -99,8 +106,9 @@ final class HashCodec implements ValueCodec<HashValue> {
     }
 
     private static HashValue readPairsWithTimes(long earliestMs, RdbReader in) throws RdbFormatException {
-        HashValue hash = new HashValue();
-        for (int left = in.readCount(); left > 0; left--) {
+        int count = in.readCount();
+        HashValue hash = expecting(count);
+        for (int left = count; left > 0; left--) {
             long time = in.readLength();
             byte[] field = in.readStringBytes();
             put(hash, field, in.readStringBytes(), time == 0 ? 0 : earliestMs + time - 1);
@@ -110,8 +118,9 @@ final class HashCodec implements ValueCodec<HashValue> {
 
     /** Reads fields, each followed by its value and its expiry time. */
     private static HashValue readPairsOfValkey(RdbReader in) throws RdbFormatException {
-        HashValue hash = new HashValue();
-        for (int left = in.readCount(); left > 0; left--) {
+        int count = in.readCount();
+        HashValue hash = expecting(count);
+        for (int left = count; left > 0; left--) {
             byte[] field = in.readStringBytes();
             byte[] value = in.readStringBytes();
             long atMs = in.readLittleEndian(Long.BYTES);

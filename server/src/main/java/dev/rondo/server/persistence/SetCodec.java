@@ -35,9 +35,14 @@ final class SetCodec implements ValueCodec<SetValue> {
     }
 
     private static SetValue readMembers(RdbReader in) throws RdbFormatException {
+        int count = in.readCount();
         SetValue set = new SetValue();
-        for (int left = in.readCount(); left > 0; left--) {
-            if (!set.add(in.readStringBytes(), Limits.DEFAULT)) {
+        for (int i = 0; i < count; i++) {
+            byte[] member = in.readStringBytes();
+            if (i == 0) {
+                set = SetValue.expecting(member, count, Limits.DEFAULT);
+            }
+            if (!set.add(member, Limits.DEFAULT)) {
                 throw repeated();
             }
         }

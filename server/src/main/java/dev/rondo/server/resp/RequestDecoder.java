@@ -23,6 +23,7 @@ public final class RequestDecoder {
 
     private static final int FIRST_ARRAY_ARGUMENTS = 1024;
     private static final int FIRST_BULK_BYTES = 32 * 1024;
+    private static final int BULK_GROWTH = 3;
     private static final int ARRAY_OVERHEAD_BYTES = 24;
     private static final int MAX_USUAL_ARGUMENTS = 64;
     private static final int MAX_USUAL_NUMBER = 99_999;
@@ -274,18 +275,22 @@ public final class RequestDecoder {
                 add(copy(input, from, bulkLength));
                 return true;
             }
-            bulk = new byte[Math.min(bulkLength, Math.max(FIRST_BULK_BYTES, available))];
+            bulk = new byte[bulkRoom(available)];
             bulkReceived = 0;
         }
         return continueBulk(input, limit);
     }
 
-    /** Takes the received bytes of a large argument out of the input. The array doubles as bytes arrive. */
+    /** The size of the array for an argument of which so many bytes have arrived. Each new array costs a copy. */
+    private int bulkRoom(long received) {
+        return (int) Math.min(bulkLength, Math.max(FIRST_BULK_BYTES, BULK_GROWTH * received));
+    }
+
+    /** Takes the received bytes of a large argument out of the input. The array grows as bytes arrive. */
     private boolean continueBulk(byte[] input, int limit) {
         int wanted = Math.min(bulkLength - bulkReceived, limit - position);
         if (bulkReceived + wanted > bulk.length) {
-            int doubled = (int) Math.min(bulkLength, Math.max(2L * bulk.length, bulkReceived + (long) wanted));
-            bulk = Arrays.copyOf(bulk, doubled);
+            bulk = Arrays.copyOf(bulk, bulkRoom(bulkReceived + wanted));
         }
         System.arraycopy(input, position, bulk, bulkReceived, wanted);
         bulkReceived += wanted;

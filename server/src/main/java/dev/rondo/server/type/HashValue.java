@@ -61,6 +61,17 @@ public final class HashValue extends Value {
         this.pack = pack;
     }
 
+    /**
+     * Changes to the encoding of large hashes at once if {@code fields} fields are about to be set and this is too
+     * many. Redis 7.2 does the same. Otherwise each of the first fields would be compared with all before it. The table
+     * gets no room in advance, because the fields may all be equal.
+     */
+    public void expect(long fields, Limits limits) {
+        if (pack != null && fields > limits.hashEntries()) {
+            toTable();
+        }
+    }
+
     @Override
     public DataType type() {
         return DataType.HASH;

@@ -3,7 +3,6 @@ package dev.rondo.server.type;
 import static dev.rondo.server.type.ListpackElement.backLength;
 import static dev.rondo.server.type.ListpackElement.backLengthBytes;
 import static dev.rondo.server.type.ListpackElement.checkedLength;
-import static dev.rondo.server.type.ListpackElement.dataLength;
 import static dev.rondo.server.type.ListpackElement.encodedLength;
 import static dev.rondo.server.type.ListpackElement.littleEndian;
 import static dev.rondo.server.type.ListpackElement.stringLength;
@@ -147,8 +146,7 @@ public final class Listpack implements Packing.Elements {
     }
 
     private int behind(int at) {
-        int data = (int) dataLength(bytes, at);
-        return at + data + backLengthBytes(data);
+        return at + ListpackElement.length(bytes, at);
     }
 
     private int before(int at) {
@@ -186,8 +184,7 @@ public final class Listpack implements Packing.Elements {
             return Ascii.isLong(value) && Ascii.toLong(value) == toLong(at);
         }
         int length = (int) stringLength(bytes, at);
-        int start = stringStart(bytes, at);
-        return length == value.length && Arrays.equals(bytes, start, start + length, value, 0, length);
+        return length == value.length && ListpackElement.isAt(value, bytes, stringStart(bytes, at));
     }
 
     /** The first element equal to {@code value}; {@link #NONE} if there is none. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.type;
 
 import dev.rondo.server.resp.Ascii;
+import java.util.Arrays;
 
 /**
  * The format of an element of a {@link Listpack}: encoding and data, then the length of both in 7-bit groups that are
@@ -42,6 +43,27 @@ final class ListpackElement {
         int back = backLengthBytes((int) data);
         int afterwards = at + (int) data + back;
         return backLength(bytes, afterwards) == data ? (int) data + back : DAMAGED;
+    }
+
+    /** The length of a whole element. */
+    static int length(byte[] bytes, int at) {
+        int first = bytes[at] & 0xff;
+        if ((first & 0xc0) == STRING_6_BITS) { // most elements
+            return 2 + (first & 0x3f);
+        }
+        int data = (int) dataLength(bytes, at);
+        return data + backLengthBytes(data);
+    }
+
+    /**
+     * Whether {@code bytes} has the string from {@code start} on. There must be enough bytes. The last one is compared
+     * first: members of the same length often differ only at their ends.
+     */
+    static boolean isAt(byte[] string, byte[] bytes, int start) {
+        int length = string.length;
+        return length == 0
+                || string[length - 1] == bytes[start + length - 1]
+                        && Arrays.equals(bytes, start, start + length, string, 0, length);
     }
 
     /** The length of an element's encoding and data. */

@@ -1,10 +1,10 @@
 package dev.rondo.server.type;
 
 import dev.rondo.server.resp.Ascii;
-import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.RoundingMode;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
  * INCRBYFLOAT with this type.
  *
  * <p>A number is parsed by the rules of {@code strtold}, rounded after each step as the processor does, and printed as
- * {@code "%.17Lf"} without trailing zeros. It is stored exactly, as a decimal. Immutable.
+ * {@code "%.17Lf"} without trailing zeros. Immutable.
  */
 public final class LongDouble {
     private static final int PRECISION_BITS = 64;
+    private static final int DOUBLE_FRACTION_BITS = 52;
     private static final int MAX_EXPONENT_BITS = 16384;
     /** The last bit of the smallest (subnormal) number is worth 2 to this power. */
     private static final int MIN_EXPONENT = -16445;
@@ -26,14 +27,27 @@ public final class LongDouble {
     /** With this exponent every number of at most {@link #MAX_CHARS} digits overflows or vanishes. */
     private static final int FAR_EXPONENT = 1_000_000;
 
-    private final BigDecimal value;
+    /** The powers of ten that usual numbers need. */
+    private static final List<BigInteger> POWERS_OF_TEN =
+            Stream.iterate(BigInteger.ONE, BigInteger.TEN::multiply).limit(32).toList();
 
-    private LongDouble(BigDecimal value) {
-        this.value = value;
+    // The number is mantissa * 2^exponent.
+    private final BigInteger mantissa;
+    private final int exponent;
+
+    private LongDouble(BigInteger mantissa, int exponent) {
+        this.mantissa = mantissa;
+        this.exponent = exponent;
     }
 
     public static LongDouble of(long number) {
-        return new LongDouble(BigDecimal.valueOf(number)); // 64 bits of precision hold any long
+        return new LongDouble(BigInteger.valueOf(number), 0); // 64 bits of precision hold any long
+    }
+
+    /** Exactly this finite double. */
+    public static LongDouble ofDouble(double number) {
+        int lastBit = Math.getExponent(number) - DOUBLE_FRACTION_BITS;
+        return new LongDouble(BigInteger.valueOf((long) Math.scalb(number, -lastBit)), lastBit);
     }
 
     /** Whether the text is an infinity. C parses infinities, but no sum may be one. */
@@ -48,22 +62,13 @@ public final class LongDouble {
      * if the number is infinite or out of range.
      */
     public static @Nullable LongDouble parse(byte[] text) {
-        if (text.length > MAX_CHARS) {
-            return null;
-        }
-        Scanner scanner = new Scanner(text);
-        BigDecimal exact = scanner.number();
-        if (exact == null || exact.signum() == 0) {
-            return exact == null ? null : new LongDouble(exact);
-        }
-        BigDecimal rounded = round(exact);
-        return rounded == null || rounded.signum() == 0 ? null : new LongDouble(rounded);
+        return text.length > MAX_CHARS ? null : new Scanner(text).number();
     }
 
     /** The sum as the processor rounds it; null when it is infinite. */
     public @Nullable LongDouble plus(LongDouble other) {
-        BigDecimal sum = round(value.add(other.value));
-        return sum == null ? null : new LongDouble(sum);
+        int lower = Math.min(exponent, other.exponent);
+        return round(mantissa.shiftLeft(exponent - lower).add(other.mantissa.shiftLeft(other.exponent - lower)), lower);
     }
 
     /**
@@ -71,56 +76,70 @@ public final class LongDouble {
      * range.
      */
     public long thousandfoldCeiling() {
-        BigDecimal product = round(value.multiply(BigDecimal.valueOf(1000)));
-        if (product == null || product.abs().compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
-            return value.signum() < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
+        LongDouble product = round(mantissa.multiply(powerOfTen(3)), exponent);
+        // A shift to the right rounds down.
+        BigInteger ceiling = product == null
+                ? null
+                : product.mantissa.negate().shiftLeft(product.exponent).negate();
+        if (ceiling == null || ceiling.bitLength() >= Long.SIZE) {
+            return mantissa.signum() < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
         }
-        return product.setScale(0, RoundingMode.CEILING).longValue();
+        return ceiling.longValue();
     }
 
     /** As {@code "%.17Lf"} prints it, without trailing zeros; never "-0". */
     @Override
     public String toString() {
-        BigDecimal printed = value.setScale(PRINTED_DECIMALS, RoundingMode.HALF_EVEN);
-        return printed.signum() == 0 ? "0" : printed.stripTrailingZeros().toPlainString();
+        BigInteger unit = powerOfTen(PRINTED_DECIMALS);
+        BigInteger printed = withoutBits(mantissa.abs().multiply(unit), -exponent);
+        BigInteger[] parts = printed.divideAndRemainder(unit);
+        StringBuilder text = new StringBuilder(mantissa.signum() < 0 && printed.signum() != 0 ? "-" : "");
+        text.append(parts[0].bitLength() < Long.SIZE ? Long.toString(parts[0].longValue()) : parts[0].toString());
+        if (parts[1].signum() != 0) {
+            int point = text.length();
+            text.append(unit.longValue() + parts[1].longValue()).setCharAt(point, '.'); // keeps the leading zeros
+            while (text.charAt(text.length() - 1) == '0') {
+                text.setLength(text.length() - 1);
+            }
+        }
+        return text.toString();
     }
 
-    /** The nearest representable number, the even one of two; null beyond the largest. */
-    private static @Nullable BigDecimal round(BigDecimal exact) {
+    private static BigInteger powerOfTen(int power) {
+        return power < POWERS_OF_TEN.size() ? POWERS_OF_TEN.get(power) : BigInteger.TEN.pow(power);
+    }
+
+    /** The number nearest to {@code exact * 2^exponent}, the even one of two; null beyond the largest. */
+    private static @Nullable LongDouble round(BigInteger exact, int exponent) {
         if (exact.signum() == 0) {
-            return BigDecimal.ZERO;
+            return of(0);
         }
-        BigInteger numerator = exact.unscaledValue().abs();
-        BigInteger denominator = BigInteger.ONE;
-        if (exact.scale() > 0) {
-            denominator = BigInteger.TEN.pow(exact.scale());
-        } else {
-            numerator = numerator.multiply(BigInteger.TEN.pow(-exact.scale()));
-        }
-        // The exponent of the last bit. It may be one too small, and then the quotient has 65 bits.
-        int exponent = Math.max(MIN_EXPONENT, numerator.bitLength() - denominator.bitLength() - PRECISION_BITS);
-        BigInteger mantissa = quotient(numerator, denominator, exponent);
-        if (mantissa.bitLength() > PRECISION_BITS) {
-            exponent++;
-            mantissa = quotient(numerator, denominator, exponent);
-        }
-        if (mantissa.bitLength() + exponent > MAX_EXPONENT_BITS) {
-            return null;
-        }
-        BigDecimal magnitude = exponent >= 0
-                ? new BigDecimal(mantissa.shiftLeft(exponent))
-                : new BigDecimal(mantissa.multiply(BigInteger.valueOf(5).pow(-exponent)), -exponent);
-        return exact.signum() < 0 ? magnitude.negate() : magnitude;
+        BigInteger magnitude = exact.abs();
+        int surplus = Math.max(0, Math.max(magnitude.bitLength() - PRECISION_BITS, MIN_EXPONENT - exponent));
+        BigInteger rounded = withoutBits(magnitude, surplus);
+        return rounded.bitLength() + exponent + surplus > MAX_EXPONENT_BITS
+                ? null
+                : new LongDouble(exact.signum() < 0 ? rounded.negate() : rounded, exponent + surplus);
     }
 
-    /** numerator / denominator / 2^exponent, rounded half to even. */
-    private static BigInteger quotient(BigInteger numerator, BigInteger denominator, int exponent) {
-        BigInteger dividend = exponent < 0 ? numerator.shiftLeft(-exponent) : numerator;
-        BigInteger divisor = exponent > 0 ? denominator.shiftLeft(exponent) : denominator;
-        BigInteger[] parts = dividend.divideAndRemainder(divisor);
-        int half = parts[1].shiftLeft(1).compareTo(divisor);
-        boolean up = half > 0 || half == 0 && parts[0].testBit(0);
-        return up ? parts[0].add(BigInteger.ONE) : parts[0];
+    /** {@code magnitude / 2^bits}, rounded half to even. */
+    private static BigInteger withoutBits(BigInteger magnitude, int bits) {
+        BigInteger kept = magnitude.shiftRight(bits);
+        boolean isUp =
+                bits > 0 && magnitude.testBit(bits - 1) && (kept.testBit(0) || magnitude.getLowestSetBit() < bits - 1);
+        return isUp ? kept.add(BigInteger.ONE) : kept;
+    }
+
+    /** As {@link #round}, for {@code digits * 10^power}. The digits must be positive. */
+    private static @Nullable LongDouble roundDecimal(BigInteger digits, int power) {
+        if (power >= 0) {
+            return round(digits.multiply(powerOfTen(power)), 0);
+        }
+        // The quotient gets at least two bits too many. Its last one only has to show whether anything follows.
+        BigInteger divisor = powerOfTen(-power);
+        int shift = Math.max(0, PRECISION_BITS + 2 + divisor.bitLength() - digits.bitLength());
+        BigInteger[] parts = digits.shiftLeft(shift).divideAndRemainder(divisor);
+        return round(parts[1].signum() == 0 ? parts[0] : parts[0].setBit(0), -shift);
     }
 
     /** Reads the decimal and hexadecimal forms of C. */
@@ -132,19 +151,21 @@ public final class LongDouble {
             this.text = text;
         }
 
-        /** The exact number if it is the whole text; null otherwise, or if it is far out of range. */
-        @Nullable BigDecimal number() {
+        /** The nearest number if it is the whole text; null otherwise, or if it is out of range. */
+        @Nullable LongDouble number() {
             boolean negative = at < text.length && text[at] == '-';
             if (at < text.length && (text[at] == '-' || text[at] == '+')) {
                 at++;
             }
             boolean hex = at + 1 < text.length && text[at] == '0' && Ascii.lower(text[at + 1]) == 'x';
             at += hex ? 2 : 0;
-            BigDecimal magnitude = hex ? scaled(16, 'p') : scaled(10, 'e');
-            return magnitude == null || !negative ? magnitude : magnitude.negate();
+            LongDouble magnitude = hex ? scaled(16, 'p') : scaled(10, 'e');
+            return magnitude == null || !negative
+                    ? magnitude
+                    : new LongDouble(magnitude.mantissa.negate(), magnitude.exponent);
         }
 
-        private @Nullable BigDecimal scaled(int radix, char exponentMark) {
+        private @Nullable LongDouble scaled(int radix, char exponentMark) {
             StringBuilder digits = new StringBuilder();
             digits(digits, radix);
             int fraction = 0;
@@ -163,21 +184,26 @@ public final class LongDouble {
             }
             BigInteger mantissa = new BigInteger(digits.toString(), radix);
             if (mantissa.signum() == 0) {
-                return BigDecimal.ZERO;
+                return of(0);
             }
             if (Math.abs(exponent) >= FAR_EXPONENT) {
                 return null; // certainly an overflow or an underflow
             }
             if (radix == 10) {
-                return outOfReach(digits, fraction, exponent) ? null : new BigDecimal(mantissa, fraction - exponent);
+                return outOfReach(digits, fraction, exponent)
+                        ? null
+                        : unlessZero(roundDecimal(mantissa, exponent - fraction));
             }
             int power = exponent - 4 * fraction;
             if (Math.abs(power + mantissa.bitLength()) > 2 * MAX_EXPONENT_BITS) {
                 return null;
             }
-            return power >= 0
-                    ? new BigDecimal(mantissa.shiftLeft(power))
-                    : new BigDecimal(mantissa.multiply(BigInteger.valueOf(5).pow(-power)), -power);
+            return unlessZero(round(mantissa, power));
+        }
+
+        /** A number that becomes zero by rounding is out of range. */
+        private static @Nullable LongDouble unlessZero(@Nullable LongDouble rounded) {
+            return rounded == null || rounded.mantissa.signum() == 0 ? null : rounded;
         }
 
         /**

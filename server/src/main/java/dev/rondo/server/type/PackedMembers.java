@@ -103,8 +103,7 @@ final class PackedMembers implements MemberStore, Packing.Elements {
         for (int at = begin; at < end; ) {
             int memberEnd = memberEnd(at);
             int start = memberStart(at);
-            if (memberEnd - start == member.length
-                    && Arrays.equals(bytes, start, memberEnd, member, 0, member.length)) {
+            if (memberEnd - start == member.length && ListpackElement.isAt(member, bytes, start)) {
                 return at;
             }
             at = memberEnd;

@@ -43,12 +43,22 @@ public final class SetAlgebra {
             candidates.clear();
             cursor = smallest.scan(cursor, candidates::add);
             for (byte[] candidate : candidates) {
-                if (left > 0 && others.stream().allMatch(set -> set.contains(candidate))) {
+                if (left > 0 && all(others, candidate, true)) {
                     found.accept(candidate);
                     left--;
                 }
             }
         } while (cursor != 0 && left > 0);
+    }
+
+    /** Whether all sets have the member, or with {@code have} false, whether all lack it. Runs for each member. */
+    private static boolean all(List<SetValue> sets, byte[] member, boolean have) {
+        for (int i = 0; i < sets.size(); i++) {
+            if (sets.get(i).contains(member) != have) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** All sets except the first, without duplicates, because a command can name a key twice. */
@@ -89,7 +99,7 @@ public final class SetAlgebra {
         if (first.size() * others.size() / 2 <= first.size() + otherMembers) {
             others.sort(Comparator.comparingLong(SetValue::size).reversed());
             first.forEach(member -> {
-                if (others.stream().noneMatch(set -> set.contains(member))) {
+                if (all(others, member, false)) {
                     found.accept(member);
                 }
             });

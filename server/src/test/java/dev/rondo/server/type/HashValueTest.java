@@ -33,6 +33,17 @@ class HashValueTest {
         return content;
     }
 
+    @Example
+    void tooManyExpectedFieldsChangeTheEncodingAtOnce() {
+        HashValue hash = new HashValue();
+        hash.put(Ascii.bytes("field"), Ascii.bytes("value"), SMALL);
+        hash.expect(SMALL.hashEntries(), SMALL);
+        assertEquals("listpack", hash.encoding());
+        hash.expect(SMALL.hashEntries() + 1, SMALL);
+        assertEquals("hashtable", hash.encoding());
+        assertEquals(Map.of("field", "value"), content(hash));
+    }
+
     @Property(tries = 300)
     void behavesLikeAMap(@ForAll long seed) {
         Random random = new Random(seed);

@@ -103,6 +103,7 @@ public final class HashCommands {
         }
         Entry entry = writeOrAdd(call, call.count(), 2);
         HashValue hash = (HashValue) entry.value();
+        hash.expect(call.count() / 2 - 1, call.limits());
         int added = 0;
         for (int i = 2; i < call.count(); i += 2) {
             if (hash.put(call.argument(i), call.argument(i + 1), call.limits())) {

@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.type.LongDouble;
 import dev.rondo.server.type.SortedSetValue;
 import dev.rondo.server.type.geo.GeoPoint;
 import java.math.BigDecimal;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** Commands that add places to sorted sets, and return their positions, geohashes and distances. */
 public final class GeoCommands {
     private static final byte[] ZADD = Ascii.bytes("ZADD");
-    private static final int COORDINATE_DECIMALS = 17;
     private static final int DISTANCE_DECIMALS = 4;
     private static final double DISTANCE_SCALE = 10_000;
 
@@ -99,8 +99,7 @@ public final class GeoCommands {
 
     /** Formats a number like C's "%.17Lf", without trailing zeros. */
     private static String coordinate(double degrees) {
-        BigDecimal rounded = new BigDecimal(degrees).setScale(COORDINATE_DECIMALS, RoundingMode.HALF_EVEN);
-        return rounded.signum() == 0 ? "0" : rounded.stripTrailingZeros().toPlainString();
+        return LongDouble.ofDouble(degrees).toString();
     }
 
     // ---- commands ----

@@ -13,7 +13,7 @@ name=$3
 tar_file=$4
 
 user=10001
-launcher_needs="sh cat dirname grep head mv readlink rm sed"
+launcher_needs="sh cat cksum dirname grep head mv readlink rm sed"
 # What ldd can't see: the libraries that Netty's native transport needs, and those with which glibc resolves names.
 loaded_later="libdl.so.2 libpthread.so.0 librt.so.1 libnss_dns.so.2 libnss_files.so.2"
 # Not every version of Java has all of them.

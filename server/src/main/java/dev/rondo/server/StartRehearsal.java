@@ -34,7 +34,8 @@ final class StartRehearsal {
         try (LocalCluster cluster = LocalCluster.start(1, forClients, forNodes, "commit-mode raft")) {
             use(cluster.nodes().get(0), secret, 0);
         }
-        try (LocalCluster cluster = LocalCluster.start(1, forClients, "console-port " + FreePorts.takeOne())) {
+        try (LocalCluster cluster =
+                LocalCluster.start(1, forClients, forNodes, "console-port " + FreePorts.takeOne())) {
             use(cluster.nodes().get(0), secret, 0);
         }
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import picocli.CommandLine.Command;
@@ -55,6 +56,14 @@ final class FillBench implements Callable<Integer> {
 
     @Option(names = "--load", description = "requests of clients per second meanwhile (default: ${DEFAULT-VALUE})")
     private int load;
+
+    @Option(names = "--secret", description = "Rondo encrypts what its nodes send; redis-server does not")
+    private boolean hasSecret;
+
+    @Option(
+            names = "--appendonly",
+            description = "Rondo logs what it receives; redis-server would write its log only after the fill")
+    private boolean hasLog;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -106,7 +115,7 @@ final class FillBench implements Callable<Integer> {
     }
 
     private Result fillRondo(int bytes) throws InterruptedException {
-        try (RondoCluster cluster = RondoCluster.startAsUsersDo(1, "--save", "")) {
+        try (RondoCluster cluster = RondoCluster.startAsUsersDo(1, directives())) {
             int keys = write(cluster.node(0), bytes);
             try (SteadyClients clients = warmClients(RedisClusterClient.create(address(cluster.node(0))), keys)) {
                 clients.count();
@@ -118,6 +127,17 @@ final class FillBench implements Callable<Integer> {
                 return result;
             }
         }
+    }
+
+    private String[] directives() {
+        List<String> all = new ArrayList<>(List.of("--save", ""));
+        if (hasSecret) {
+            all.addAll(List.of("--cluster-secret", UUID.randomUUID().toString()));
+        }
+        if (hasLog) {
+            all.addAll(List.of("--appendonly", "yes", "--auto-aof-rewrite-percentage", "0"));
+        }
+        return all.toArray(String[]::new);
     }
 
     private static HostAndPort address(ServerProcess server) {

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.SlotTable;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -164,9 +165,13 @@ final class ClientRouting {
     List<SlotTable.Range> ranges() {
         SlotTable now = table.get();
         Member here = now.member(self.id());
+        BitSet own = roles.inHandover(); // a look at the state of each slot would take a millisecond
         return ServedRanges.of(
                 now,
                 slot -> {
+                    if (!own.get(slot)) {
+                        return news.servedBy(now, slot);
+                    }
                     Member newOwner = roles.handedOverTo(slot);
                     if (newOwner != null) {
                         return now.member(newOwner.id());

@@ -23,7 +23,7 @@ final class ReportedHandovers {
 
     /** The member that has reported that it serves the slot; null if there is none, or if the table says the same. */
     @Nullable Member servedBy(SlotTable table, int slot) {
-        Identity newOwner = newOwners.get(slot);
+        Identity newOwner = table.isMoving(slot) ? newOwners.get(slot) : null;
         if (newOwner == null) {
             return null;
         }

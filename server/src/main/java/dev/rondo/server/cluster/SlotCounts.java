@@ -1,8 +1,8 @@
 package dev.rondo.server.cluster;
 
-import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotTally;
+import dev.rondo.server.keyspace.SlotTally.Holding;
 
 /**
  * The numbers of slots by this node's role.
@@ -14,20 +14,8 @@ import dev.rondo.server.keyspace.Slot;
 record SlotCounts(int primary, int replica, int incomplete) {
     /** Counts the slots. Takes no lock. */
     static SlotCounts of(Keyspace keyspace) {
-        int primary = 0;
-        int replica = 0;
-        int incomplete = 0;
-        for (int i = 0; i < KeySlot.SLOTS; i++) {
-            Slot slot = keyspace.slot(i);
-            switch (slot.role()) {
-                case PRIMARY, PARKED -> primary++;
-                case REPLICA -> {
-                    replica += slot.isInSync() ? 1 : 0;
-                    incomplete += slot.isInSync() ? 0 : 1;
-                }
-                case ABSENT -> {}
-            }
-        }
-        return new SlotCounts(primary, replica, incomplete);
+        SlotTally tally = keyspace.tally();
+        return new SlotCounts(
+                tally.slots(Holding.SERVED), tally.slots(Holding.COMPLETE_COPY), tally.slots(Holding.INCOMPLETE_COPY));
     }
 }

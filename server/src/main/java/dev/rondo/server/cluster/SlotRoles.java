@@ -370,6 +370,11 @@ final class SlotRoles {
         return states.of(slot).newOwner();
     }
 
+    /** The slots for which {@link #handedOverTo} or {@link #isTaken} may differ from the table. Needs no lock. */
+    BitSet inHandover() {
+        return states.inHandover();
+    }
+
     /** As {@link #handedTo}, but also null while the new primary has not taken the slot yet. Needs no lock. */
     @Nullable Member handedOverTo(int slot) {
         SlotState state = states.of(slot);

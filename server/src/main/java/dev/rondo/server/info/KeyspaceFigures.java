@@ -4,6 +4,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotTally;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -16,19 +17,17 @@ record KeyspaceFigures(long expires, long meanTtlMs) {
     private static final int SAMPLED_SLOTS = 32;
 
     static KeyspaceFigures of(Keyspace keyspace, long nowMs) {
-        long expires = 0;
+        SlotTally tally = keyspace.tally();
+        long expires = tally.servedExpiring();
         long ttlSumMs = 0;
         int sampled = 0;
         int first = ThreadLocalRandom.current().nextInt(KeySlot.SLOTS);
-        for (int i = 0; i < KeySlot.SLOTS; i++) {
-            Slot slot = keyspace.slot((first + i) % KeySlot.SLOTS);
-            if (slot.isPrimary() && slot.expiring() > 0) {
-                expires += slot.expiring();
-                long ttlMs = sampled < SAMPLED_SLOTS ? ttlMs(slot, nowMs) : -1;
-                if (ttlMs >= 0) {
-                    ttlSumMs += ttlMs;
-                    sampled++;
-                }
+        for (int i = 0; expires > 0 && i < KeySlot.SLOTS && sampled < SAMPLED_SLOTS; i++) {
+            int index = (first + i) % KeySlot.SLOTS;
+            long ttlMs = tally.servedExpiring(index) > 0 ? ttlMs(keyspace.slot(index), nowMs) : -1;
+            if (ttlMs >= 0) {
+                ttlSumMs += ttlMs;
+                sampled++;
             }
         }
         return new KeyspaceFigures(expires, sampled == 0 ? 0 : ttlSumMs / sampled);

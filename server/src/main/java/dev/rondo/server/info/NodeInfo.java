@@ -171,7 +171,7 @@ public final class NodeInfo {
                 .field("hz", config.get(Config.HZ))
                 .field("configured_hz", config.get(Config.HZ))
                 .field("lru_clock", node.get().clock().nowMs() / 1000 & 0xffffff)
-                .field("executable", ProcessHandle.current().info().command().orElse(""))
+                .field("executable", ProcessFacts.executable())
                 .field("config_file", file == null ? "" : file.toString())
                 .field("io_threads_active", 0)
                 .field("availability_zone", config.get(Config.ZONE))

@@ -109,24 +109,19 @@ public final class Keyspace {
         return forgotten;
     }
 
+    /** The roles and sizes of all slots, for sums. */
+    public SlotTally tally() {
+        return contents.tally;
+    }
+
     /** The number of keys in the slots that this node serves as primary, or is just handing over. */
     public long primaryKeys() {
-        long keys = 0;
-        for (Slot slot = nextWithKeys(0); slot != null; slot = nextWithKeys(slot.index() + 1)) {
-            if (slot.isServed()) {
-                keys += slot.size();
-            }
-        }
-        return keys;
+        return contents.tally.servedKeys();
     }
 
     /** The number of keys in all slots, including copies of slots that other nodes serve. */
     public long keysAndCopies() {
-        long keys = 0;
-        for (Slot slot = nextWithKeys(0); slot != null; slot = nextWithKeys(slot.index() + 1)) {
-            keys += slot.size();
-        }
-        return keys;
+        return contents.tally.allKeys();
     }
 
     /** A random slot among those of {@link #primaryKeys}, weighted by its number of keys; null if there are no keys. */
@@ -136,16 +131,12 @@ public final class Keyspace {
             return null;
         }
         long skip = random.nextLong(keys);
-        Slot last = null;
-        for (Slot slot = nextWithKeys(0); slot != null; slot = nextWithKeys(slot.index() + 1)) {
-            if (slot.isServed()) {
-                last = slot;
-                skip -= slot.size();
-                if (skip < 0) {
-                    return slot;
-                }
-            }
+        int last = -1;
+        for (int index = 0; index < KeySlot.SLOTS && skip >= 0; index++) {
+            int size = contents.tally.servedKeys(index);
+            last = size > 0 ? index : last;
+            skip -= size;
         }
-        return last;
+        return last < 0 ? null : byIndex[last];
     }
 }

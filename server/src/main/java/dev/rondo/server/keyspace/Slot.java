@@ -191,6 +191,7 @@ public final class Slot extends ObservableKeys {
         }
         inSync = complete;
         whole = complete || whole && newRole != Role.ABSENT;
+        contents.tally.noteRole(this);
         announceRole();
         releaseParked();
     }
@@ -448,6 +449,7 @@ public final class Slot extends ObservableKeys {
             image.adding(key);
         }
         entries.add(entry);
+        contents.tally.noteKeys(this);
         contents.keys.add(index);
         noteValue(entry, 0);
         return entry;
@@ -519,6 +521,7 @@ public final class Slot extends ObservableKeys {
     private void countExpiring(int more) {
         if (more != 0) {
             expiry.count(more);
+            contents.tally.noteExpiring(this);
             if (isServed()) {
                 memory.countExpiring(more);
             }
@@ -565,6 +568,7 @@ public final class Slot extends ObservableKeys {
         assert isLockedByMe();
         Entry removed = entries.remove(key, HashTable.hash(key));
         if (removed != null) {
+            contents.tally.noteKeys(this);
             keepInImages(removed);
             resized(-Footprint.accounted(removed));
             if (removed.hasExpiry()) {
@@ -654,6 +658,8 @@ public final class Slot extends ObservableKeys {
     }
 
     private void noteContents() {
+        contents.tally.noteKeys(this);
+        contents.tally.noteExpiring(this);
         if (entries.size() > 0) {
             contents.keys.add(index);
         }
@@ -755,6 +761,7 @@ public final class Slot extends ObservableKeys {
             image.clearing(snapshot());
         }
         entries.clear();
+        contents.tally.noteKeys(this);
         resized(-bytes);
         countExpiring(-expiry.expiring());
         expiry.clear();

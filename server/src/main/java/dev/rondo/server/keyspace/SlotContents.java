@@ -5,12 +5,14 @@ final class SlotContents {
     final SlotSet keys = new SlotSet();
     final SlotSet expiries = new SlotSet();
     final SlotSet deletions = new SlotSet();
+    final SlotTally tally = new SlotTally();
 
-    /** Whether the sets contain everything that the locked slot has. */
+    /** Whether the sets and the tally contain everything that the locked slot has. */
     boolean cover(Slot slot) {
         int index = slot.index();
         return (slot.size() == 0 || keys.contains(index))
                 && (!slot.expiry().mayExpire() || expiries.contains(index))
-                && (!slot.mayRememberDeletions() || deletions.contains(index));
+                && (!slot.mayRememberDeletions() || deletions.contains(index))
+                && tally.knows(slot);
     }
 }

@@ -89,6 +89,7 @@ public final class SlotState {
 
     private final Slot slot;
     private final SlotSet unsettled;
+    private final SlotSet inHandover;
     private final @Nullable String[] termTexts;
     private volatile Phase phase;
 
@@ -133,12 +134,14 @@ public final class SlotState {
      * Starts in the phase that suits the slot's role.
      *
      * @param unsettled gets the slot before each change after which {@link #isSettled} is false
+     * @param inHandover gets the slot before each change after which {@link #isInHandover} is true
      * @param termTexts the terms of all slots as texts; the element of this slot becomes null when its term changes
      */
-    SlotState(Slot slot, SlotSet unsettled, @Nullable String[] termTexts) {
+    SlotState(Slot slot, SlotSet unsettled, SlotSet inHandover, @Nullable String[] termTexts) {
         this.termTexts = termTexts;
         this.slot = slot;
         this.unsettled = unsettled;
+        this.inHandover = inHandover;
         this.phase = switch (slot.role()) {
             case PRIMARY -> Phase.PRIMARY;
             case PARKED -> Phase.HANDING_OVER;
@@ -442,12 +445,20 @@ public final class SlotState {
     }
 
     public void newOwner(@Nullable Member next) {
+        if (next != null) {
+            inHandover.add(slot.index());
+        }
         newOwner = next;
+    }
+
+    /** Whether this node has a part in a handover of the slot that no table has confirmed yet. Needs no lock. */
+    boolean isInHandover() {
+        return newOwner != null || takenEpoch != 0;
     }
 
     /** Notes that {@code next} is asked to take the slot. */
     void ask(Member next, long nowNs) {
-        newOwner = next;
+        newOwner(next);
         askedAtNs = nowNs;
     }
 
@@ -467,6 +478,7 @@ public final class SlotState {
      * @param epoch the epoch of the table that required the handover
      */
     void taken(Identity from, long number, long epoch) {
+        inHandover.add(slot.index());
         takenFrom = from;
         takenNumber = number;
         takenEpoch = epoch;

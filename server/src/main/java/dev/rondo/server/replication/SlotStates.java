@@ -4,6 +4,7 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class SlotStates {
     private final Keyspace keyspace;
     private final SlotSet unsettled = new SlotSet();
+    private final SlotSet inHandover = new SlotSet();
     private final List<SlotState> all;
     private final SlotState[] states = new SlotState[KeySlot.SLOTS];
     /** Null until needed. The log reads these for each write, and one array causes fewer cache misses than states. */
@@ -19,7 +21,7 @@ public final class SlotStates {
     SlotStates(Keyspace keyspace) {
         this.keyspace = keyspace;
         all = keyspace.slots().stream()
-                .map(slot -> new SlotState(slot, unsettled, termTexts))
+                .map(slot -> new SlotState(slot, unsettled, inHandover, termTexts))
                 .toList();
         all.forEach(state -> states[state.slot().index()] = state);
     }
@@ -39,9 +41,24 @@ public final class SlotStates {
         return slot == null ? null : of(slot);
     }
 
-    /** Whether {@link #nextUnsettled} finds the state of a locked slot if it has to. */
+    /** The slots that this node has handed over, is handing over or has taken over, until a table confirms it. */
+    public BitSet inHandover() {
+        BitSet slots = new BitSet(KeySlot.SLOTS);
+        for (Slot slot = nextInHandover(0); slot != null; slot = nextInHandover(slot.index() + 1)) {
+            slots.set(slot.index());
+        }
+        return slots;
+    }
+
+    private @Nullable Slot nextInHandover(int from) {
+        return inHandover.next(from, keyspace::slot, each -> of(each).isInHandover());
+    }
+
+    /** Whether {@link #nextUnsettled} and {@link #inHandover} find the state of a locked slot if they have to. */
     public boolean isFound(SlotState state) {
-        return state.isSettled() || unsettled.contains(state.slot().index());
+        int index = state.slot().index();
+        return (state.isSettled() || unsettled.contains(index))
+                && (!state.isInHandover() || inHandover.contains(index));
     }
 
     public SlotState of(Slot slot) {

@@ -49,10 +49,24 @@ public final class ProcessFacts {
                 : 0;
     }
 
+    /** The memory of the machine or container in bytes, at the time of the first call. */
     public static long systemMemoryBytes() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean system
-                ? system.getTotalMemorySize()
-                : 0;
+        return Constants.SYSTEM_MEMORY_BYTES;
+    }
+
+    /** The path of the program that this process runs; empty if it is unknown. */
+    public static String executable() {
+        return Constants.EXECUTABLE;
+    }
+
+    /** Asks only once, as Redis does. The JVM reads several files for each answer. */
+    private static final class Constants {
+        static final String EXECUTABLE =
+                ProcessHandle.current().info().command().orElse("");
+        static final long SYSTEM_MEMORY_BYTES =
+                ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean system
+                        ? system.getTotalMemorySize()
+                        : 0;
     }
 
     private static String[] words(Path file) {

@@ -23,7 +23,7 @@ class SlotStateTest {
     private static final NodeId PEER = new NodeId("1".repeat(40));
 
     private final Slot slot = Locked.slot(7);
-    private final SlotState state = new SlotState(slot, new SlotSet(), new String[KeySlot.SLOTS]);
+    private final SlotState state = new SlotState(slot, new SlotSet(), new SlotSet(), new String[KeySlot.SLOTS]);
 
     private void go(Phase next) {
         if (next == Phase.COPYING || next == Phase.IN_SYNC || next == Phase.HANDING_OVER) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *       split, and that side has more copies.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
- *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the one with the highest sequence number</td></tr>
+ *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the latest term, then the highest sequence number</td></tr>
  *   <tr><td>6</td><td>{@link Claim#COPY}: the one with the highest sequence number</td></tr>
  *   <tr><td>7</td><td>{@link Claim#UNMERGED}: the one with the highest sequence number</td></tr>
  *   <tr><td>8</td><td>{@link Claim#RESTORED}: the one with the newest position</td></tr>
@@ -228,7 +228,7 @@ public final class Succession {
     /**
      * Whether another member has a copy from a later term of the same origin. A member can name the right origin and
      * still have old data. It may have been cut off while it was handing the slot over to that origin, or while the
-     * origin was the primary for an earlier time. Terms of different origins say nothing: the side of a split with the
+     * origin was the primary in an earlier term. Terms of different origins say nothing: the side of a split with the
      * later term may have lost.
      */
     private boolean isFromEarlierTerm(int i, int slot) {
@@ -244,7 +244,8 @@ public final class Succession {
 
     /** Whether any member has a copy that was in sync with the last primary until the end. */
     private boolean hasCurrentCopy(int slot) {
-        return IntStream.range(0, holdings.length).anyMatch(i -> holdings[i].isInSync(slot) && isCopyOfLine(i, slot));
+        return IntStream.range(0, holdings.length)
+                .anyMatch(i -> holdings[i].isInSync(slot) && isCopyOfLine(i, slot) && !isFromEarlierTerm(i, slot));
     }
 
     /** Compares the best outdated copies with the copies that restarted members have loaded, which may be newer. */

@@ -157,6 +157,18 @@ class RestoredCopiesTest {
         assertEquals(a.id(), primary(LostSlots.WAIT, true));
     }
 
+    /** {@code c} was cut off in an earlier term of {@code a}, and still regards its copy as in sync. */
+    @Test
+    void aCopyFromAnEarlierTermDoesNotEndTheWaitForTheDisk() {
+        outdated(b, a, 7, 90);
+        Holdings later = reports.remove(0).holdings().withTerms(slot -> 6);
+        BitSet none = new BitSet();
+        Holdings earlier = Holdings.of(none, slot(), none, none, slot -> 50, slot -> Identity.of(a));
+        reports.add(new SlotReport(b, EPOCH, SlotTable.NONE, later));
+        reports.add(new SlotReport(c, EPOCH, SlotTable.NONE, earlier.withTerms(slot -> 3)));
+        assertNull(primary(LostSlots.WAIT, true));
+    }
+
     @Test
     void anOutdatedCopyGoesBeforeAnOlderOneFromDisk() {
         outdated(b, a, 7, 90);

@@ -15,7 +15,10 @@ final class StartArchive {
 
     private StartArchive() {}
 
-    /** JVM flags that use the archive. Empty if this JVM cannot make one. */
+    /**
+     * JVM flags that use the archive. Empty if this JVM cannot make one, and since Java 25: there the launcher makes a
+     * cache that fits only its own flags.
+     */
     static List<String> flags() {
         return FLAGS;
     }

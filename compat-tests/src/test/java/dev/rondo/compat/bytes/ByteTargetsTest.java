@@ -20,7 +20,7 @@ class ByteTargetsTest {
         return new ByteTargets().all();
     }
 
-    /** Changes of an input that is refused in its first bytes reach little code. */
+    /** Mutations of an invalid example reach little code. Parsers that refuse nothing always pass. */
     @ParameterizedTest
     @MethodSource("targets")
     void acceptsAnExample(ByteTarget target) throws IOException {

@@ -165,11 +165,11 @@ final class ClientRouting {
     List<SlotTable.Range> ranges() {
         SlotTable now = table.get();
         Member here = now.member(self.id());
-        BitSet own = roles.inHandover(); // a look at the state of each slot would take a millisecond
+        BitSet inHandover = roles.inHandover(); // a look at the state of each slot would take a millisecond
         return ServedRanges.of(
                 now,
                 slot -> {
-                    if (!own.get(slot)) {
+                    if (!inHandover.get(slot)) {
                         return news.servedBy(now, slot);
                     }
                     Member newOwner = roles.handedOverTo(slot);

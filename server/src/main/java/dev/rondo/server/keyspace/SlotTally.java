@@ -4,8 +4,9 @@ package dev.rondo.server.keyspace;
  * The role and the numbers of keys of each slot, in dense arrays. Adding them up takes microseconds. Asking the 16384
  * slots themselves would stop an event loop for a millisecond, for each DBSIZE and several times for each INFO.
  *
- * <p>A slot reports under its lock. Readers take no lock, so what they see of a slot may be a moment old. Counters for
- * the whole keyspace would be faster still, but their sum could miss keys that exist all the time.
+ * <p>A slot reports under its lock. Readers take no lock, so what they see of a slot may be a moment old. A {@code
+ * LongAdder} would be faster to read. But its sum can include the deletion of a key and miss its creation, and so be
+ * too low.
  */
 public final class SlotTally {
     /** What this node has of a slot. */

@@ -184,7 +184,7 @@ public final class Listpack implements Packing.Elements {
             return Ascii.isLong(value) && Ascii.toLong(value) == toLong(at);
         }
         int length = (int) stringLength(bytes, at);
-        return length == value.length && ListpackElement.isAt(value, bytes, stringStart(bytes, at));
+        return length == value.length && ListpackElement.matchesAt(value, bytes, stringStart(bytes, at));
     }
 
     /** The first element equal to {@code value}; {@link #NONE} if there is none. */

@@ -59,7 +59,7 @@ final class ListpackElement {
      * Whether {@code bytes} has the string from {@code start} on. There must be enough bytes. The last one is compared
      * first: members of the same length often differ only at their ends.
      */
-    static boolean isAt(byte[] string, byte[] bytes, int start) {
+    static boolean matchesAt(byte[] string, byte[] bytes, int start) {
         int length = string.length;
         return length == 0
                 || string[length - 1] == bytes[start + length - 1]

@@ -91,7 +91,7 @@ public final class LongDouble {
     @Override
     public String toString() {
         BigInteger unit = powerOfTen(PRINTED_DECIMALS);
-        BigInteger printed = withoutBits(mantissa.abs().multiply(unit), -exponent);
+        BigInteger printed = shiftRightRounded(mantissa.abs().multiply(unit), -exponent);
         BigInteger[] parts = printed.divideAndRemainder(unit);
         StringBuilder text = new StringBuilder(mantissa.signum() < 0 && printed.signum() != 0 ? "-" : "");
         text.append(parts[0].bitLength() < Long.SIZE ? Long.toString(parts[0].longValue()) : parts[0].toString());
@@ -116,14 +116,14 @@ public final class LongDouble {
         }
         BigInteger magnitude = exact.abs();
         int surplus = Math.max(0, Math.max(magnitude.bitLength() - PRECISION_BITS, MIN_EXPONENT - exponent));
-        BigInteger rounded = withoutBits(magnitude, surplus);
+        BigInteger rounded = shiftRightRounded(magnitude, surplus);
         return rounded.bitLength() + exponent + surplus > MAX_EXPONENT_BITS
                 ? null
                 : new LongDouble(exact.signum() < 0 ? rounded.negate() : rounded, exponent + surplus);
     }
 
     /** {@code magnitude / 2^bits}, rounded half to even. */
-    private static BigInteger withoutBits(BigInteger magnitude, int bits) {
+    private static BigInteger shiftRightRounded(BigInteger magnitude, int bits) {
         BigInteger kept = magnitude.shiftRight(bits);
         boolean isUp =
                 bits > 0 && magnitude.testBit(bits - 1) && (kept.testBit(0) || magnitude.getLowestSetBit() < bits - 1);
@@ -135,7 +135,7 @@ public final class LongDouble {
         if (power >= 0) {
             return round(digits.multiply(powerOfTen(power)), 0);
         }
-        // The quotient gets at least two bits too many. Its last one only has to show whether anything follows.
+        // The quotient has at least two extra bits for rounding. The lowest is a sticky bit.
         BigInteger divisor = powerOfTen(-power);
         int shift = Math.max(0, PRECISION_BITS + 2 + divisor.bitLength() - digits.bitLength());
         BigInteger[] parts = digits.shiftLeft(shift).divideAndRemainder(divisor);

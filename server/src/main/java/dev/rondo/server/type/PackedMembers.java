@@ -103,7 +103,7 @@ final class PackedMembers implements MemberStore, Packing.Elements {
         for (int at = begin; at < end; ) {
             int memberEnd = memberEnd(at);
             int start = memberStart(at);
-            if (memberEnd - start == member.length && ListpackElement.isAt(member, bytes, start)) {
+            if (memberEnd - start == member.length && ListpackElement.matchesAt(member, bytes, start)) {
                 return at;
             }
             at = memberEnd;

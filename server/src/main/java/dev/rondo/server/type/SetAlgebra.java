@@ -43,7 +43,7 @@ public final class SetAlgebra {
             candidates.clear();
             cursor = smallest.scan(cursor, candidates::add);
             for (byte[] candidate : candidates) {
-                if (left > 0 && all(others, candidate, true)) {
+                if (left > 0 && allContain(others, candidate)) {
                     found.accept(candidate);
                     left--;
                 }
@@ -51,14 +51,24 @@ public final class SetAlgebra {
         } while (cursor != 0 && left > 0);
     }
 
-    /** Whether all sets have the member, or with {@code have} false, whether all lack it. Runs for each member. */
-    private static boolean all(List<SetValue> sets, byte[] member, boolean have) {
-        for (int i = 0; i < sets.size(); i++) {
-            if (sets.get(i).contains(member) != have) {
+    // These two run for each member, where a stream would take most of the time.
+
+    private static boolean allContain(List<SetValue> sets, byte[] member) {
+        for (SetValue set : sets) {
+            if (!set.contains(member)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static boolean anyContains(List<SetValue> sets, byte[] member) {
+        for (SetValue set : sets) {
+            if (set.contains(member)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** All sets except the first, without duplicates, because a command can name a key twice. */
@@ -99,7 +109,7 @@ public final class SetAlgebra {
         if (first.size() * others.size() / 2 <= first.size() + otherMembers) {
             others.sort(Comparator.comparingLong(SetValue::size).reversed());
             first.forEach(member -> {
-                if (all(others, member, false)) {
+                if (!anyContains(others, member)) {
                     found.accept(member);
                 }
             });

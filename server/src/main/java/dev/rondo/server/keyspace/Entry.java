@@ -1,6 +1,6 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.type.BorrowedString;
+import dev.rondo.server.type.BorrowedValue;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.HashTable;
 import dev.rondo.server.type.Packing;
@@ -50,18 +50,18 @@ public final class Entry extends HashTable.Node<Entry> {
         this.value = packing == null ? value : packing;
     }
 
-    private Entry(byte[] key, int hash, BorrowedString string) {
+    private Entry(byte[] key, int hash, BorrowedValue small) {
         super(key, hash);
-        bytes = new byte[KEY_START + key.length + string.length()];
+        bytes = new byte[KEY_START + key.length + small.packedBytes()];
         bytes[0] = (byte) key.length;
         System.arraycopy(key, 0, bytes, KEY_START, key.length);
-        string.copyTo(bytes, KEY_START + key.length);
-        value = Packing.BYTES;
+        small.pack(bytes, KEY_START + key.length);
+        value = small.packing();
     }
 
-    /** Creates an entry with a copy of the string. */
-    static Entry of(byte[] key, int hash, BorrowedString string) {
-        return key.length < LONG_KEY ? new Entry(key, hash, string) : new Entry(key, hash, string.toBytes());
+    /** Creates an entry with a copy of the value. */
+    static Entry of(byte[] key, int hash, BorrowedValue small) {
+        return key.length < LONG_KEY ? new Entry(key, hash, small) : new Entry(key, hash, small.copy());
     }
 
     // ---- key ----

@@ -1,7 +1,7 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.server.stats.Guard;
-import dev.rondo.server.type.BorrowedString;
+import dev.rondo.server.type.BorrowedValue;
 import dev.rondo.server.type.HashTable;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -92,6 +92,12 @@ public final class Slot extends ObservableKeys {
 
     public int index() {
         return index;
+    }
+
+    /** Slots are keys of many maps, and the JVM's own hash is slow until the caller is optimized. */
+    @Override
+    public int hashCode() {
+        return database * KeySlot.SLOTS + index;
     }
 
     public void lock() {
@@ -432,9 +438,9 @@ public final class Slot extends ObservableKeys {
         return insert(key, new Entry(key, hash, value));
     }
 
-    /** As {@link #add(byte[], int, Object)}, with a copy of a string. */
-    public Entry addCopy(byte[] key, int hash, BorrowedString string) {
-        return insert(key, Entry.of(key, hash, string));
+    /** As {@link #add(byte[], int, Object)}, with a copy of a small value. */
+    public Entry addCopy(byte[] key, int hash, BorrowedValue small) {
+        return insert(key, Entry.of(key, hash, small));
     }
 
     /** Says how many keys an empty slot is about to get, so that its table need not grow step by step. */

@@ -18,7 +18,7 @@ final class HashCodec implements ValueCodec<HashValue> {
     private static final int PAIRS = 4;
     private static final int ZIPMAP = 9;
     private static final int ZIPLIST = 13;
-    private static final int LISTPACK = 16;
+    static final int LISTPACK = 16;
     private static final int EARLY_PAIRS_WITH_TIMES = 22;
     private static final int EARLY_LISTPACK_WITH_TIMES = 23;
     private static final int PAIRS_WITH_TIMES = 24;
@@ -53,7 +53,7 @@ final class HashCodec implements ValueCodec<HashValue> {
             case PAIRS -> readPairs(in);
             case ZIPMAP -> fromElements(Ziplist.readZipmap(in.readStringBytes()));
             case ZIPLIST -> fromElements(Ziplist.read(in.readStringBytes()));
-            case LISTPACK -> fromListpack(in.readListpack());
+            case LISTPACK -> fromListpack(in.readDistinct(2));
             case EARLY_PAIRS_WITH_TIMES -> readPairsWithTimes(1, in); // so that the differences are the times
             case EARLY_LISTPACK_WITH_TIMES -> readTriples(in);
             case PAIRS_WITH_TIMES -> readPairsWithTimes(in.readLittleEndian(Long.BYTES), in);
@@ -99,9 +99,7 @@ final class HashCodec implements ValueCodec<HashValue> {
         if (pack.count() % 2 != 0) {
             throw new RdbFormatException("field without a value");
         }
-        if (ValueCodecs.hasRepeated(pack, 2)) {
-            throw repeated();
-        }
+
         return new HashValue(pack);
     }
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.persistence;
 
-import dev.rondo.server.type.BorrowedString;
+import dev.rondo.server.type.BorrowedValue;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.Listpack;
 import dev.rondo.server.type.StringValue;
@@ -55,6 +55,7 @@ public final class RdbReader {
 
     private final @Nullable Source source; // null if the array has all bytes
     private boolean isOfValkey;
+    private boolean isOfRondo;
     private byte[] bytes;
     private int end;
     private int at;
@@ -70,6 +71,16 @@ public final class RdbReader {
     RdbReader(Source source) {
         this.source = source;
         this.bytes = new byte[WINDOW_BYTES];
+    }
+
+    /**
+     * Reads what {@link RdbWriter#writeForRondo} has written to {@code bytes[from..to)}. Listpacks are not searched for
+     * duplicates then. A replica of Redis trusts its primary in the same way.
+     */
+    public static RdbReader ofRondo(byte[] bytes, int from, int to) {
+        RdbReader reader = new RdbReader(bytes, from, to);
+        reader.isOfRondo = true;
+        return reader;
     }
 
     /** Whether a version is supported. */
@@ -134,21 +145,25 @@ public final class RdbReader {
     }
 
     /**
-     * Lets {@code string} borrow the value in {@code bytes[from..to)}, which begins with its type. Returns false if the
-     * value is not such a string.
+     * Lets {@code small} borrow what {@link RdbWriter#writeForRondo} has written to {@code bytes[from..to)}. Returns
+     * false if the value must be read in the usual way.
      */
-    public static boolean borrowString(byte[] bytes, int from, int to, BorrowedString string) {
-        if (to - from < 3 || bytes[from] != TYPE_STRING || bytes[from + 1] < 0) { // a length of 6 or 14 bits
+    public static boolean borrow(byte[] bytes, int from, int to, BorrowedValue small) {
+        if (to - from < 3 || bytes[from + 1] < 0) { // a length of 6 or 14 bits
             return false;
         }
         int first = bytes[from + 1];
         int start = from + (first < LENGTH_14_BITS ? 2 : 3);
         int length = first < LENGTH_14_BITS ? first : (first - LENGTH_14_BITS) << 8 | bytes[from + 2] & 0xff;
-        boolean qualifies = length == to - start && BorrowedString.allows(length);
-        if (qualifies) {
-            string.borrow(bytes, start, length);
+        if (length != to - start) {
+            return false;
         }
-        return qualifies;
+        return switch (bytes[from]) {
+            case TYPE_STRING -> small.borrowString(bytes, start, to);
+            case HashCodec.LISTPACK -> small.borrowHash(bytes, start, to);
+            case SetCodec.LISTPACK -> small.borrowSet(bytes, start, to);
+            default -> false;
+        };
     }
 
     /** Returns the index of the next byte in the array. */
@@ -202,6 +217,15 @@ public final class RdbReader {
         Listpack pack = Listpack.of(readStringBytes());
         if (pack == null) {
             throw new RdbFormatException("damaged listpack");
+        }
+        return pack;
+    }
+
+    /** Reads a listpack in which the first element and every {@code step}th one after it must all differ. */
+    Listpack readDistinct(int step) throws RdbFormatException {
+        Listpack pack = readListpack();
+        if (!isOfRondo && Duplicates.occurIn(pack, step)) {
+            throw new RdbFormatException("field or member repeated");
         }
         return pack;
     }

@@ -2,6 +2,7 @@ package dev.rondo.server.persistence;
 
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.Listpack;
+import dev.rondo.server.type.SetValue;
 import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.Value;
 import java.util.Arrays;
@@ -105,6 +106,18 @@ public final class RdbWriter {
         }
     }
 
+    /** Writes a type and a value that only Rondo reads. This may use an encoding that is too new for Redis 7.0. */
+    public void writeForRondo(Object value) {
+        Listpack members = value instanceof SetValue set ? set.pack() : null;
+        if (members == null) {
+            writeByte(typeOf(value));
+            writeValue(value);
+        } else {
+            writeByte(SetCodec.LISTPACK);
+            writeListpack(members);
+        }
+    }
+
     /** Writes what precedes the bytes of an uncompressed string value: its type and length. */
     public void beginString(int length) {
         writeByte(RdbReader.TYPE_STRING);
@@ -113,7 +126,14 @@ public final class RdbWriter {
 
     /** Writes the bytes of a listpack as a string. */
     public void writeListpack(Listpack pack) {
-        writeString(pack.toByteArray());
+        if (lzf != null) {
+            writeString(pack.toByteArray());
+            return;
+        }
+        writeLength(pack.sizeBytes());
+        ensure(pack.sizeBytes());
+        pack.copyTo(buffer, size);
+        size += pack.sizeBytes();
     }
 
     /** Writes a double in 8 bytes. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence;
 
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.IntSet;
 import dev.rondo.server.type.Limits;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SetCodec implements ValueCodec<SetValue> {
     private static final int MEMBERS = 2;
     private static final int INTSET = 11;
-    private static final int LISTPACK = 20; // new in Redis 7.2, so it is read but not written
+    static final int LISTPACK = 20; // new in Redis 7.2, so it is written only for Rondo
     private static final int INTSET_HEADER_BYTES = 8;
 
     @Override
@@ -30,19 +31,27 @@ final class SetCodec implements ValueCodec<SetValue> {
         return switch (type) {
             case MEMBERS -> readMembers(in);
             case INTSET -> new SetValue(readIntegers(in.readStringBytes()));
-            default -> fromListpack(in.readListpack());
+            default -> new SetValue(in.readDistinct(1));
         };
     }
 
     private static SetValue readMembers(RdbReader in) throws RdbFormatException {
         int count = in.readCount();
-        SetValue set = new SetValue();
+        if (count == 0) {
+            return new SetValue();
+        }
+        byte[][] first = new byte[(int) Math.min(count, Limits.DEFAULT.setEntries())][];
+        boolean isSmall = first.length == count;
+        for (int i = 0; i < first.length; i++) {
+            first[i] = in.readStringBytes();
+            isSmall &= first[i].length <= Limits.DEFAULT.setValueBytes();
+        }
+        if (isSmall && !Ascii.isLong(first[0])) { // adding them one by one would compare each with all others
+            return fromListpack(Listpack.ofElements(first));
+        }
+        SetValue set = SetValue.expecting(first[0], count, Limits.DEFAULT);
         for (int i = 0; i < count; i++) {
-            byte[] member = in.readStringBytes();
-            if (i == 0) {
-                set = SetValue.expecting(member, count, Limits.DEFAULT);
-            }
-            if (!set.add(member, Limits.DEFAULT)) {
+            if (!set.add(i < first.length ? first[i] : in.readStringBytes(), Limits.DEFAULT)) {
                 throw repeated();
             }
         }
@@ -68,7 +77,7 @@ final class SetCodec implements ValueCodec<SetValue> {
     }
 
     private static SetValue fromListpack(Listpack pack) throws RdbFormatException {
-        if (ValueCodecs.hasRepeated(pack, 1)) {
+        if (Duplicates.occurIn(pack, 1)) {
             throw repeated();
         }
         return new SetValue(pack);

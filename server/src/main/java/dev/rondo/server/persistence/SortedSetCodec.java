@@ -36,7 +36,7 @@ final class SortedSetCodec implements ValueCodec<SortedSetValue> {
     public SortedSetValue read(int type, RdbReader in) throws RdbFormatException {
         return switch (type) {
             case ZIPLIST -> fromElements(Ziplist.read(in.readStringBytes()));
-            case LISTPACK -> fromListpack(in.readListpack());
+            case LISTPACK -> fromListpack(in.readDistinct(2));
             default -> readMembers(in, type == BINARY_SCORES);
         };
     }
@@ -85,9 +85,7 @@ final class SortedSetCodec implements ValueCodec<SortedSetValue> {
     }
 
     private static SortedSetValue fromListpack(Listpack pack) throws RdbFormatException {
-        if (ValueCodecs.hasRepeated(pack, 2)) {
-            throw repeated();
-        }
+
         SortedSetValue set = SortedSetValue.of(pack);
         if (set == null) {
             throw new RdbFormatException("members without scores or out of order");

@@ -1,8 +1,6 @@
 package dev.rondo.server.persistence;
 
 import dev.rondo.server.type.DataType;
-import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.Listpack;
 import dev.rondo.server.type.Value;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -37,30 +35,6 @@ final class ValueCodecs {
 
     static ItemWriter itemWriter(Value value) {
         return codecOf(value).itemWriter(value);
-    }
-
-    /**
-     * Whether the listpack contains an element twice. Compares the first element and every {@code step}th one after it.
-     */
-    static boolean hasRepeated(Listpack pack, int step) {
-        HashTable<Seen> seen = new HashTable<>();
-        int index = 0;
-        for (int at = pack.first(); at != Listpack.NONE; at = pack.next(at)) {
-            if (index++ % step == 0) {
-                byte[] element = pack.get(at);
-                if (seen.find(element) != null) {
-                    return true;
-                }
-                seen.add(new Seen(element));
-            }
-        }
-        return false;
-    }
-
-    private static final class Seen extends HashTable.Node<Seen> {
-        Seen(byte[] element) {
-            super(element);
-        }
     }
 
     static int typeOf(Value value) {

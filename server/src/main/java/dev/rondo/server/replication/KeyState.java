@@ -7,7 +7,7 @@ import dev.rondo.server.persistence.RdbReader;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.type.BorrowedString;
+import dev.rondo.server.type.BorrowedValue;
 import dev.rondo.server.type.HashTable;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>a flush: all keys are gone that were written before a version
  * </ul>
  *
- * <p>A state is valid only as long as its record, because its value can be a {@link BorrowedString}. One object can
+ * <p>A state is valid only as long as its record, because its value can be a {@link BorrowedValue}. One object can
  * read many states, one after the other. So a node that receives millions of keys makes little garbage.
  */
 final class KeyState implements RecordReader.InPlace {
@@ -29,7 +29,7 @@ final class KeyState implements RecordReader.InPlace {
     private static final byte FLUSHED = 2;
     private static final byte[] EVERY_KEY = {};
 
-    private final BorrowedString borrowed = new BorrowedString();
+    private final BorrowedValue borrowed = new BorrowedValue();
     private byte[] key = EVERY_KEY;
     private long version;
     private long expireAtMs; // Unix time in milliseconds, or Entry.NO_EXPIRY
@@ -83,7 +83,7 @@ final class KeyState implements RecordReader.InPlace {
 
     @Override
     public @Nullable Object value(byte[] bytes, int from, int to) {
-        return RdbReader.borrowString(bytes, from, to, borrowed) ? borrowed : null;
+        return RdbReader.borrow(bytes, from, to, borrowed) ? borrowed : null;
     }
 
     /** The key, in an array that the next state does not use. */
@@ -149,9 +149,9 @@ final class KeyState implements RecordReader.InPlace {
             int hash = HashTable.hash(key);
             Entry entry = slot.find(key, hash);
             if (entry != null) {
-                slot.setValue(entry, value instanceof BorrowedString string ? string.toBytes() : value);
-            } else if (value instanceof BorrowedString string) {
-                entry = slot.addCopy(key, hash, string);
+                slot.setValue(entry, value instanceof BorrowedValue small ? small.copy() : value);
+            } else if (value instanceof BorrowedValue small) {
+                entry = slot.addCopy(key, hash, small);
             } else {
                 entry = slot.add(key, hash, value);
             }

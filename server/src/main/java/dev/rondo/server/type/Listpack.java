@@ -28,14 +28,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Layout: 4 bytes of total length, 2 bytes of count (65535 = unknown), the elements, 0xff. This class keeps only the
  * elements. {@link ListpackElement} has their format.
  *
+ * <p>The class is long because all of its operations work on the offsets of one array.
+ *
  * @see <a href="https://github.com/antirez/listpack/blob/master/listpack.md">Listpack specification</a>
  */
 public final class Listpack implements Packing.Elements {
     /** No element: the position before the first or after the last. */
     public static final int NONE = -1;
 
-    private static final int HEADER_BYTES = 6;
-    private static final int TERMINATOR_BYTES = 1;
+    static final int HEADER_BYTES = 6;
+    static final int TERMINATOR_BYTES = 1;
     private static final int FIRST_BYTES = 24;
     private static final int UNKNOWN_COUNT = 0xffff;
     private static final int TERMINATOR = 0xff;
@@ -51,7 +53,8 @@ public final class Listpack implements Packing.Elements {
         this(new byte[FIRST_BYTES], 0, 0, 0);
     }
 
-    private Listpack(byte[] bytes, int begin, int end, int count) {
+    /** Takes ownership of an array with {@code count} valid elements in {@code [begin..end)}. */
+    Listpack(byte[] bytes, int begin, int end, int count) {
         this.bytes = bytes;
         this.begin = begin;
         this.end = end;
@@ -60,22 +63,42 @@ public final class Listpack implements Packing.Elements {
 
     /** The listpack that consists of these bytes; null if they are not a listpack. Takes ownership of the array. */
     public static @Nullable Listpack of(byte[] bytes) {
-        int end = bytes.length - TERMINATOR_BYTES;
-        if (end < HEADER_BYTES || littleEndian(bytes, 0, 4) != bytes.length || (bytes[end] & 0xff) != TERMINATOR) {
-            return null;
+        int count = checkedCount(bytes, 0, bytes.length);
+        return count < 0 ? null : new Listpack(bytes, HEADER_BYTES, bytes.length - TERMINATOR_BYTES, count);
+    }
+
+    /** The number of elements of the listpack {@code bytes[from..to)}; negative if these bytes are not a listpack. */
+    static int checkedCount(byte[] bytes, int from, int to) {
+        int end = to - TERMINATOR_BYTES;
+        if (end - from < HEADER_BYTES
+                || littleEndian(bytes, from, 4) != to - from
+                || (bytes[end] & 0xff) != TERMINATOR) {
+            return ListpackElement.DAMAGED;
         }
-        Listpack pack = new Listpack(bytes, HEADER_BYTES, end, 0);
-        int at = HEADER_BYTES;
-        while (at < end) {
+        int count = 0;
+        for (int at = from + HEADER_BYTES; at < end; count++) {
             int length = checkedLength(bytes, at, end);
             if (length == ListpackElement.DAMAGED) {
-                return null;
+                return length;
             }
             at += length;
-            pack.count++;
         }
-        int claimed = (int) littleEndian(bytes, 4, 2);
-        return claimed == UNKNOWN_COUNT || claimed == pack.count ? pack : null;
+        int claimed = (int) littleEndian(bytes, from + 4, 2);
+        return claimed == UNKNOWN_COUNT || claimed == count ? count : ListpackElement.DAMAGED;
+    }
+
+    /** A listpack of these elements, without spare room. */
+    public static Listpack ofElements(byte[][] elements) {
+        int size = 0;
+        for (byte[] element : elements) {
+            size = Math.addExact(size, encodedLength(element));
+        }
+        byte[] bytes = new byte[size];
+        int at = 0;
+        for (byte[] element : elements) {
+            at = write(bytes, at, element);
+        }
+        return new Listpack(bytes, 0, size, elements.length);
     }
 
     /** What {@link #pack} has written to the end of an array. The listpack never changes this array. */
@@ -467,10 +490,15 @@ public final class Listpack implements Packing.Elements {
     /** The bytes in Redis's layout. */
     public byte[] toByteArray() {
         byte[] result = new byte[sizeBytes()];
-        writeLittleEndian(result, 0, result.length, 4);
-        writeLittleEndian(result, 4, Math.min(count, UNKNOWN_COUNT), 2);
-        System.arraycopy(bytes, begin, result, HEADER_BYTES, end - begin);
-        result[result.length - TERMINATOR_BYTES] = (byte) TERMINATOR;
+        copyTo(result, 0);
         return result;
+    }
+
+    /** Writes the {@link #sizeBytes} bytes of Redis's layout into an array. */
+    public void copyTo(byte[] target, int at) {
+        writeLittleEndian(target, at, sizeBytes(), 4);
+        writeLittleEndian(target, at + 4, Math.min(count, UNKNOWN_COUNT), 2);
+        System.arraycopy(bytes, begin, target, at + HEADER_BYTES, end - begin);
+        target[at + sizeBytes() - TERMINATOR_BYTES] = (byte) TERMINATOR;
     }
 }

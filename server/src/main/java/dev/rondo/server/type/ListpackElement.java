@@ -21,6 +21,8 @@ final class ListpackElement {
 
     /** Returned instead of the length of a damaged element. */
     static final int DAMAGED = -1;
+    /** An element is at most this much longer than its value. */
+    static final int MAX_OVERHEAD_BYTES = 10;
 
     private ListpackElement() {}
 
@@ -29,6 +31,10 @@ final class ListpackElement {
     /** The length of a whole element that must end at or before {@code end}; {@link #DAMAGED} if it is damaged. */
     static int checkedLength(byte[] bytes, int at, int end) {
         int first = bytes[at] & 0xff;
+        int shortData = 1 + (first & 0x3f);
+        if ((first & 0xc0) == STRING_6_BITS && shortData < end - at && bytes[at + shortData] == shortData) {
+            return shortData + 1; // most elements
+        }
         if (first > INTEGER_64_BITS) {
             return DAMAGED;
         }
@@ -213,18 +219,29 @@ final class ListpackElement {
         return signed(value, bits) == value;
     }
 
-    /** Writes an element. There must be room for {@link #encodedLength}. */
-    static void write(byte[] bytes, int at, byte[] value) {
-        int data;
-        if (Ascii.isLong(value)) {
-            data = writeInteger(bytes, at, Ascii.toLong(value));
-        } else {
-            data = writeString(bytes, at, value);
-        }
+    /** Writes an element, and returns its end. There must be room for {@link #encodedLength}. */
+    static int write(byte[] bytes, int at, byte[] value) {
+        return write(bytes, at, value, 0, value.length);
+    }
+
+    /** The same for the value {@code source[from..to)}. */
+    static int write(byte[] bytes, int at, byte[] source, int from, int to) {
+        return Ascii.isLong(source, from, to)
+                ? write(bytes, at, Ascii.toLong(source, from, to))
+                : writeBackLength(bytes, at, writeString(bytes, at, source, from, to - from));
+    }
+
+    /** The same for an integer. */
+    static int write(byte[] bytes, int at, long value) {
+        return writeBackLength(bytes, at, writeInteger(bytes, at, value));
+    }
+
+    private static int writeBackLength(byte[] bytes, int at, int data) {
         int groups = backLengthBytes(data);
         for (int i = 1; i <= groups; i++) { // lowest group last; bit 7 is set in all but the first byte
             bytes[at + data + groups - i] = (byte) (data >>> 7 * (i - 1) & 0x7f | (i == groups ? 0 : 0x80));
         }
+        return at + data + groups;
     }
 
     private static int writeInteger(byte[] bytes, int at, long value) {
@@ -243,8 +260,7 @@ final class ListpackElement {
         return length;
     }
 
-    private static int writeString(byte[] bytes, int at, byte[] value) {
-        int length = value.length;
+    private static int writeString(byte[] bytes, int at, byte[] source, int from, int length) {
         int data = stringBytes(length);
         if (length < 64) {
             bytes[at] = (byte) (STRING_6_BITS | length);
@@ -255,7 +271,7 @@ final class ListpackElement {
             bytes[at] = (byte) STRING_32_BITS;
             writeLittleEndian(bytes, at + 1, length, 4);
         }
-        System.arraycopy(value, 0, bytes, at + data - length, length);
+        System.arraycopy(source, from, bytes, at + data - length, length);
         return data;
     }
 

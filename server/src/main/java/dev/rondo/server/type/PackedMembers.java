@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The compact encoding of small sorted sets: one array with all members in order. Every operation walks the array. As
@@ -23,6 +24,11 @@ final class PackedMembers implements MemberStore, Packing.Elements {
     private static final int NONE = -1;
     private static final int MAX_LENGTH_BYTES = 5;
     private static final int FIRST_BYTES = 32;
+    /**
+     * What a member and its score take in a listpack at most, besides the member itself. No score has 40 characters.
+     */
+    private static final int MAX_PAIR_OVERHEAD_BYTES = 2 * ListpackElement.MAX_OVERHEAD_BYTES + 40;
+
     private static final VarHandle DOUBLES =
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -52,7 +58,11 @@ final class PackedMembers implements MemberStore, Packing.Elements {
 
     /** Whether there is room for this member. */
     boolean hasRoomFor(byte[] member) {
-        return (long) end + member.length + 1 + Double.BYTES + MAX_LENGTH_BYTES <= MAX_BYTES;
+        return hasRoomFor(member.length);
+    }
+
+    private boolean hasRoomFor(int memberBytes) {
+        return (long) end + memberBytes + 1 + Double.BYTES + MAX_LENGTH_BYTES <= MAX_BYTES;
     }
 
     @Override
@@ -187,21 +197,34 @@ final class PackedMembers implements MemberStore, Packing.Elements {
     }
 
     private void insert(int at, byte[] member, double score) {
-        int lengthBytes = lengthBytes(member.length);
+        shift(at, at, entryBytes(member.length, score));
+        write(at, member, 0, member.length, score);
+    }
+
+    private static int entryBytes(int memberBytes, double score) {
+        return 1 + scoreBytes(score) + lengthBytes(memberBytes) + memberBytes;
+    }
+
+    private static int scoreBytes(double score) {
         long integer = (long) score;
-        int scoreBytes = (double) integer == score ? ListpackElement.signedLength(integer) : Double.BYTES;
-        shift(at, at, 1 + scoreBytes + lengthBytes + member.length);
+        return (double) integer == score ? ListpackElement.signedLength(integer) : Double.BYTES;
+    }
+
+    /** Writes one more entry into free room. Its member is {@code source[from..from + length)}. */
+    private void write(int at, byte[] source, int from, int length, double score) {
+        int lengthBytes = lengthBytes(length);
+        int scoreBytes = scoreBytes(score);
         bytes[at] = (byte) scoreBytes;
         if (scoreBytes == Double.BYTES) {
             DOUBLES.set(bytes, at + 1, score);
         } else {
-            ListpackElement.writeLittleEndian(bytes, at + 1, integer, scoreBytes);
+            ListpackElement.writeLittleEndian(bytes, at + 1, (long) score, scoreBytes);
         }
         int start = at + 1 + scoreBytes;
-        for (int rest = member.length, i = 0; i < lengthBytes; i++, rest >>>= 7) {
+        for (int rest = length, i = 0; i < lengthBytes; i++, rest >>>= 7) {
             bytes[start++] = (byte) (rest & 0x7f | (i == lengthBytes - 1 ? 0 : 0x80));
         }
-        System.arraycopy(member, 0, bytes, start, member.length);
+        System.arraycopy(source, from, bytes, start, length);
         count++;
     }
 
@@ -249,6 +272,78 @@ final class PackedMembers implements MemberStore, Packing.Elements {
         bytes = target;
         isBorrowed = false;
         end = newEnd;
+    }
+
+    // ---- as a whole ----
+
+    /** See {@link SortedSetValue#of}. */
+    static @Nullable PackedMembers of(Listpack pack) {
+        PackedMembers members = new PackedMembers(new byte[pack.sizeBytes()], 0, 0);
+        int last = NONE;
+        for (int at = pack.first(); at != Listpack.NONE; ) {
+            int scoreAt = pack.next(at);
+            int added = members.end;
+            if (scoreAt == Listpack.NONE
+                    || !members.appendElement(pack, at, scoreOf(pack, scoreAt))
+                    || last != NONE && !members.areInOrder(last, added)) {
+                return null;
+            }
+            last = added;
+            at = pack.next(scoreAt);
+        }
+        return members.bytes.length - members.end > members.end / 8 + FIRST_BYTES ? members.copy() : members;
+    }
+
+    private static double scoreOf(Listpack pack, int at) {
+        return pack.isLong(at) ? (double) pack.toLong(at) : ScoreText.parse(pack.get(at));
+    }
+
+    /** Returns false if the score is not a number, or if there is no room. */
+    private boolean appendElement(Listpack pack, int at, double score) {
+        int length = pack.length(at);
+        if (Double.isNaN(score) || !hasRoomFor(length)) {
+            return false;
+        }
+        int newEnd = end + entryBytes(length, score);
+        bytes = withRoom(bytes, newEnd);
+        if (pack.isLong(at)) {
+            write(end, pack.get(at), 0, length, score);
+        } else {
+            write(end, pack.array(), pack.start(at), length, score);
+        }
+        end = newEnd;
+        return true;
+    }
+
+    private boolean areInOrder(int one, int other) {
+        double score = scoreAt(one);
+        double otherScore = scoreAt(other);
+        return score == otherScore
+                ? Arrays.compareUnsigned(
+                                bytes, memberStart(one), memberEnd(one), bytes, memberStart(other), memberEnd(other))
+                        < 0
+                : score < otherScore;
+    }
+
+    /** See {@link SortedSetValue#pack}. */
+    Listpack toListpack() {
+        byte[] target = new byte[end - begin + count + MAX_PAIR_OVERHEAD_BYTES];
+        int size = 0;
+        for (int at = begin; at < end; ) {
+            double score = scoreAt(at);
+            int start = memberStart(at);
+            at = memberEnd(at);
+            target = withRoom(target, Math.addExact(size, at - start + MAX_PAIR_OVERHEAD_BYTES));
+            size = ListpackElement.write(target, size, bytes, start, at);
+            size = ScoreText.isInteger(score)
+                    ? ListpackElement.write(target, size, (long) score)
+                    : ListpackElement.write(target, size, ScoreText.packed(score));
+        }
+        return new Listpack(target, 0, size, 2 * count);
+    }
+
+    private static byte[] withRoom(byte[] array, int length) {
+        return length <= array.length ? array : Arrays.copyOf(array, Math.max(length, length + length / 2));
     }
 
     @Override

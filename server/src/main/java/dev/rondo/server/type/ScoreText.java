@@ -63,7 +63,8 @@ public final class ScoreText {
         return isInteger(score) ? Ascii.decimal((long) score) : bytes(score);
     }
 
-    private static boolean isInteger(double score) {
+    /** Whether the text of a score is that of an integer. */
+    static boolean isInteger(double score) {
         return Math.abs(score) <= MAX_INTEGER && score == (long) score;
     }
 

@@ -286,6 +286,11 @@ public final class SetValue extends Value {
         return integers;
     }
 
+    /** The members if they are in a listpack; otherwise null. It must not be changed. */
+    public @Nullable Listpack pack() {
+        return pack;
+    }
+
     private void toTable() {
         HashTable<Member> filled = new HashTable<>();
         forEach(member -> addTo(filled, member, HashTable.hash(member)));

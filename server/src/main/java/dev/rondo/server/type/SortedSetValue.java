@@ -239,40 +239,15 @@ public final class SortedSetValue extends Value {
 
     /** Redis's listpack of alternating members and scores; null if the set has outgrown it. */
     public @Nullable Listpack pack() {
-        if (!isPacked()) {
-            return null;
-        }
-        Listpack pack = new Listpack();
-        forEach((member, score) -> {
-            pack.append(member);
-            pack.append(ScoreText.packed(score));
-            return true;
-        });
-        return pack;
+        return members instanceof PackedMembers packed ? packed.toListpack() : null;
     }
 
     /**
      * The set that the listpack describes; null if a score is missing or invalid, or if the members are not in order.
      */
     public static @Nullable SortedSetValue of(Listpack pack) {
-        PackedMembers packed = new PackedMembers();
-        byte[] last = {};
-        double lastScore = Double.NEGATIVE_INFINITY;
-        for (int at = pack.first(); at != Listpack.NONE; ) {
-            int scoreAt = pack.next(at);
-            double score = scoreAt == Listpack.NONE ? Double.NaN : ScoreText.parse(pack.get(scoreAt));
-            byte[] member = pack.get(at);
-            boolean follows =
-                    packed.size() == 0 || ScoredMember.compare(lastScore, last, 0, last.length, score, member) < 0;
-            if (Double.isNaN(score) || !follows || !packed.hasRoomFor(member)) {
-                return null;
-            }
-            packed.append(member, score);
-            last = member;
-            lastScore = score;
-            at = pack.next(scoreAt);
-        }
-        return new SortedSetValue(packed);
+        PackedMembers packed = PackedMembers.of(pack);
+        return packed == null ? null : new SortedSetValue(packed);
     }
 
     @Override

@@ -3,17 +3,25 @@ package dev.rondo.server.replication;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.DumpPayload;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.type.HashValue;
+import dev.rondo.server.type.Limits;
 import dev.rondo.server.type.Packing;
+import dev.rondo.server.type.SetValue;
+import dev.rondo.server.type.SortedSetValue;
 import dev.rondo.server.type.StringValue;
+import dev.rondo.server.type.Value;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +59,39 @@ final class KeyStateTest {
         assertEquals(source.bytes(), copy.bytes());
     }
 
+    @Test
+    void aCollectionOfAnySizeArrivesAsItWasAndNeedsItsRecordNoLonger() {
+        HashValue hash = new HashValue();
+        SetValue set = new SetValue();
+        SortedSetValue sorted = new SortedSetValue();
+        double[] scores = {0, -1, 4096, 1e15, 0x1p62, 0.1, -Double.MIN_NORMAL, Double.POSITIVE_INFINITY};
+        for (int size = 1; size <= Limits.DEFAULT.setEntries(); size++) {
+            byte[] member = Ascii.bytes("m".repeat(size % 7) + size);
+            hash.put(member, Ascii.decimal(size), Limits.DEFAULT);
+            set.add(member, Limits.DEFAULT);
+            sorted.put(member, scores[size % scores.length], Limits.DEFAULT);
+            for (Value value : List.of(hash, set, sorted)) {
+                for (String prefix : new String[] {"short", "long".repeat(100)}) {
+                    Entry entry = source.add(Ascii.bytes(prefix + value.type() + size), value.copy());
+                    assertArrives(entry);
+                    assertArrives(entry); // replaces the first value
+                }
+            }
+        }
+    }
+
+    @Test
+    void aDamagedListpackIsRefused() {
+        SetValue set = new SetValue();
+        set.add(Ascii.bytes("member"), Limits.DEFAULT);
+        RecordWriter record = new RecordWriter().begin(RecordKind.SYNC_ENTRIES);
+        KeyState.write(record, source.add(Ascii.bytes("key"), set));
+        record.array()[record.size() - 2]++; // the length after the member
+
+        RecordReader damaged = new RecordReader(record.array(), HEAD_BYTES, record.size());
+        assertThrows(IllegalArgumentException.class, () -> KeyState.read(damaged));
+    }
+
     private void assertArrives(Entry entry) {
         RecordWriter record = new RecordWriter().begin(RecordKind.SYNC_ENTRIES);
         KeyState.write(record, entry);
@@ -61,8 +102,16 @@ final class KeyStateTest {
         Entry arrived = copy.find(entry.key());
         assertNotNull(arrived);
         assertEquals(entry.value().getClass(), arrived.value().getClass());
-        assertArrayEquals(StringValue.bytes(entry.value()), StringValue.bytes(arrived.value()));
+        assertArrayEquals(DumpPayload.uncompressed(entry.value()), DumpPayload.uncompressed(arrived.value()));
+        assertEquals(digestOf(entry), digestOf(arrived));
         assertEquals(entry.version(), arrived.version());
         assertEquals(entry.expireAtMs(), arrived.expireAtMs());
+    }
+
+    /** Depends on the elements, and not on how they are encoded. */
+    private static long digestOf(Entry entry) {
+        Digest digest = new Digest(1, 1);
+        digest.add(entry, new RecordWriter());
+        return digest.total();
     }
 }

@@ -123,7 +123,8 @@ public final class RecordReader {
     }
 
     private Object value(int length) {
-        RdbReader reader = new RdbReader(bytes, position, position + length); // no copy: it may fill most of the heap
+        RdbReader reader =
+                RdbReader.ofRondo(bytes, position, position + length); // no copy: it may fill most of the heap
         position += length;
         try {
             return reader.readValue(reader.readByte());

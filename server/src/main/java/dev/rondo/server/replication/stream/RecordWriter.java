@@ -102,8 +102,7 @@ public final class RecordWriter {
             return string(string, 0, string.length);
         }
         values.reset();
-        values.writeByte(RdbWriter.typeOf(value));
-        values.writeValue(value);
+        values.writeForRondo(value);
         bytes(values.array(), 0, values.size());
         if (values.size() > KEPT_BYTES) {
             values = RdbWriter.uncompressed();

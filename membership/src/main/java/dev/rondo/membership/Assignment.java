@@ -1,9 +1,6 @@
 package dev.rondo.membership;
 
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 public final class Assignment {
 
     /** No slot has an owner. */
-    public static final Assignment EMPTY = of(slot -> List.of());
+    public static final Assignment EMPTY = new Assignment(SlotMap.all(List.of()));
 
-    private final List<NodeId>[] owners;
+    private final SlotMap<List<NodeId>> owners;
 
-    private Assignment(List<NodeId>[] owners) {
+    private Assignment(SlotMap<List<NodeId>> owners) {
         this.owners = owners;
     }
 
@@ -26,36 +23,46 @@ public final class Assignment {
      * Gets the owners of every slot, 0 to {@value SlotTable#SLOTS} - 1, from {@code ownersOf}, and copies the lists.
      */
     public static Assignment of(IntFunction<List<NodeId>> ownersOf) {
-        @SuppressWarnings({"unchecked", "rawtypes"})
-        List<NodeId>[] owners = new List[SlotTable.SLOTS];
-        Map<List<NodeId>, List<NodeId>> interned = new HashMap<>();
-        List<NodeId> last = List.of();
-        for (int slot = 0; slot < owners.length; slot++) {
-            List<NodeId> list = ownersOf.apply(slot);
-            boolean repeated = slot > 0 && list == last;
-            owners[slot] = repeated ? owners[slot - 1] : interned.computeIfAbsent(list, List::copyOf);
-            last = list;
+        return new Assignment(SlotMap.of(slot -> List.copyOf(ownersOf.apply(slot))));
+    }
+
+    /** As {@link #of}, but asks only for the first slot of each run. */
+    static Assignment ofRuns(SlotRuns runs, IntFunction<List<NodeId>> ownersOf) {
+        SlotMap.Builder<List<NodeId>> owners = new SlotMap.Builder<>(List.of());
+        for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
+            owners.from(first, List.copyOf(ownersOf.apply(first)));
         }
-        return new Assignment(owners);
+        return new Assignment(owners.build());
+    }
+
+    /** The first slot after this one that has other owners; {@link SlotTable#SLOTS} if there is none. */
+    int runEnd(int slot) {
+        return owners.end(slot);
+    }
+
+    /** Splits runs until all slots of each have the same owners. */
+    void split(SlotRuns runs) {
+        owners.split(runs);
     }
 
     /** The owners of the slot, primary first; empty when it has none. */
     public List<NodeId> owners(int slot) {
-        return owners[slot];
+        return owners.get(slot);
     }
 
     /** The primary of the slot, or null. */
     public @Nullable NodeId primary(int slot) {
-        return owners[slot].isEmpty() ? null : owners[slot].get(0);
+        List<NodeId> ids = owners(slot);
+        return ids.isEmpty() ? null : ids.get(0);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Assignment that && Arrays.equals(owners, that.owners);
+        return other instanceof Assignment that && owners.equals(that.owners);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(owners);
+        return owners.hashCode();
     }
 }

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -56,15 +55,15 @@ public final class HashRing {
         int[] oldPrimary = new int[SlotTable.SLOTS];
         int[][] holders = indexesOf(previous, indexes);
         int[][] formerHolders = indexesOf(stale, indexes);
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            NodeId id = previous.primary(slot);
-            oldPrimary[slot] = id == null ? -1 : indexes.getOrDefault(id, -1);
+        for (int first = 0; first < SlotTable.SLOTS; first = previous.runEnd(first)) {
+            NodeId id = previous.primary(first);
+            Arrays.fill(oldPrimary, first, previous.runEnd(first), id == null ? -1 : indexes.getOrDefault(id, -1));
         }
         int[] primary = new PrimaryBalance(weights, oldPrimary, holders, formerHolders).balance();
         int copies = Math.min(replicas, ring.size() - 1);
         int[][] replicaSets =
                 new ReplicaBalance(weights, zones(ring), copies, primary, oldPrimary, holders, formerHolders).balance();
-        return Assignment.of(new Lists(ring, primary, replicaSets)::get);
+        return Assignment.ofRuns(runsOf(primary, replicaSets), slot -> idsOf(ring, primary[slot], replicaSets[slot]));
     }
 
     /** The members that may own slots, in the order of the ring. */
@@ -77,11 +76,10 @@ public final class HashRing {
 
     private static int[][] indexesOf(Assignment lists, Map<NodeId, Integer> indexes) {
         int[][] result = new int[SlotTable.SLOTS][];
-        IdentityHashMap<List<NodeId>, int[]> known = new IdentityHashMap<>(); // equal lists are the same object
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            result[slot] = slot > 0 && lists.owners(slot) == lists.owners(slot - 1)
-                    ? result[slot - 1]
-                    : known.computeIfAbsent(lists.owners(slot), list -> indexesOf(list, indexes));
+        Map<List<NodeId>, int[]> known = new HashMap<>();
+        for (int first = 0; first < SlotTable.SLOTS; first = lists.runEnd(first)) {
+            int[] ofRun = known.computeIfAbsent(lists.owners(first), list -> indexesOf(list, indexes));
+            SlotRuns.fill(result, first, lists.runEnd(first), ofRun);
         }
         return result;
     }
@@ -105,31 +103,24 @@ public final class HashRing {
         return zones;
     }
 
-    /** Turns indexes back into lists of ids; neighbours with equal owners share one list. */
-    private static final class Lists {
-
-        private final List<Member> ring;
-        private final int[] primary;
-        private final int[][] replicas;
-        private List<NodeId> last = List.of();
-
-        Lists(List<Member> ring, int[] primary, int[][] replicas) {
-            this.ring = ring;
-            this.primary = primary;
-            this.replicas = replicas;
-        }
-
-        List<NodeId> get(int slot) {
-            if (slot > 0 && primary[slot] == primary[slot - 1] && Arrays.equals(replicas[slot], replicas[slot - 1])) {
-                return last;
+    /** The runs of slots with equal owners. */
+    private static SlotRuns runsOf(int[] primary, int[][] replicas) {
+        SlotRuns runs = new SlotRuns();
+        for (int slot = 1; slot < SlotTable.SLOTS; slot++) {
+            if (primary[slot] != primary[slot - 1]
+                    || replicas[slot] != replicas[slot - 1] && !Arrays.equals(replicas[slot], replicas[slot - 1])) {
+                runs.split(slot);
             }
-            List<NodeId> ids = new ArrayList<>(1 + replicas[slot].length);
-            ids.add(ring.get(primary[slot]).id());
-            for (int index : replicas[slot]) {
-                ids.add(ring.get(index).id());
-            }
-            last = ids;
-            return ids;
         }
+        return runs;
+    }
+
+    private static List<NodeId> idsOf(List<Member> ring, int primary, int[] replicas) {
+        List<NodeId> ids = new ArrayList<>(1 + replicas.length);
+        ids.add(ring.get(primary).id());
+        for (int index : replicas) {
+            ids.add(ring.get(index).id());
+        }
+        return ids;
     }
 }

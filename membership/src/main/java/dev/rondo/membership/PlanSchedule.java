@@ -1,5 +1,6 @@
 package dev.rondo.membership;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 
@@ -40,28 +41,32 @@ public final class PlanSchedule {
     public long periodNs(SlotTable newest, Function<Member, Holdings> reported, int members, long nowNs) {
         int goingOn = 0;
         boolean hasFurtherReplicas = false; // after a handover, these get no writes until the next table
-        for (int slot = 0; slot < SlotTable.SLOTS && goingOn < MANY_MOVES; slot++) {
-            if (newest.isMoving(slot) && !needsTable(newest, slot, reported)) {
-                goingOn++;
-                hasFurtherReplicas |= newest.target(slot).size() > 2;
+        for (int first = 0; first < SlotTable.SLOTS && goingOn < MANY_MOVES; first = newest.runEnd(first)) {
+            if (newest.isMoving(first)) {
+                int moves = newest.runEnd(first) - first - needingTable(newest, first, reported);
+                goingOn += moves;
+                hasFurtherReplicas |= moves > 0 && newest.target(first).size() > 2;
             }
         }
-        if (goingOn == MANY_MOVES && !hasFurtherReplicas && nowNs - newsNs >= UNSETTLED_NS) {
+        if (goingOn >= MANY_MOVES && !hasFurtherReplicas && nowNs - newsNs >= UNSETTLED_NS) {
             return LONG_NS;
         }
         return goingOn == 0 ? 0 : Math.min(MAX_USUAL_NS, members * PER_MEMBER_NS);
     }
 
-    /** Whether a move is finished or handed over. After a handover, replicas learn their primary from the table. */
-    private static boolean needsTable(SlotTable newest, int slot, Function<Member, Holdings> reported) {
-        List<Member> target = newest.target(slot);
-        boolean isHandover = !target.isEmpty() && !target.get(0).equals(newest.primary(slot));
+    /**
+     * The number of moves in a run that are finished or handed over. After a handover, replicas learn their primary
+     * from the table.
+     */
+    private static int needingTable(SlotTable newest, int first, Function<Member, Holdings> reported) {
+        List<Member> target = newest.target(first);
+        boolean isHandover = !target.isEmpty() && !target.get(0).equals(newest.primary(first));
+        BitSet arrived = new BitSet();
+        arrived.set(first, newest.runEnd(first));
         for (int i = 0; i < (isHandover ? 1 : target.size()); i++) {
             Holdings holdings = reported.apply(target.get(i));
-            if (i == 0 ? !holdings.isPrimary(slot) : !holdings.isInSync(slot)) {
-                return false;
-            }
+            arrived.and(i == 0 ? holdings.primary() : holdings.inSync());
         }
-        return true;
+        return arrived.cardinality();
     }
 }

@@ -108,7 +108,7 @@ final class ReplicaBalance {
 
     private void clear() {
         chosen = new int[SlotTable.SLOTS][];
-        Arrays.fill(chosen, NONE);
+        SlotRuns.fill(chosen, 0, SlotTable.SLOTS, NONE);
         load = new int[members];
         pairs = new short[members * members];
     }

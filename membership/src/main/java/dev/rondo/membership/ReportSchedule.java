@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
  * takes processor time from clients and copies. So while changes keep coming, a report waits for a pause. Confined to
  * the membership thread, except where noted.
  */
-public final class ReportSchedule {
+final class ReportSchedule {
     static final long NOT_DUE = Long.MAX_VALUE;
 
     /** Delay before a report, so that it covers changes that come together. */
@@ -39,13 +39,13 @@ public final class ReportSchedule {
      *
      * @param takeChange whether the node's slots have changed since the last call
      */
-    public ReportSchedule(BooleanSupplier takeChange, long nowNs) {
+    ReportSchedule(BooleanSupplier takeChange, long nowNs) {
         this.takeChange = takeChange;
         this.reportedNs = nowNs - MAX_PERIOD_NS;
     }
 
     /** Keeps the next report from waiting for more changes, because it has urgent news. Any thread. */
-    public void hurry() {
+    void hurry() {
         isUrgent = true;
     }
 
@@ -54,7 +54,7 @@ public final class ReportSchedule {
      *
      * @param members the size of the view
      */
-    public long waitNs(int members, long nowNs) {
+    long waitNs(int members, long nowNs) {
         if (dueNs == NOT_DUE) {
             if (!takeChange.getAsBoolean()) {
                 return NOT_DUE;
@@ -78,12 +78,12 @@ public final class ReportSchedule {
     }
 
     /** Called when the node has applied a table. The coordinator may wait for its effects before it plans more. */
-    public void tableApplied() {
+    void tableApplied() {
         quickReports = QUICK_REPORTS_OF_TABLE;
     }
 
     /** Must be called before each report, including those that were asked for. */
-    public void reporting(long nowNs) {
+    void reporting(long nowNs) {
         isUrgent = false;
         dueNs = NOT_DUE;
         reportedNs = nowNs;

@@ -29,13 +29,25 @@ final class SlotRuns {
         }
     }
 
-    boolean isFirst(int slot) {
-        return firsts.get(slot);
+    /** Also begins a run wherever one of the others begins. */
+    void split(SlotRuns others) {
+        firsts.or(others.firsts);
     }
 
     /** The first slot of the run after that of a slot; {@link SlotTable#SLOTS} if there is none. */
     int end(int slot) {
         int next = firsts.nextSetBit(slot + 1);
         return next < 0 ? SlotTable.SLOTS : next;
+    }
+
+    /**
+     * As {@link java.util.Arrays#fill(Object[], int, int, Object)}, for a run that is not empty. It doubles the filled
+     * part by copying, which is fast even before the JVM has compiled anything.
+     */
+    static <T> void fill(T[] bySlot, int first, int end, T value) {
+        bySlot[first] = value;
+        for (int filled = 1; filled < end - first; filled *= 2) {
+            System.arraycopy(bySlot, first, bySlot, first + filled, Math.min(filled, end - first - filled));
+        }
     }
 }

@@ -4,7 +4,6 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +63,7 @@ public final class SlotTable {
     private final Map<LastOwners, BitSet> lost;
 
     private final ClusterSettings settings;
+    private final SlotRuns runs; // of equal owners and equal target
     private final List<Range> ranges;
 
     private SlotTable(
@@ -72,6 +73,7 @@ public final class SlotTable {
             Map<NodeId, Member> byId,
             List<Member>[] owners,
             List<Member>[] target,
+            SlotRuns runs,
             BitSet born,
             Map<LastOwners, BitSet> lost,
             ClusterSettings settings) {
@@ -84,16 +86,17 @@ public final class SlotTable {
         this.born = born;
         this.lost = lost;
         this.settings = settings;
-        this.ranges = computeRanges(owners);
+        this.runs = runs;
+        this.ranges = computeRanges(owners, runs);
     }
 
-    private static List<Range> computeRanges(List<Member>[] owners) {
+    private static List<Range> computeRanges(List<Member>[] owners, SlotRuns runs) {
         List<Range> ranges = new ArrayList<>();
         int first = 0;
-        for (int slot = 1; slot <= SLOTS; slot++) {
-            if (slot == SLOTS || owners[slot] != owners[first]) {
-                ranges.add(new Range(first, slot - 1, owners[first]));
-                first = slot;
+        for (int end = runs.end(0); first < SLOTS; end = runs.end(end)) {
+            if (end == SLOTS || owners[end] != owners[first]) {
+                ranges.add(new Range(first, end - 1, owners[first]));
+                first = end;
             }
         }
         return List.copyOf(ranges);
@@ -103,9 +106,8 @@ public final class SlotTable {
     public static SlotTable ofOne(long epoch, Member member) {
         Builder builder = builder(epoch, List.of(member));
         List<NodeId> owner = List.of(member.id());
-        for (int slot = 0; slot < SLOTS; slot++) {
-            builder.owners(slot, owner).born(slot);
-        }
+        builder.owners(0, SLOTS, owner, owner);
+        builder.born(0, SLOTS);
         return builder.build();
     }
 
@@ -179,6 +181,29 @@ public final class SlotTable {
         return owners[slot] != target[slot];
     }
 
+    /** Whether any slot {@linkplain #isMoving is moving}. */
+    public boolean hasMoves() {
+        return anyRun(this::isMoving);
+    }
+
+    /**
+     * The first slot after this one that has other owners or another target; {@link #SLOTS} if there is none. Most
+     * tables have few such runs, so a walk through them is far cheaper than one through all slots.
+     */
+    public int runEnd(int slot) {
+        return runs.end(slot);
+    }
+
+    /** Whether a condition holds for the first slot of any {@linkplain #runEnd run}. */
+    public boolean anyRun(IntPredicate condition) {
+        for (int first = 0; first < SLOTS; first = runs.end(first)) {
+            if (condition.test(first)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Whether the slot was declared empty in this epoch, because the cluster is new or lost slots were given up. Its
      * primary may then serve it without a copy. The flag does not mean that the primary has no data. A table that is
@@ -186,6 +211,11 @@ public final class SlotTable {
      */
     public boolean isBorn(int slot) {
         return born.get(slot);
+    }
+
+    /** The slots that are {@linkplain #isBorn born}. Must not be changed. */
+    BitSet born() {
+        return born;
     }
 
     /** Whether {@code id} serves the slot. */
@@ -222,14 +252,10 @@ public final class SlotTable {
     }
 
     /** Splits runs until this table says the same of all slots of a run. */
-    void split(SlotRuns runs) {
-        runs.split(born);
-        lost.values().forEach(runs::split);
-        for (int slot = 1; slot < SLOTS; slot++) {
-            if (owners[slot] != owners[slot - 1] || target[slot] != target[slot - 1]) {
-                runs.split(slot);
-            }
-        }
+    void split(SlotRuns others) {
+        others.split(born);
+        lost.values().forEach(others::split);
+        others.split(runs);
     }
 
     /** Maximal runs of consecutive slots with identical owners, in slot order; computed once. */
@@ -244,31 +270,23 @@ public final class SlotTable {
 
     /** The same table with other settings. */
     public SlotTable with(ClusterSettings others) {
-        return new SlotTable(clusterId, epoch, members, byId, owners, target, born, lost, others);
+        return new SlotTable(clusterId, epoch, members, byId, owners, target, runs, born, lost, others);
     }
 
     /** The same table with another {@link #clusterId} and epoch. */
     public SlotTable numbered(long newClusterId, long newEpoch) {
-        return new SlotTable(newClusterId, newEpoch, members, byId, owners, target, born, lost, settings);
+        return new SlotTable(newClusterId, newEpoch, members, byId, owners, target, runs, born, lost, settings);
     }
 
     /** Whether the other table is equal except for its numbers, its settings and its born slots. */
     public boolean sameOwners(SlotTable other) {
-        return members.equals(other.members)
-                && lost.equals(other.lost)
-                && areEqual(owners, other.owners)
-                && areEqual(target, other.target);
+        return members.equals(other.members) && lost.equals(other.lost) && !anyRun(first -> differsInRun(other, first));
     }
 
-    /** Compares each run of slots with the same lists only once. */
-    private static boolean areEqual(List<Member>[] one, List<Member>[] other) {
-        for (int slot = 0; slot < SLOTS; slot++) {
-            boolean isRepeated = slot > 0 && one[slot] == one[slot - 1] && other[slot] == other[slot - 1];
-            if (!isRepeated && !one[slot].equals(other[slot])) {
-                return false;
-            }
-        }
-        return true;
+    private boolean differsInRun(SlotTable other, int first) {
+        return runEnd(first) != other.runEnd(first)
+                || !owners[first].equals(other.owners[first])
+                || !target[first].equals(other.target[first]);
     }
 
     /** Writes the compact binary form: members, distinct owner lists, runs of slots. */
@@ -322,6 +340,7 @@ public final class SlotTable {
         private final List<Member>[] target = emptyLists();
         private final BitSet born = new BitSet(SLOTS);
         private final Map<LastOwners, BitSet> lost = new LinkedHashMap<>();
+        private final SlotRuns pieces = new SlotRuns(); // as they were set; neighbours may be equal
         private List<NodeId> lastIds = List.of();
         private List<Member> lastMembers = List.of();
 
@@ -340,7 +359,7 @@ public final class SlotTable {
         private static List<Member>[] emptyLists() {
             @SuppressWarnings({"unchecked", "rawtypes"})
             List<Member>[] lists = new List[SLOTS];
-            Arrays.fill(lists, List.of());
+            SlotRuns.fill(lists, 0, SLOTS, List.of());
             return lists;
         }
 
@@ -355,21 +374,32 @@ public final class SlotTable {
          * @throws IllegalArgumentException if an id is not a member or occurs twice in a list
          */
         public Builder owners(int slot, List<NodeId> ids, List<NodeId> targetIds) {
-            owners[slot] = intern(ids);
-            target[slot] = intern(targetIds);
+            owners(slot, slot + 1, ids, targetIds);
             return this;
         }
 
         /** The same for the slots from {@code first} to {@code end - 1}. */
         void owners(int first, int end, List<NodeId> ids, List<NodeId> targetIds) {
-            Arrays.fill(owners, first, end, intern(ids));
-            Arrays.fill(target, first, end, intern(targetIds));
+            SlotRuns.fill(owners, first, end, intern(ids));
+            SlotRuns.fill(target, first, end, intern(targetIds));
+            pieces.split(first);
+            pieces.split(end);
         }
 
         /** Marks the slot as declared empty in this epoch. */
         public Builder born(int slot) {
             born.set(slot);
             return this;
+        }
+
+        /** The same for the slots from {@code first} to {@code end - 1}. */
+        void born(int first, int end) {
+            born.set(first, end);
+        }
+
+        /** The same for a set of slots. */
+        void born(BitSet slots) {
+            born.or(slots);
         }
 
         /** Sets the last owners of a slot without owners. They need not be members. */
@@ -408,7 +438,14 @@ public final class SlotTable {
 
         /** The finished table; the builder must not be used afterwards. */
         public SlotTable build() {
-            return new SlotTable(0, epoch, members, Map.copyOf(byId), owners, target, born, lost, ClusterSettings.NONE);
+            SlotRuns runs = new SlotRuns();
+            for (int first = pieces.end(0); first < SLOTS; first = pieces.end(first)) {
+                if (owners[first] != owners[first - 1] || target[first] != target[first - 1]) {
+                    runs.split(first);
+                }
+            }
+            return new SlotTable(
+                    0, epoch, members, Map.copyOf(byId), owners, target, runs, born, lost, ClusterSettings.NONE);
         }
     }
 }

@@ -56,17 +56,10 @@ final class SlotTableCodec {
             }
         }
         writeRuns(table, listNumbers, out);
-        boolean anyBorn = false;
-        BitSet born = new BitSet(SlotTable.SLOTS);
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            if (table.isBorn(slot)) {
-                born.set(slot);
-                anyBorn = true;
-            }
-        }
+        boolean anyBorn = !table.born().isEmpty();
         out.writeBoolean(anyBorn);
         if (anyBorn) {
-            Wire.writeBits(out, born, SlotTable.SLOTS);
+            Wire.writeBits(out, table.born(), SlotTable.SLOTS);
         }
         writeLost(table.lost(), out);
         table.settings().write(out);
@@ -108,7 +101,7 @@ final class SlotTableCodec {
     /** Numbers the distinct lists. Equal lists of one table are the same object, so identity is enough. */
     private static IdentityHashMap<List<Member>, Integer> numberLists(SlotTable table) {
         IdentityHashMap<List<Member>, Integer> numbers = new IdentityHashMap<>();
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
+        for (int slot = 0; slot < SlotTable.SLOTS; slot = table.runEnd(slot)) {
             numbers.putIfAbsent(table.owners(slot), numbers.size());
             numbers.putIfAbsent(table.target(slot), numbers.size());
         }
@@ -123,16 +116,10 @@ final class SlotTableCodec {
 
     private static void writeRuns(SlotTable table, IdentityHashMap<List<Member>, Integer> numbers, DataOutput out)
             throws IOException {
-        int first = 0;
-        for (int slot = 1; slot <= SlotTable.SLOTS; slot++) {
-            if (slot == SlotTable.SLOTS
-                    || table.owners(slot) != table.owners(first)
-                    || table.target(slot) != table.target(first)) {
-                Wire.writeVarint(out, slot - first);
-                Wire.writeVarint(out, numbers.get(table.owners(first)));
-                Wire.writeVarint(out, table.isMoving(first) ? numbers.get(table.target(first)) + 1L : 0);
-                first = slot;
-            }
+        for (int first = 0; first < SlotTable.SLOTS; first = table.runEnd(first)) {
+            Wire.writeVarint(out, table.runEnd(first) - first);
+            Wire.writeVarint(out, numbers.get(table.owners(first)));
+            Wire.writeVarint(out, table.isMoving(first) ? numbers.get(table.target(first)) + 1L : 0);
         }
     }
 
@@ -152,7 +139,7 @@ final class SlotTableCodec {
             SlotTable.Builder builder = SlotTable.builder(epoch, members);
             readRuns(in, readLists(in, members), builder);
             if (in.readBoolean()) {
-                Wire.readBits(in, SlotTable.SLOTS).stream().forEach(builder::born);
+                builder.born(Wire.readBits(in, SlotTable.SLOTS));
             }
             readLost(in, format, builder);
             return builder.build().numbered(clusterId, epoch).with(ClusterSettings.read(in));
@@ -187,9 +174,8 @@ final class SlotTableCodec {
             }
             List<NodeId> ids = lists.get(owners);
             List<NodeId> targetIds = target == 0 ? ids : lists.get(target - 1);
-            for (int end = slot + run; slot < end; slot++) {
-                builder.owners(slot, ids, targetIds);
-            }
+            builder.owners(slot, slot + run, ids, targetIds);
+            slot += run;
         }
     }
 }

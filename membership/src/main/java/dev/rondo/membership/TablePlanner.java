@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -109,26 +109,21 @@ public final class TablePlanner {
         for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
             findRealPrimary(first, runs.end(first));
         }
-        Assignment ideal =
-                HashRing.assign(ofRuns(this::ringInput), ofRuns(this::staleCopies), members, config.replicas);
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            if (real[slot] == NOBODY && !lost.get(slot)) {
-                real[slot] = promote(slot, ideal);
-                realCount[real[slot]]++;
-            }
-            if (slot > 0 && (real[slot] != real[slot - 1] || ideal.owners(slot) != ideal.owners(slot - 1))) {
-                runs.split(slot);
+        Assignment ideal = HashRing.assign(
+                Assignment.ofRuns(runs, this::ringInput),
+                Assignment.ofRuns(runs, this::staleCopies),
+                members,
+                config.replicas);
+        ideal.split(runs);
+        for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
+            if (real[first] == NOBODY && !lost.get(first)) {
+                promote(
+                        first,
+                        runs.end(first),
+                        succession.indexOf(ideal.owners(first).get(0)));
             }
         }
         return publish(newEpoch, ideal);
-    }
-
-    private Assignment ofRuns(IntFunction<List<NodeId>> ofFirst) {
-        List<List<NodeId>> lists = new ArrayList<>(SlotTable.SLOTS);
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            lists.add(runs.isFirst(slot) ? ofFirst.apply(slot) : lists.get(slot - 1));
-        }
-        return Assignment.of(lists::get);
     }
 
     // ---- 1. who serves the slot ----------------------------------------------------------------------------------
@@ -167,12 +162,22 @@ public final class TablePlanner {
         return NOBODY;
     }
 
+    /** Gives each slot of a run its real primary, and splits the run where they differ. */
+    private void promote(int first, int end, int preferred) {
+        for (int slot = first; slot < end; slot++) {
+            real[slot] = choose(slot, preferred);
+            realCount[real[slot]]++;
+            if (slot > first && real[slot] != real[slot - 1]) {
+                runs.split(slot);
+            }
+        }
+    }
+
     /**
      * Chooses the real primary from the freshest copies: the ring's choice, or the least loaded member. A slot that
      * starts empty gets the ring's choice.
      */
-    private int promote(int slot, Assignment ideal) {
-        int preferred = succession.indexOf(ideal.owners(slot).get(0));
+    private int choose(int slot, int preferred) {
         int[] freshest = candidates[slot];
         if (freshest == null) {
             return preferred;
@@ -237,10 +242,10 @@ public final class TablePlanner {
     private List<NodeId> idsOf(int size) {
         if (!Arrays.equals(input, 0, size, lastInput, 0, lastInput.length)) {
             lastInput = Arrays.copyOf(input, size);
-            lastIds = new ArrayList<>(size);
-            for (int index : lastInput) {
-                lastIds.add(index == NOBODY ? GONE : members.get(index).id());
-            }
+            lastIds = Arrays.stream(lastInput)
+                    .mapToObj(
+                            index -> index == NOBODY ? GONE : members.get(index).id())
+                    .collect(Collectors.toUnmodifiableList());
         }
         return lastIds;
     }
@@ -276,7 +281,7 @@ public final class TablePlanner {
                 continue;
             }
             if (born.get(first)) {
-                IntStream.range(first, end).forEach(table::born);
+                table.born(first, end);
             }
             List<NodeId> target = target(first, ideal);
             if (isBorn(first, target) || isReached(first, target)) {

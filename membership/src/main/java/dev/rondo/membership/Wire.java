@@ -12,15 +12,27 @@ import java.util.BitSet;
  */
 final class Wire {
 
+    private static final int MAX_VARINT_BYTES = 10;
+
     private Wire() {}
 
     static void writeVarint(DataOutput out, long value) throws IOException {
-        long rest = value;
-        while ((rest & ~0x7FL) != 0) {
-            out.writeByte((int) (rest & 0x7F) | 0x80);
-            rest >>>= 7;
+        writeVarints(out, new long[] {value});
+    }
+
+    /** Writes the numbers without their count. */
+    static void writeVarints(DataOutput out, long[] values) throws IOException {
+        byte[] bytes = new byte[values.length * MAX_VARINT_BYTES];
+        int size = 0;
+        for (long value : values) {
+            long rest = value;
+            while ((rest & ~0x7FL) != 0) {
+                bytes[size++] = (byte) (rest | 0x80);
+                rest >>>= 7;
+            }
+            bytes[size++] = (byte) rest;
         }
-        out.writeByte((int) rest);
+        out.write(bytes, 0, size);
     }
 
     static long readVarint(DataInput in) throws IOException {

@@ -144,7 +144,7 @@ class RestoredCopiesTest {
     /** A member that goes on running reports a copy whose stream from the origin has broken. */
     private void outdated(Member member, Member origin, long version, long sequence) {
         BitSet none = new BitSet();
-        Holdings holdings = Holdings.of(none, none, slot(), none, slot -> sequence, slot -> Identity.of(origin))
+        Holdings holdings = Holdings.of(none, none, slot(), none, slot -> sequence, SlotMap.all(Identity.of(origin)))
                 .withRestored(RestoredCopies.of(slot(), slot -> version, slot -> sequence));
         reports.add(new SlotReport(member, EPOCH, SlotTable.NONE, holdings));
     }
@@ -161,11 +161,11 @@ class RestoredCopiesTest {
     @Test
     void aCopyFromAnEarlierTermDoesNotEndTheWaitForTheDisk() {
         outdated(b, a, 7, 90);
-        Holdings later = reports.remove(0).holdings().withTerms(slot -> 6);
+        Holdings later = reports.remove(0).holdings().withTerms(SlotMap.all(6L));
         BitSet none = new BitSet();
-        Holdings earlier = Holdings.of(none, slot(), none, none, slot -> 50, slot -> Identity.of(a));
+        Holdings earlier = Holdings.of(none, slot(), none, none, slot -> 50, SlotMap.all(Identity.of(a)));
         reports.add(new SlotReport(b, EPOCH, SlotTable.NONE, later));
-        reports.add(new SlotReport(c, EPOCH, SlotTable.NONE, earlier.withTerms(slot -> 3)));
+        reports.add(new SlotReport(c, EPOCH, SlotTable.NONE, earlier.withTerms(SlotMap.all(3L))));
         assertNull(primary(LostSlots.WAIT, true));
     }
 

@@ -118,7 +118,7 @@ final class SlotRunsTest {
                         someSlots(random),
                         someSlots(random),
                         slot -> numbers[slot],
-                        slot -> fromOther.get(slot) ? other : usual)
+                        SlotMap.of(slot -> fromOther.get(slot) ? other : usual))
                 .withStale(someSlots(random))
                 .withFollowers(followers)
                 .withRestored(RestoredCopies.of(someSlots(random), slot -> numbers[slot], slot -> slot % 2));

@@ -188,8 +188,8 @@ class SlotTableTest {
                         outdated,
                         unmerged,
                         slot -> 1,
-                        slot -> slot < 100 ? one : slot < 200 ? null : two)
-                .withTerms(slot -> slot / 1000L << 40);
+                        SlotMap.of(slot -> slot < 100 ? one : slot < 200 ? null : two))
+                .withTerms(SlotMap.of(slot -> slot / 1000L << 40));
         Holdings back = Samples.read(Samples.bytes(holdings::write), Holdings::read);
 
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {

@@ -58,7 +58,7 @@ class SuccessionTest {
                 how == Held.OUTDATED ? slot : none,
                 how == Held.UNMERGED ? slot : none,
                 each -> seq,
-                each -> life);
+                SlotMap.all(life));
         Map<Identity, BitSet> copies = new HashMap<>();
         for (Member follower : followers) {
             copies.put(Identity.of(follower), slot);
@@ -69,7 +69,7 @@ class SuccessionTest {
     /** A member reports a complete copy from the origin, which was the primary in this term. */
     private void reportCopy(Member member, Member origin, long term, long seq) {
         report(member, EPOCH, Held.COPY, seq, origin);
-        Holdings holdings = reports.remove(reports.size() - 1).holdings().withTerms(slot -> term);
+        Holdings holdings = reports.remove(reports.size() - 1).holdings().withTerms(SlotMap.all(term));
         reports.add(new SlotReport(member, EPOCH, SlotTable.NONE, holdings));
     }
 

@@ -126,7 +126,7 @@ class TablePlannerTest {
                 how == Held.OUTDATED ? every : none,
                 how == Held.UNMERGED ? every : none,
                 slot -> seq,
-                slot -> life);
+                SlotMap.all(life));
         return new SlotReport(member, epoch, SlotTable.NONE, holdings);
     }
 

@@ -51,7 +51,7 @@ import dev.rondo.server.pubsub.KeyspaceEvents;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationSettings;
-import dev.rondo.server.replication.SpareTimeRate;
+import dev.rondo.server.replication.rate.SpareTimeRate;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.script.LibraryNews;
 import dev.rondo.server.security.Users;

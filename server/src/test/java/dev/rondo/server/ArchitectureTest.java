@@ -36,7 +36,7 @@ class ArchitectureTest {
             .layer("cluster")
             .definedBy(SERVER + "cluster..")
             .layer("replication")
-            .definedBy(SERVER + "replication", SERVER + "replication.large")
+            .definedBy(SERVER + "replication", SERVER + "replication.large", SERVER + "replication.rate")
             .layer("streams")
             .definedBy(SERVER + "replication.stream..")
             .layer("info")

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +35,6 @@ final class Mailbox implements Bus.Listener {
     private final AtomicReference<@Nullable Identity> farewell = new AtomicReference<>();
     private final Map<Identity, Mail.Report> reports = new ConcurrentHashMap<>();
     private final Map<Identity, Boolean> closedSockets = new ConcurrentHashMap<>();
-    private final AtomicBoolean holdingsChanged = new AtomicBoolean();
 
     /**
      * Creates an empty mailbox.
@@ -103,13 +101,6 @@ final class Mailbox implements Bus.Listener {
         }
     }
 
-    /** Notes that the slots held by this node have changed. */
-    void holdingsChanged() {
-        if (!holdingsChanged.getAndSet(true)) {
-            wake.run();
-        }
-    }
-
     // ---- the membership thread ----
 
     /** The newest view, which stays here until {@link #isTaken}. */
@@ -164,9 +155,5 @@ final class Mailbox implements Bus.Listener {
             }
         }
         return taken;
-    }
-
-    boolean takeHoldingsChanged() {
-        return holdingsChanged.getAndSet(false);
     }
 }

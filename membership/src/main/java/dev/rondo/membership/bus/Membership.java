@@ -4,7 +4,7 @@ import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.ReportSchedule;
+import dev.rondo.membership.ReportAlarm;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class Membership implements AutoCloseable {
     private final Bus bus;
     private final MembershipCheck membershipCheck;
     private final Mailbox mailbox;
-    private final ReportSchedule reportSchedule;
+    private final ReportAlarm reportAlarm;
 
     // Read by all threads.
     private volatile Member self;
@@ -112,12 +112,12 @@ final class Membership implements AutoCloseable {
         long aloneNs = config.heartbeatTimeoutMs() * ALONE_PER_HEARTBEAT_TIMEOUT_NS;
         this.membershipCheck = new MembershipCheck(identity, this::post, listener, this::apply, aloneNs);
         this.mailbox = new Mailbox(listener, membershipCheck, this::wake);
-        this.reportSchedule = new ReportSchedule(mailbox::takeHoldingsChanged, nowNs);
         this.executor = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, "rondo-membership-" + config.busPort());
             thread.setDaemon(true);
             return thread;
         });
+        this.reportAlarm = new ReportAlarm(executor, () -> view.members().size(), this::wake);
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         try {
@@ -165,7 +165,7 @@ final class Membership implements AutoCloseable {
     }
 
     void holdingsChanged() {
-        mailbox.holdingsChanged();
+        reportAlarm.changed();
     }
 
     void setWeight(int weight) {
@@ -184,8 +184,7 @@ final class Membership implements AutoCloseable {
     }
 
     void reportSoon() {
-        reportSchedule.hurry();
-        holdingsChanged();
+        reportAlarm.hurry();
     }
 
     void doubtMembership() {
@@ -267,7 +266,9 @@ final class Membership implements AutoCloseable {
         takeReports();
         takeRefusal();
         takeFarewell();
-        long waitNs = Math.min(suspectedNs, Math.min(inquire(), Math.min(report(), coordinate())));
+        long inquiryNs = inquire();
+        report();
+        long waitNs = Math.min(suspectedNs, Math.min(inquiryNs, coordinate()));
         Identity missing = membershipCheck.missing(view.members(), nowNs);
         if (missing != null) {
             rejoin(missing);
@@ -370,8 +371,7 @@ final class Membership implements AutoCloseable {
             listener.tableChanged(actedBy, next);
             actedBy = next;
             clusterId = next.member(identity.id()) == null ? clusterId : next.clusterId();
-            reportSchedule.tableApplied();
-            mailbox.holdingsChanged();
+            reportAlarm.tableApplied();
         }
     }
 
@@ -439,8 +439,8 @@ final class Membership implements AutoCloseable {
         bus.post(to, kind, body);
     }
 
-    /** Sends a report if one was requested or if there is news; returns the maximum time until the next report. */
-    private long report() {
+    /** Sends a report if one was requested or if there is news. */
+    private void report() {
         Mailbox.Question question = mailbox.takeQuestion();
         if (question != null && !view.members().contains(question.from())) {
             // The sender has a view that this node will get soon, or that does not contain this node.
@@ -452,19 +452,13 @@ final class Membership implements AutoCloseable {
             boolean news =
                     question.request().newestEpoch() < coordinator.newest().epoch();
             sendReport(question.from(), news ? coordinator.newest() : SlotTable.NONE);
-            return NOT_DUE;
+        } else if (reportAlarm.isDue()) {
+            sendReport(view.members().isEmpty() ? identity : view.members().get(0), SlotTable.NONE);
         }
-        long waitNs = reportSchedule.waitNs(view.members().size(), nowNs);
-        if (waitNs > 0) {
-            return waitNs;
-        }
-        sendReport(view.members().isEmpty() ? identity : view.members().get(0), SlotTable.NONE);
-        return NOT_DUE;
     }
 
     private void sendReport(Identity to, SlotTable with) {
-        reportSchedule.reporting(nowNs);
-        mailbox.takeHoldingsChanged(); // this report has the changes until now
+        reportAlarm.reporting(nowNs);
         if (to.equals(identity)) {
             reportToMyself();
         } else {

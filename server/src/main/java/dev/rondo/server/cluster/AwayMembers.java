@@ -7,7 +7,6 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 /**
  * Remembers which members are away, and so decides how long deletions must be remembered. A node that is away may hold
@@ -59,8 +58,7 @@ final class AwayMembers {
 
     /** A member with weight 0 is leaving, and holds nothing once no table counts on it. But it may hang before that. */
     private static boolean mayHoldData(Member member, SlotTable table) {
-        return member.weight() > 0
-                || IntStream.range(0, SlotTable.SLOTS).anyMatch(slot -> table.isOwner(member.id(), slot));
+        return member.weight() > 0 || table.anyRun(slot -> table.isOwner(member.id(), slot));
     }
 
     /** Called when another node reports that a node may return with old data during the next {@code forMs}. */

@@ -130,8 +130,8 @@ public final class ClusterService implements AutoCloseable {
                 applier,
                 new SlotEvents(),
                 messages);
-        this.roles = new SlotRoles(keyspace, self.id(), replication, this::table, System::nanoTime, slotLeft);
-        this.heldSlots = new HeldSlots(keyspace, replication);
+        this.roles = new SlotRoles(self.id(), replication, this::table, System::nanoTime, slotLeft);
+        this.heldSlots = new HeldSlots(replication);
         this.clientRouting = new ClientRouting(self, this::table, roles, System::nanoTime);
         this.dueSlots = new DueSlots(keyspace, self.id(), this::table, roles, clientRouting);
         this.ownership = new ClusterOwnership(self, replication.states(), clientRouting, dueSlots, lease);

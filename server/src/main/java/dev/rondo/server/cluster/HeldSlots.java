@@ -4,11 +4,13 @@ import dev.rondo.membership.Holdings;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.RestoredCopies;
+import dev.rondo.membership.SlotMap;
 import dev.rondo.server.keyspace.KeySlot;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.Followers;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.SlotState;
+import dev.rondo.server.replication.SlotState.Phase;
 import dev.rondo.server.replication.SlotStates;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports to the planner of slot tables what this node has of each slot. Runs on the membership thread. */
 final class HeldSlots {
-    private final Keyspace keyspace;
+
     private final Replication replication;
     private final SlotStates states;
     /**
@@ -27,64 +29,98 @@ final class HeldSlots {
      */
     volatile BooleanSupplier areKept = () -> false;
 
-    HeldSlots(Keyspace keyspace, Replication replication) {
-        this.keyspace = keyspace;
+    HeldSlots(Replication replication) {
+
         this.replication = replication;
         this.states = replication.states();
     }
 
     Holdings holdings() {
-        BitSet primary = new BitSet(KeySlot.SLOTS);
-        BitSet inSync = new BitSet(KeySlot.SLOTS);
-        BitSet outdated = new BitSet(KeySlot.SLOTS);
-        BitSet unmerged = new BitSet(KeySlot.SLOTS);
-        BitSet stale = new BitSet(KeySlot.SLOTS);
-        long[] sequences = new long[KeySlot.SLOTS];
-        long[] terms = new long[KeySlot.SLOTS];
-        long[] versions = new long[KeySlot.SLOTS];
-        BitSet restored = new BitSet(KeySlot.SLOTS);
-        @Nullable Identity[] origins = new Identity[KeySlot.SLOTS];
-        Map<NodeId, BitSet> followers = new HashMap<>();
-        for (Slot slot : keyspace.slots()) {
+        Census census = new Census();
+        states.forEach(census::add);
+        return census.result();
+    }
+
+    /** Collects the slots for one report, in ascending order. */
+    private final class Census {
+        private final BitSet primary = new BitSet(KeySlot.SLOTS);
+        private final BitSet inSync = new BitSet(KeySlot.SLOTS);
+        private final BitSet outdated = new BitSet(KeySlot.SLOTS);
+        private final BitSet unmerged = new BitSet(KeySlot.SLOTS);
+        private final BitSet stale = new BitSet(KeySlot.SLOTS);
+        private final BitSet restored = new BitSet(KeySlot.SLOTS);
+        private final long[] sequences = new long[KeySlot.SLOTS];
+        private final long[] versions = new long[KeySlot.SLOTS];
+        private final SlotMap.Builder<Long> terms = new SlotMap.Builder<>(0L);
+        private final SlotMap.Builder<@Nullable Identity> origins = new SlotMap.Builder<>(null);
+        private final Followers followers = replication.followers();
+        private long lastTerm;
+
+        void add(SlotState state) {
+            if (state.phase() == Phase.ABSENT && !state.hasOldEntries()) {
+                return;
+            }
+            Slot slot = state.slot();
             int i = slot.index();
-            SlotState state = states.of(slot);
             slot.lock();
             try {
                 assert states.isFound(state) : "regular tasks would not find slot " + i;
-                if (state.hasOldEntries()) {
+                if (state.hasOldEntries() || state.isRestored()) {
                     stale.set(i);
                 }
                 switch (state.phase()) {
                     case PRIMARY -> {
                         // A script may keep a slot here that the table has given to another node.
                         boolean isReplaced = state.isPostponed() && state.takenEpoch() == 0;
-                        (isReplaced ? unmerged : primary).set(i);
-                        replication.addFollowers(followers, slot);
+                        hold(isReplaced ? unmerged : primary, state);
+                        followers.add(slot);
                     }
-                    case HANDING_OVER, IN_SYNC, ORPHANED -> inSync.set(i); // the new primary may serve it by now
-                    case LOST, MERGING -> unmerged.set(i);
-                    case MISSING, COPYING -> {
-                        // Other disks may have newer copies. The planner compares those that are reported as restored.
-                        boolean isComparable = state.isRestored() || areKept.getAsBoolean() && state.hasTerm();
-                        restored.set(i, slot.wasComplete() && isComparable);
-                        outdated.set(i, slot.wasComplete() && !state.isRestored());
-                        stale.set(i, stale.get(i) || state.isRestored());
-                    }
+                    case HANDING_OVER, IN_SYNC, ORPHANED -> holdCopy(inSync, state); // the new primary may serve it
+                    case LOST, MERGING -> hold(unmerged, state);
+                    case MISSING, COPYING -> addIncomplete(state);
                     case ABSENT -> {}
                 }
                 sequences[i] = slot.sequence();
-                terms[i] = state.termEpoch();
                 versions[i] = slot.lastVersion();
-                origins[i] = state.origin();
             } finally {
                 slot.unlock();
             }
         }
-        return Holdings.of(primary, inSync, outdated, unmerged, slot -> sequences[slot], slot -> origins[slot])
-                .withTerms(slot -> terms[slot])
-                .withStale(stale)
-                .withRestored(RestoredCopies.of(restored, slot -> versions[slot], slot -> sequences[slot]))
-                .withFollowers(incarnations(followers));
+
+        private void addIncomplete(SlotState state) {
+            if (!state.slot().wasComplete()) {
+                return;
+            }
+            // Other disks may have newer copies. The planner compares those that are reported as restored.
+            if (state.isRestored() || areKept.getAsBoolean() && state.hasTerm()) {
+                restored.set(state.slot().index());
+            }
+            if (!state.isRestored()) {
+                holdCopy(outdated, state);
+            }
+        }
+
+        private void holdCopy(BitSet kind, SlotState state) {
+            hold(kind, state);
+            origins.from(state.slot().index(), state.origin());
+        }
+
+        private void hold(BitSet kind, SlotState state) {
+            int slot = state.slot().index();
+            kind.set(slot);
+            if (state.termEpoch() != lastTerm) {
+                lastTerm = state.termEpoch();
+                terms.from(slot, lastTerm);
+            }
+        }
+
+        Holdings result() {
+            return Holdings.of(primary, inSync, outdated, unmerged, slot -> sequences[slot], origins.build())
+                    .withTerms(terms.build())
+                    .withStale(stale)
+                    .withRestored(RestoredCopies.of(restored, slot -> versions[slot], slot -> sequences[slot]))
+                    .withFollowers(incarnations(followers.byOwner()));
+        }
     }
 
     /** Replaces each peer by its current incarnation, which changes only on the membership thread. */

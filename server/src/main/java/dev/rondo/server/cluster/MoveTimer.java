@@ -5,7 +5,6 @@ import dev.rondo.membership.SlotTable;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /** Measures how long slots have been moving. The membership thread reports the tables. Any thread may ask. */
 final class MoveTimer {
@@ -22,8 +21,7 @@ final class MoveTimer {
     }
 
     static MoveTimer ofAllMoves(LongSupplier nanoTime) {
-        return new MoveTimer(
-                nanoTime, table -> IntStream.range(0, SlotTable.SLOTS).anyMatch(table::isMoving));
+        return new MoveTimer(nanoTime, SlotTable::hasMoves);
     }
 
     /** Counts only the slots that move because a node is leaving. */
@@ -46,15 +44,7 @@ final class MoveTimer {
 
     /** Whether any slot must leave a node that is about to leave the cluster. */
     private static boolean isUrgent(SlotTable table) {
-        if (table.members().stream().allMatch(member -> member.weight() > 0)) {
-            return false;
-        }
-        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            if (table.isMoving(slot) && isUrgent(table.owners(slot), table.target(slot))) {
-                return true;
-            }
-        }
-        return false;
+        return table.anyRun(first -> table.isMoving(first) && isUrgent(table.owners(first), table.target(first)));
     }
 
     private static boolean isUrgent(List<Member> owners, List<Member> target) {

@@ -5,7 +5,9 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.KeySlot;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * A report is valid as long as the tables plan the slot for the same incarnation of the new primary. Thread-safe.
  */
 final class ReportedHandovers {
-    private final AtomicReferenceArray<@Nullable Identity> newOwners = new AtomicReferenceArray<>(KeySlot.SLOTS);
+    private final Map<Integer, Identity> newOwners = new ConcurrentHashMap<>(); // by slot
 
     /** Called when a new primary reports that it serves the slot. */
     void served(Identity by, int slot) {
-        newOwners.set(slot, by);
+        newOwners.put(Objects.checkIndex(slot, KeySlot.SLOTS), by);
     }
 
     /** The member that has reported that it serves the slot; null if there is none, or if the table says the same. */
@@ -38,12 +40,11 @@ final class ReportedHandovers {
      * another primary, because the new primary was unreachable.
      */
     void tableChanged(SlotTable previous, SlotTable next) {
-        for (int slot = 0; slot < KeySlot.SLOTS; slot++) {
-            Identity newOwner = newOwners.get(slot);
-            if (newOwner != null && (servedBy(next, slot) == null || isPromotion(previous, next, slot))) {
-                newOwners.compareAndSet(slot, newOwner, null);
+        newOwners.forEach((slot, newOwner) -> {
+            if (servedBy(next, slot) == null || isPromotion(previous, next, slot)) {
+                newOwners.remove(slot, newOwner);
             }
-        }
+        });
     }
 
     private static boolean isPromotion(SlotTable previous, SlotTable next, int slot) {

@@ -3,8 +3,6 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
-import dev.rondo.server.keyspace.KeySlot;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Occupant;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.Replication;
@@ -20,7 +18,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +57,6 @@ final class SlotRoles {
 
     private static final Logger log = LoggerFactory.getLogger(SlotRoles.class);
 
-    private final Keyspace keyspace;
     private final NodeId self;
     private final Replication replication;
     private final Supplier<SlotTable> table;
@@ -73,14 +69,13 @@ final class SlotRoles {
     final LongAdder takenOutdated = new LongAdder();
 
     SlotRoles(
-            Keyspace keyspace,
             NodeId self,
             Replication replication,
             Supplier<SlotTable> table,
             LongSupplier nanoTime,
             Consumer<Slot> slotLeft) {
         this.nanoTime = nanoTime;
-        this.keyspace = keyspace;
+
         this.self = self;
         this.replication = replication;
         this.states = replication.states();
@@ -111,7 +106,7 @@ final class SlotRoles {
      * does not give it.
      */
     private boolean isSettled(SlotTable table) {
-        return table.member(self) != null && IntStream.range(0, KeySlot.SLOTS).noneMatch(table::isMoving);
+        return table.member(self) != null && !table.hasMoves();
     }
 
     /**
@@ -122,18 +117,15 @@ final class SlotRoles {
     void apply(SlotTable next) {
         PendingWork pendingWork = new PendingWork(isSettled(next));
         List<Throwable> failures = new ArrayList<>();
-        for (Slot slot : keyspace.slots()) {
-            slot.lock();
+        states.forEachLocked(state -> {
             try {
-                apply(next, states.of(slot), pendingWork);
-                states.of(slot).appliedEpoch(next.epoch());
-                slot.releaseParked();
+                apply(next, state, pendingWork);
+                state.appliedEpoch(next.epoch());
+                state.slot().releaseParked();
             } catch (RuntimeException | Error e) {
                 failures.add(e);
-            } finally {
-                slot.unlock();
             }
-        }
+        });
         if (pendingWork.promoted + pendingWork.born + pendingWork.demoted > 0) { // copies come and go silently
             log.info(
                     "Slots of this node: {} taken over, {} new and empty, {} given up, {} copies dropped (table {})",
@@ -184,7 +176,7 @@ final class SlotRoles {
             return; // the table was made before this node reported the handover
         }
         state.decidedBy(next);
-        if (primary != null && next.member(self) != null && state.isAnswerDue(primary, nanoTime.getAsLong())) {
+        if (primary != null && state.isAnswerDue(primary, nanoTime) && next.member(self) != null) {
             // The answer shows whether the new primary has taken the slot with all writes, or serves an older copy
             // since a failure. This node must merge only in the second case. Until then, its copy counts as complete.
             state.isPostponed(true);
@@ -206,10 +198,14 @@ final class SlotRoles {
         } else if (state.phase().isCopy() && primary != null && next.member(self) != null) {
             drop(state, pendingWork.isSettled); // a node that is not in the table keeps the copy and waits for its turn
             pendingWork.dropped++;
-        } else if (state.phase() == Phase.ABSENT && pendingWork.isSettled) {
+        } else if (state.phase() == Phase.ABSENT && pendingWork.isSettled && hasRemains(state)) {
             replication.clear(slot);
             state.hasOldEntries(false);
         }
+    }
+
+    private static boolean hasRemains(SlotState state) {
+        return state.hasOldEntries() || state.slot().size() > 0 || state.slot().hasDeletions();
     }
 
     /** Applies a table that makes this node the primary of the slot. */
@@ -250,8 +246,11 @@ final class SlotRoles {
     }
 
     private void request(Map<NodeId, BitSet> requests, Member primary, SlotState state) {
-        requests.computeIfAbsent(primary.id(), id -> new BitSet())
-                .set(state.slot().index());
+        // The answer to a pending request could arrive before the new one is sent. The copy would then begin again.
+        if (!replication.isRequested(state, primary.id())) {
+            requests.computeIfAbsent(primary.id(), id -> new BitSet())
+                    .set(state.slot().index());
+        }
         state.requested(nanoTime.getAsLong());
     }
 
@@ -317,9 +316,9 @@ final class SlotRoles {
     private void drop(SlotState state, boolean forGood) {
         Slot slot = state.slot();
         state.settle();
+        state.hasOldEntries(!forGood); // first, because reports read this without the lock
         replication.detach(slot, Phase.ABSENT);
         state.forgetPosition();
-        state.hasOldEntries(!forGood);
         if (forGood) {
             replication.clear(slot);
         }
@@ -352,14 +351,7 @@ final class SlotRoles {
 
     /** Sends the requests that wait for a slot's role through all gates again. They may have to wait again. */
     void releaseParked() {
-        for (Slot slot : keyspace.slots()) {
-            slot.lock();
-            try {
-                slot.releaseParked();
-            } finally {
-                slot.unlock();
-            }
-        }
+        states.forEachLocked(state -> state.slot().releaseParked());
     }
 
     /**
@@ -402,24 +394,21 @@ final class SlotRoles {
 
     /** Repeats requests for copies that are neither complete nor under way, and repeats failed merges. */
     void requestMissing() {
-        SlotState state = states.nextUnsettled(0);
-        if (state == null) {
-            return;
-        }
+        BitSet unsettled = states.unsettled();
+        long nowNs = nanoTime.getAsLong();
         SlotTable now = table.get();
         PendingWork pendingWork = new PendingWork(isSettled(now));
-        while (state != null) {
-            int slot = state.slot().index();
+        for (int slot = unsettled.nextSetBit(0); slot >= 0; slot = unsettled.nextSetBit(slot + 1)) {
+            SlotState state = states.of(slot);
             if (state.isPostponed()) { // an outdated answer does no harm here and below
                 applyPostponed(state, pendingWork);
             }
-            if (state.hasOldChanges(nanoTime.getAsLong())) {
+            if (state.hasOldChanges(nowNs)) {
                 state.endOldChanges();
             }
             if (state.phase() != Phase.IN_SYNC && (state.phase().isCopy() || state.phase() == Phase.LOST)) {
                 requestMissing(state, now.primary(slot), pendingWork);
             }
-            state = states.nextUnsettled(slot + 1);
         }
         finish(pendingWork);
     }
@@ -452,10 +441,7 @@ final class SlotRoles {
 
     /** Whether this node still has entries of lost slots that the winners don't have. */
     boolean isMerging() {
-        SlotState state = states.nextUnsettled(0);
-        while (state != null && !state.phase().isUnmerged()) {
-            state = states.nextUnsettled(state.slot().index() + 1);
-        }
-        return state != null;
+        return states.unsettled().stream()
+                .anyMatch(slot -> states.of(slot).phase().isUnmerged());
     }
 }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class ScanPrefetcher {
     /** The number of calls of {@link Slot#scan} that one {@link #fetch} covers. */
     public static final int STEPS = 128;
+    /** For a slot with fewer keys, a {@link #fetch} takes more time than it saves. */
+    public static final int MIN_KEYS = 16;
     /** Maximum number of steps along one chain of a table. */
     private static final int MAX_CHAIN = 4;
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Whoever gives a slot the property adds the slot under its lock. This costs one volatile read if the slot is
  *       already there.
- *   <li>Only {@link #next} removes slots, when it finds one without the property. So the set may contain too many
+ *   <li>Only a search removes slots, when it finds one without the property. So the set may contain too many
  *       slots, but never too few.
  * </ul>
  */
@@ -42,17 +43,37 @@ public final class SlotSet {
             if (hasProperty.test(slot)) {
                 return slot;
             }
-            if (slot.tryLock()) {
-                try {
-                    if (!hasProperty.test(slot)) {
-                        words.accumulateAndGet(index / Long.SIZE, 1L << index, (word, bit) -> word & ~bit);
-                    }
-                } finally {
-                    slot.unlock();
+            removeUnless(hasProperty, slot);
+        }
+        return null;
+    }
+
+    /** All slots that have the property, as a new set. Otherwise like {@link #next}. */
+    public BitSet all(IntFunction<Slot> slots, Predicate<Slot> hasProperty) {
+        long[] found = new long[words.length()];
+        for (int i = 0; i < found.length; i++) {
+            for (long rest = words.get(i); rest != 0; rest &= rest - 1) {
+                Slot slot = slots.apply(i * Long.SIZE + Long.numberOfTrailingZeros(rest));
+                if (hasProperty.test(slot)) {
+                    found[i] |= Long.lowestOneBit(rest);
+                } else {
+                    removeUnless(hasProperty, slot);
                 }
             }
         }
-        return null;
+        return BitSet.valueOf(found);
+    }
+
+    private void removeUnless(Predicate<Slot> hasProperty, Slot slot) {
+        if (slot.tryLock()) {
+            try {
+                if (!hasProperty.test(slot)) {
+                    words.accumulateAndGet(slot.index() / Long.SIZE, 1L << slot.index(), (word, bit) -> word & ~bit);
+                }
+            } finally {
+                slot.unlock();
+            }
+        }
     }
 
     /** The first slot of the set from {@code from} on; -1 if there is none. */

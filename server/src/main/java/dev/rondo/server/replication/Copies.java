@@ -7,6 +7,8 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.Tombstones;
 import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.replication.large.PieceSender;
+import dev.rondo.server.replication.rate.CopyThrottle;
+import dev.rondo.server.replication.rate.CopyThrottle.Pace;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
@@ -31,20 +33,18 @@ import org.slf4j.LoggerFactory;
  */
 final class Copies {
     private static final Logger log = LoggerFactory.getLogger(Copies.class);
-    /**
-     * The maximum burst, as a time at the current rate. The sync thread sleeps for 1 ms or more, and sends many small
-     * slots at once after that.
-     */
-    private static final double BURST_NS = 2e6;
-
-    /** The sync thread has other work too, and the rate can grow. So it never sleeps longer. */
-    private static final double MAX_REST_NS = 5e6;
-
-    private static final double NS_PER_SECOND = 1e9;
     /** Copies to a peer ignore the rate while the changes that wait for pieces take this share of its limit. */
     private static final int HURRY_SHARE = 16;
     /** The same in bytes, for a higher limit or none. */
     private static final long HURRY_BYTES = 16 << 20;
+
+    /**
+     * Without clients, a peer may have this many times the usual backlog. No effects wait behind the chunks then, and
+     * the stream needs fewer acknowledgements.
+     */
+    private static final int FULL_SPEED_BACKLOGS = 3;
+    /** A part of a copy counts for at least this size in a step, because even an empty slot takes time. */
+    private static final int MIN_PART_BYTES = 2048;
 
     private final ReplicationSettings settings;
     private final Feeds feeds;
@@ -63,11 +63,8 @@ final class Copies {
     private volatile int size;
     private volatile boolean isRefilling;
     private volatile long refillingSinceNs;
-    private volatile CopyRate bytesPerSecond = () -> 0;
-    /** Bytes sent beyond what the rate has allowed so far. While this is positive, nothing is sent. */
-    private double owedBytes;
 
-    private long paidAtNs;
+    final CopyThrottle throttle;
     final LongAdder slotsCopied = new LongAdder();
     final LongAdder bytesCopied = new LongAdder();
     final SyncFigures figures = new SyncFigures();
@@ -95,36 +92,12 @@ final class Copies {
         this.followed = followed;
         this.pieces =
                 new PieceSender(settings.chunkBytes(), settings.largeValueBytes(), bytesCopied, figures.largeValues);
-        this.paidAtNs = settings.nanoTime().getAsLong();
+        this.throttle = new CopyThrottle(settings.nanoTime().getAsLong());
     }
 
-    /** Limits the bytes of copies per second; 0 = no limit. Any thread. */
-    void limit(CopyRate rate) {
-        bytesPerSecond = rate;
-    }
-
-    /** Called after the sync thread has slept while there may have been something to copy. */
-    void slept(long wantedNs, long tookNs) {
-        bytesPerSecond.slept(wantedNs, tookNs);
-    }
-
-    /** Whether the rate forbids sending now. Unused allowance is kept for later, up to {@link #BURST_NS}. */
-    private boolean isOverRate() {
-        long rate = bytesPerSecond.getAsLong();
-        if (rate == 0) {
-            owedBytes = 0;
-            return false;
-        }
-        long nowNs = settings.nanoTime().getAsLong();
-        owedBytes = Math.max(owedBytes - (nowNs - paidAtNs) / NS_PER_SECOND * rate, -BURST_NS / NS_PER_SECOND * rate);
-        paidAtNs = nowNs;
-        return owedBytes > 0;
-    }
-
-    /** How long the sync thread may sleep, because the rate forbids sending until then. */
-    long restNs() {
-        long rate = bytesPerSecond.getAsLong();
-        return rate == 0 || size == 0 ? 0 : (long) Math.min(MAX_REST_NS, owedBytes / rate * NS_PER_SECOND);
+    /** Whether there are copies that only the peers slow down, because this node has no clients. Any thread. */
+    boolean isAtFullSpeed() {
+        return size > 0 && throttle.pace() == Pace.FULL_SPEED;
     }
 
     /** Whether a slow copy of a large value could fail, because too many changes would wait for it. */
@@ -196,12 +169,14 @@ final class Copies {
         return size;
     }
 
-    /** Sends one chunk to each peer that has room. Returns whether there was work. */
+    /** Sends a chunk to each peer that has room, or a message at full speed. Returns whether there was work. */
     boolean step() {
         if (byPeer.isEmpty()) {
             return false;
         }
-        boolean isOverRate = isOverRate();
+        Pace pace = throttle.nextPace(settings.nanoTime().getAsLong());
+        long maxBytes = pace == Pace.FULL_SPEED ? settings.streams().messageBytes() : MIN_PART_BYTES;
+        long maxBacklog = settings.backlogBytes() * (pace == Pace.FULL_SPEED ? FULL_SPEED_BACKLOGS : 1);
         boolean progress = false;
         Iterator<Map.Entry<PeerStream, CopyQueue>> each = byPeer.entrySet().iterator();
         while (each.hasNext()) {
@@ -210,15 +185,15 @@ final class Copies {
             if (stream.isClosed() || peer.getValue().size() == 0) {
                 peer.getValue().dropAll();
                 each.remove();
-            } else if ((!isOverRate || mustHurry(stream))
-                    && stream.backlog() < settings.backlogBytes()
+            } else if ((pace != Pace.WAIT || mustHurry(stream))
+                    && stream.backlog() < maxBacklog
                     && !mustCatchUp.test(stream)) {
                 long before = bytesCopied.sum();
                 long beginNs = settings.nanoTime().getAsLong();
-                progress |= step(peer.getValue());
+                progress |= sendParts(peer.getValue(), maxBytes, beginNs);
                 long bytes = bytesCopied.sum() - before;
-                bytesPerSecond.copied(bytes, settings.nanoTime().getAsLong() - beginNs);
-                owedBytes += isOverRate ? 0 : bytes;
+                figures.sentBytes.add(bytes);
+                throttle.sent(bytes, settings.nanoTime().getAsLong() - beginNs);
                 stream.wakeIfMessageIsFull();
             }
         }
@@ -226,18 +201,31 @@ final class Copies {
         return progress;
     }
 
-    /** Sends the next part of the first copy that waits neither for the slot table nor for the end of a script. */
-    private boolean step(CopyQueue queue) {
-        Copy copy = queue.pollDue(settings.nanoTime().getAsLong());
-        if (copy == null) {
-            return false;
+    /** Sends parts of copies until they have about {@code maxBytes}. Returns whether any copy was due. */
+    private boolean sendParts(CopyQueue queue, long maxBytes, long nowNs) {
+        long bytes = 0;
+        while (bytes < maxBytes) {
+            Copy copy = queue.pollDue(nowNs);
+            if (copy == null) {
+                break;
+            }
+            long before = bytesCopied.sum();
+            sendPart(copy, queue);
+            bytes += Math.max(MIN_PART_BYTES, bytesCopied.sum() - before);
         }
-        if (isOver(copy)) {
-            copy.drop();
-        } else {
-            queue.addAgain(copy, awaited.contains(copy.slot));
+        return bytes > 0;
+    }
+
+    private void sendPart(Copy copy, CopyQueue queue) {
+        boolean isAwaited = awaited.contains(copy.slot);
+        if (!isOver(copy)) {
+            queue.addAgain(copy, isAwaited);
+            return;
         }
-        return true;
+        copy.drop();
+        if (isAwaited || queue.size() == 0) { // other copies can wait for the next regular acknowledgement
+            copy.stream.wantAnswer();
+        }
     }
 
     /** Sends the next part of a slot. Returns whether the copy has ended, successfully or not. */
@@ -247,9 +235,7 @@ final class Copies {
             if (copy.slot.isOccupied()) {
                 return false; // a script is halfway through its changes, and their effects are still to come
             }
-            long before = bytesCopied.sum();
             boolean over = !copy.slot.isPrimary() || send(copy);
-            figures.sentBytes.add(bytesCopied.sum() - before);
             if (over) {
                 awaited.remove(copy.slot); // writes that still wait are reported again
             }
@@ -478,7 +464,7 @@ final class Copies {
             }
         };
         do {
-            if (steps++ % ScanPrefetcher.STEPS == 0) {
+            if (steps++ % ScanPrefetcher.STEPS == 0 && slot.size() >= ScanPrefetcher.MIN_KEYS) {
                 prefetcher.fetch(slot, cursor);
             }
             cursor = slot.scan(cursor, write);

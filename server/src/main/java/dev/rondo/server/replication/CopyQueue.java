@@ -80,7 +80,9 @@ final class CopyQueue {
             return first;
         }
         Copy admitted = active.copies.size() < MAX_ACTIVE ? waiting.pollDue(nowNs) : null;
-        if (admitted != null) {
+        if (admitted != null && active.copies.isEmpty()) {
+            return admitted;
+        } else if (admitted != null) {
             active.add(admitted);
         }
         Copy next = active.pollDue(nowNs);

@@ -12,10 +12,8 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -161,17 +159,9 @@ final class Feeds {
         return count;
     }
 
-    /**
-     * Adds the (locked) slot to the set of each owner that has confirmed a complete copy. The planner must not rely on
-     * other peers, because they do not stay required.
-     */
-    void addTo(Map<NodeId, BitSet> complete, int slot) {
-        for (Feed feed : of(slot)) {
-            if (feed.isComplete() && table.get().isOwner(feed.stream.peer(), slot)) {
-                complete.computeIfAbsent(feed.stream.peer(), peer -> new BitSet(KeySlot.SLOTS))
-                        .set(slot);
-            }
-        }
+    /** Begins to collect the followers that the newest table names. */
+    Followers followers() {
+        return new Followers(this, table.get());
     }
 
     /** The slot's feeds. Any thread. Callers must not change the array. */
@@ -222,7 +212,9 @@ final class Feeds {
 
     private void require(int slot, NodeId peer) {
         Identity life = lives.apply(peer);
-        if (life != null) {
+        if (life != null && required[slot].length == 0) {
+            setRequired(slot, new Identity[] {life});
+        } else if (life != null) {
             List<Identity> replicas = new ArrayList<>(Arrays.asList(required[slot]));
             replicas.removeIf(replica -> replica.id().equals(peer));
             replicas.add(life);
@@ -283,7 +275,8 @@ final class Feeds {
         PeerStream stream = feed.stream;
         stop(slot, stream);
         Feed[] old = of(slot);
-        Feed[] grown = Arrays.copyOf(old, old.length + 1);
+        Feed[] grown = new Feed[old.length + 1];
+        System.arraycopy(old, 0, grown, 0, old.length);
         grown[old.length] = feed;
         set(slot, grown);
         if (!feed.copying) {

@@ -51,6 +51,10 @@ final class Handovers {
 
     /** How long a slot waits at most for others that are still being copied. */
     private static final long GATHER_NS = 100_000_000;
+    /** The time between two checks of all parked slots. */
+    private static final long CHECK_NS = 5_000_000;
+    /** Without clients, this many times the usual number of slots may be parked. */
+    private static final int IDLE_GROUPS = 8;
 
     /** A slot that is parked once its new primary has caught up to an offset. */
     private record Ready(PeerStream stream, long offset, long sinceNs) {}
@@ -88,6 +92,7 @@ final class Handovers {
     private final List<PeerStream> askedOver = new ArrayList<>(); // in this step
     private volatile BooleanSupplier hasNoClients = () -> false;
     private long lastNumber;
+    private long checkedAtNs;
     private volatile int size;
     final LongAdder handedOver = new LongAdder();
 
@@ -108,6 +113,7 @@ final class Handovers {
         this.takeovers = takeovers;
         this.listener = listener;
         this.table = table;
+        this.checkedAtNs = settings.nanoTime().getAsLong();
     }
 
     /** Makes handovers wait for no backlog while the condition holds. Any thread. */
@@ -164,11 +170,16 @@ final class Handovers {
         if (size == 0) {
             return false;
         }
+        long nowNs = settings.nanoTime().getAsLong();
+        boolean isIdle = hasNoClients.getAsBoolean();
         boolean progress = false;
-        if (!isCopying || !isGathering()) {
-            progress = handOverReady();
+        if (!isCopying || !isGathering(isIdle, nowNs)) {
+            progress = handOverReady(isIdle, nowNs);
         }
-        askAgain();
+        if (nowNs - checkedAtNs >= CHECK_NS) {
+            checkedAtNs = nowNs;
+            askAgain();
+        }
         askedOver.forEach(PeerStream::hurry); // only now, so that the questions share a message
         askedOver.clear();
         size = ready.size() + asked.size();
@@ -176,22 +187,23 @@ final class Handovers {
     }
 
     /** Whether the ready slots should wait for more. A handover takes several messages, for one slot as for many. */
-    private boolean isGathering() {
+    private boolean isGathering(boolean isIdle, long nowNs) {
         return !ready.isEmpty()
-                && ready.size() < settings.maxParked()
-                && settings.nanoTime().getAsLong() - ready.values().iterator().next().sinceNs < GATHER_NS;
+                && (isIdle || ready.size() < settings.maxParked())
+                && nowNs - ready.values().iterator().next().sinceNs < GATHER_NS;
     }
 
-    private boolean handOverReady() {
+    private boolean handOverReady(boolean isIdle, long nowNs) {
+        int maxParked = settings.maxParked() * (isIdle ? IDLE_GROUPS : 1);
         boolean progress = false;
         Iterator<Map.Entry<Slot, Ready>> each = ready.entrySet().iterator();
-        while (each.hasNext() && asked.size() < settings.maxParked()) {
+        while (each.hasNext() && asked.size() < maxParked) {
             Map.Entry<Slot, Ready> next = each.next();
             PeerStream stream = next.getValue().stream;
             if (stream.isClosed()) {
                 each.remove();
                 count(null, stream);
-            } else if (hasCaughtUp(next.getValue())) {
+            } else if (hasCaughtUp(next.getValue(), isIdle, nowNs)) {
                 progress |= handOverUnlessOccupied(each, next.getKey(), stream);
             }
         }
@@ -199,12 +211,12 @@ final class Handovers {
         return progress;
     }
 
-    private boolean hasCaughtUp(Ready next) {
+    private boolean hasCaughtUp(Ready next, boolean isIdle, long nowNs) {
         PeerStream stream = next.stream;
         return stream.acknowledged() >= next.offset
-                && (stream.backlog() <= settings.handoverBacklogBytes()
-                        || hasNoClients.getAsBoolean()
-                        || settings.nanoTime().getAsLong() - next.sinceNs > PATIENCE_NS);
+                && (isIdle
+                        || stream.backlog() <= settings.handoverBacklogBytes()
+                        || nowNs - next.sinceNs > PATIENCE_NS);
     }
 
     /** Hands the slot over, unless a script occupies it. Then the slot stays here until the script ends. */

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,7 +137,7 @@ final class Inbound implements AutoCloseable {
     void reachable(Map<NodeId, Long> peers) {
         reachable.forEach((peer, incarnation) -> {
             if (!incarnation.equals(peers.get(peer))) {
-                forEachSlot(state -> copies.sourceGone(state, peer));
+                states.forEachLocked(state -> copies.sourceGone(state, peer));
                 merges.forget(peer);
             }
         });
@@ -160,14 +159,8 @@ final class Inbound implements AutoCloseable {
 
     /** Makes all copies from a node invalid, because its stream was interrupted and they may have missed effects. */
     private void forgetSource(NodeId from) {
-        forEachSlot(state -> copies.sourceInterrupted(state, from));
+        states.forEachLocked(state -> copies.sourceInterrupted(state, from));
         listener.copiesLost();
-    }
-
-    private void forEachSlot(Consumer<SlotState> action) {
-        for (SlotState state : states.all()) {
-            locked(state, () -> action.accept(state));
-        }
     }
 
     private static void locked(SlotState state, Runnable action) {

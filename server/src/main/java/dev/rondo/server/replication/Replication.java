@@ -11,6 +11,7 @@ import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.rate.CopyRate;
 import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.replication.stream.Messages;
 import dev.rondo.server.replication.stream.PeerStream;
@@ -208,6 +209,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                     stream.acknowledge(
                             Messages.offset(message, offset)); // after endFeed, so that ended feeds don't count
                     acknowledged.forEach(Runnable::run);
+                    sync.acknowledged();
                     if (stream.hasReachedAwaited()) {
                         listener.holdingsChanged();
                     }
@@ -259,15 +261,10 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     /** Stops the feeds over a broken stream, and forgets the requests that were sent over it. */
     private void broken(PeerStream stream) {
-        for (Slot slot : keyspace.slots()) {
-            slot.lock();
-            try {
-                feeds.stop(slot.index(), stream);
-                copies.streamBroken(states.of(slot), stream.peer());
-            } finally {
-                slot.unlock();
-            }
-        }
+        states.forEachLocked(state -> {
+            feeds.stop(state.slot().index(), stream);
+            copies.streamBroken(state, stream.peer());
+        });
         listener.copiesLost();
     }
 
@@ -284,11 +281,13 @@ public final class Replication implements SlotHistory, AutoCloseable {
         }
         List<SyncRequest> empty = new ArrayList<>();
         List<Slot> filled = new ArrayList<>();
-        slots.stream().mapToObj(keyspace::slot).forEach(slot -> {
+        for (int index = slots.nextSetBit(0); index >= 0; index = slots.nextSetBit(index + 1)) {
+            SlotState state = states.of(index);
+            Slot slot = state.slot();
             slot.lock();
             try {
-                if (states.of(slot).phase().isCopy() && !requests.isPending(states.of(slot), primary)) {
-                    SyncRequest request = copies.ask(states.of(slot), primary);
+                if (state.phase().isCopy() && !requests.isPending(state, primary)) {
+                    SyncRequest request = copies.ask(state, primary);
                     if (request == null) {
                         filled.add(slot);
                     } else {
@@ -298,13 +297,18 @@ public final class Replication implements SlotHistory, AutoCloseable {
             } finally {
                 slot.unlock();
             }
-        });
+        }
         if (!empty.isEmpty()) {
             Requests.send(empty, writers.get(), stream);
         }
         if (!filled.isEmpty()) {
             sync.compare(primary, filled);
         }
+    }
+
+    /** Whether {@code primary} may still answer an earlier request for the (locked) slot. */
+    public boolean isRequested(SlotState state, NodeId primary) {
+        return requests.isPending(state, primary);
     }
 
     /** Hands over the slots that the new table gives to other nodes. Decides anew which copies are urgent. */
@@ -339,12 +343,9 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return states;
     }
 
-    /**
-     * Adds the slot to the set of each owner that has confirmed a complete copy. The slot must be locked and served
-     * here.
-     */
-    public void addFollowers(Map<NodeId, BitSet> complete, Slot slot) {
-        feeds.addTo(complete, slot.index());
+    /** Begins to collect which owners have confirmed complete copies of the slots that this node serves. */
+    public Followers followers() {
+        return feeds.followers();
     }
 
     /** The current incarnation of a node; null if the node is unreachable. */
@@ -383,7 +384,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     /** Limits the bytes per second that this node copies to other nodes; 0 = no limit. */
     public void limitCopies(CopyRate bytesPerSecond) {
-        sync.copies.limit(bytesPerSecond);
+        sync.copies.throttle.limit(bytesPerSecond);
         sync.handovers.hurryWhile(bytesPerSecond::hasNoClients);
     }
 

@@ -7,9 +7,8 @@ import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
 import dev.rondo.server.replication.large.ArrivingValue;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,9 +43,6 @@ public final class SlotState {
         /** As {@link #LOST}, but this node is sending its entries to the winner. */
         MERGING(Slot.Role.REPLICA, false);
 
-        private static final Set<Phase> COPIES = EnumSet.of(MISSING, COPYING, IN_SYNC, ORPHANED);
-        private static final Set<Phase> WITH_SOURCE = EnumSet.of(COPYING, IN_SYNC, HANDING_OVER);
-
         private final Slot.Role role;
         private final boolean isComplete;
 
@@ -57,12 +53,20 @@ public final class SlotState {
 
         /** Whether this node has a copy, or should get one. */
         public boolean isCopy() {
-            return COPIES.contains(this);
+            return this == MISSING || this == COPYING || this == IN_SYNC || this == ORPHANED;
         }
 
         /** Whether another primary has won the slot, but does not have all of this node's entries yet. */
         public boolean isUnmerged() {
             return this == LOST || this == MERGING;
+        }
+
+        private boolean hasSource() {
+            return this == COPYING || this == IN_SYNC || this == HANDING_OVER;
+        }
+
+        private boolean isSettled() {
+            return this == ABSENT || this == IN_SYNC || this == PRIMARY;
         }
 
         /** Whether there is a transition from this phase to the next. */
@@ -79,7 +83,6 @@ public final class SlotState {
     }
 
     private static final Logger log = LoggerFactory.getLogger(SlotState.class);
-    private static final Set<Phase> SETTLED = EnumSet.of(Phase.ABSENT, Phase.IN_SYNC, Phase.PRIMARY);
     private static final long MAX_CHANGES_AGE_NS = 30_000_000_000L;
     /**
      * How long to wait for the answer of a new owner that the slot table names already. If the new owner hangs, the
@@ -97,7 +100,7 @@ public final class SlotState {
     private @Nullable NodeId source;
     private @Nullable NodeId leader; // only in commit mode raft
     private @Nullable Identity origin;
-    private boolean hasOldEntries;
+    private volatile boolean hasOldEntries;
     long copiedAtNs; // when the last part of a copy arrived
 
     @Nullable ArrivingValue arriving; // null unless some pieces of a large value have arrived
@@ -162,7 +165,7 @@ public final class SlotState {
 
     /** Whether nothing has to be repeated or ended for the slot by a regular task. Needs no lock. */
     public boolean isSettled() {
-        return SETTLED.contains(phase) && !isPostponed && changes == null;
+        return phase.isSettled() && !isPostponed && changes == null;
     }
 
     // ---- transitions ----
@@ -191,7 +194,7 @@ public final class SlotState {
         if (!before.leadsTo(next) && before != next) {
             throw new IllegalStateException("slot " + slot.index() + " can't go from " + before + " to " + next);
         }
-        if (Phase.WITH_SOURCE.contains(next) != (newSource != null)) {
+        if (next.hasSource() != (newSource != null)) {
             throw new IllegalStateException("slot " + slot.index() + " can't be " + next + " with source " + newSource);
         }
         if (log.isDebugEnabled() && before != next) {
@@ -214,7 +217,7 @@ public final class SlotState {
     }
 
     private void phase(Phase next) {
-        if (!SETTLED.contains(next)) {
+        if (!next.isSettled()) {
             unsettled.add(slot.index());
         }
         phase = next;
@@ -396,7 +399,7 @@ public final class SlotState {
         }
     }
 
-    /** Whether there are entries from a copy that has missed effects or was given up. */
+    /** Whether there are entries from a copy that has missed effects or was given up. Needs no lock. */
     public boolean hasOldEntries() {
         return hasOldEntries;
     }
@@ -463,12 +466,12 @@ public final class SlotState {
     }
 
     /** Whether {@code primary} was asked to take the slot, and may still answer. */
-    public boolean isAnswerDue(Member primary, long nowNs) {
+    public boolean isAnswerDue(Member primary, LongSupplier nanoTime) {
         Member asked = newOwner;
         return phase == Phase.HANDING_OVER
                 && asked != null
                 && Identity.of(asked).equals(Identity.of(primary))
-                && nowNs - askedAtNs < MAX_ANSWER_NS;
+                && nanoTime.getAsLong() - askedAtNs < MAX_ANSWER_NS;
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link SlotState} of every slot. Thread-safe. */
@@ -13,48 +14,58 @@ public final class SlotStates {
     private final Keyspace keyspace;
     private final SlotSet unsettled = new SlotSet();
     private final SlotSet inHandover = new SlotSet();
-    private final List<SlotState> all;
+
+    private final SlotState[] all; // simulations have only a few slots
     private final SlotState[] states = new SlotState[KeySlot.SLOTS];
     /** Null until needed. The log reads these for each write, and one array causes fewer cache misses than states. */
     private final @Nullable String[] termTexts = new String[KeySlot.SLOTS];
 
     SlotStates(Keyspace keyspace) {
         this.keyspace = keyspace;
-        all = keyspace.slots().stream()
-                .map(slot -> new SlotState(slot, unsettled, inHandover, termTexts))
-                .toList();
-        all.forEach(state -> states[state.slot().index()] = state);
+        List<Slot> slots = keyspace.slots();
+        all = new SlotState[slots.size()];
+        for (int i = 0; i < all.length; i++) {
+            Slot slot = slots.get(i);
+            all[i] = new SlotState(slot, unsettled, inHandover, termTexts);
+            states[slot.index()] = all[i];
+        }
     }
 
     Keyspace keyspace() {
         return keyspace;
     }
 
-    /** The states of all slots, in ascending order. */
-    public List<SlotState> all() {
-        return all;
+    /** Runs an action on each state in ascending order, without a lock. */
+    public void forEach(Consumer<SlotState> action) {
+        for (SlotState state : all) {
+            action.accept(state);
+        }
     }
 
-    /** The first state from slot {@code from} on that is not {@link SlotState#isSettled}; null if there is none. */
-    public @Nullable SlotState nextUnsettled(int from) {
-        Slot slot = unsettled.next(from, keyspace::slot, each -> !of(each).isSettled());
-        return slot == null ? null : of(slot);
+    /** Runs an action on each state in ascending order, under the lock of its slot. */
+    public void forEachLocked(Consumer<SlotState> action) {
+        for (SlotState state : all) {
+            Slot slot = state.slot();
+            slot.lock();
+            try {
+                action.accept(state);
+            } finally {
+                slot.unlock();
+            }
+        }
+    }
+
+    /** The slots that are not {@linkplain SlotState#isSettled settled}, as a new set. */
+    public BitSet unsettled() {
+        return unsettled.all(keyspace::slot, each -> !of(each).isSettled());
     }
 
     /** The slots that this node has handed over, is handing over or has taken over, until a table confirms it. */
     public BitSet inHandover() {
-        BitSet slots = new BitSet(KeySlot.SLOTS);
-        for (Slot slot = nextInHandover(0); slot != null; slot = nextInHandover(slot.index() + 1)) {
-            slots.set(slot.index());
-        }
-        return slots;
+        return inHandover.all(keyspace::slot, each -> of(each).isInHandover());
     }
 
-    private @Nullable Slot nextInHandover(int from) {
-        return inHandover.next(from, keyspace::slot, each -> of(each).isInHandover());
-    }
-
-    /** Whether {@link #nextUnsettled} and {@link #inHandover} find the state of a locked slot if they have to. */
+    /** Whether {@link #unsettled()} and {@link #inHandover()} find the state of a locked slot if they have to. */
     public boolean isFound(SlotState state) {
         int index = state.slot().index();
         return (state.isSettled() || unsettled.contains(index))

@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,6 +97,10 @@ final class SlotSync implements AutoCloseable {
 
     private void submit(Runnable task) {
         tasks.add(task);
+        wake();
+    }
+
+    private void wake() {
         Runnable waker = wake;
         if (waker != null) {
             waker.run();
@@ -106,6 +111,13 @@ final class SlotSync implements AutoCloseable {
 
     void execute(Runnable task) {
         submit(task);
+    }
+
+    /** Called after each acknowledgement of a peer. */
+    void acknowledged() {
+        if (copies.isAtFullSpeed()) {
+            wake();
+        }
     }
 
     void syncRequested(NodeId from, List<SyncRequest> requests) {
@@ -169,11 +181,11 @@ final class SlotSync implements AutoCloseable {
         submit(() -> {
             copies.findRefills();
             SlotTable now = table.get();
-            for (int i = 0; i < SlotTable.SLOTS; i++) {
-                Member newOwner = newOwner(now, i);
+            for (int first = 0; first < SlotTable.SLOTS; first = now.runEnd(first)) {
+                Member newOwner = newOwner(now, first);
                 PeerStream stream = newOwner == null ? null : streams.present(newOwner.id());
                 if (stream != null) {
-                    handovers.prepare(keyspace.slot(i), stream);
+                    IntStream.range(first, now.runEnd(first)).forEach(i -> handovers.prepare(keyspace.slot(i), stream));
                 }
             }
         });
@@ -245,10 +257,10 @@ final class SlotSync implements AutoCloseable {
             if (isIdle()) {
                 LockSupport.parkNanos(IDLE_PARK_NS);
             } else {
-                long sleepNs = Math.max(POLL_NS, copies.restNs());
+                long sleepNs = Math.max(POLL_NS, copies.size() == 0 ? 0 : copies.throttle.restNs());
                 long fromNs = settings.nanoTime().getAsLong();
                 LockSupport.parkNanos(sleepNs);
-                copies.slept(sleepNs, settings.nanoTime().getAsLong() - fromNs);
+                copies.throttle.slept(sleepNs, settings.nanoTime().getAsLong() - fromNs);
             }
         }
 

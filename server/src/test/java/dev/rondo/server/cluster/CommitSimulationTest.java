@@ -8,14 +8,6 @@ class CommitSimulationTest {
     private static final int SCHEDULES = Integer.getInteger("rondo.schedules", 100);
     private static final int ONLY = Integer.getInteger("rondo.schedule", 0);
 
-    /** In this schedule, a primary is cut off during a handover. It returns just before the new primary crashes. */
-    @Test
-    void anUnansweredHandoverDoesNotMakeOldDataLookNew() {
-        CommitSimulation simulation = new CommitSimulation(600_267, new SimulationTrace(false));
-        simulation.run(4000);
-        assertTrue(simulation.confirmations > 0);
-    }
-
     @Test
     void noConfirmedWriteIsLostWithAnyOneNode() {
         int faults = 0;

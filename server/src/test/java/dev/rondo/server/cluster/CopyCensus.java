@@ -3,8 +3,8 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.Followers;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -75,14 +75,15 @@ final class CopyCensus {
      * list the holder. Otherwise the holder drops its copy as soon as it gets that table.
      */
     private int copies(SimulatedNode server, int index) {
-        Map<NodeId, BitSet> complete = new HashMap<>();
+        Followers followers = server.replication.followers();
         Slot served = server.keyspace.slot(index);
         served.lock();
         try {
-            server.replication.addFollowers(complete, served);
+            followers.add(served);
         } finally {
             served.unlock();
         }
+        Map<NodeId, BitSet> complete = followers.byOwner();
         int count = 0;
         for (SimulatedNode node : cluster.nodes.values()) {
             Slot slot = node.keyspace.slot(index);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Holdings;
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.commit.CommitLedger;
@@ -14,6 +15,7 @@ import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -123,6 +125,42 @@ class CopyRateTest {
         int ms = copyMs(values, valueBytes);
         int least = SLOTS * values * valueBytes / 1000; // at 1000 bytes per millisecond
         assertTrue(ms >= least * 0.95 && ms <= least * 1.2, ms + " ms, where " + least + " are due");
+    }
+
+    @Test
+    void withoutClientsThePeerGetsALongerBacklogThatIsStillBounded() {
+        begin();
+        IntStream.range(0, SLOTS).forEach(slot -> write(slot, "key", 10));
+        AtomicBoolean isIdle = new AtomicBoolean();
+        oldOwner.hasNoClientsWhile(isIdle::get);
+        publish(2, List.of(oldOwner.id(), taker.id()));
+        while (oldOwner.replication.slotsMoving() == 0) { // the requests take several messages
+            taker.stepAll();
+            bus.deliverOne();
+            oldOwner.stepAll();
+        }
+        bus.stop(taker.id());
+        settle();
+        long usual = oldOwner.replication.backlog(taker.id());
+
+        isIdle.set(true);
+        settle();
+        long longer = oldOwner.replication.backlog(taker.id());
+        assertTrue(longer > 2 * usual && longer < 4 * usual, longer + " bytes after " + usual);
+
+        bus.resumeRun(taker.id());
+        settle();
+        assertTrue(areCopiedFrom(0));
+    }
+
+    @Test
+    void theLastCopyIsConfirmedWithoutWaitingForTheRegularAcknowledgement() {
+        begin();
+        oldOwner.replication.limitCopies(() -> 0);
+        publish(2, List.of(oldOwner.id(), taker.id()));
+        settle(); // no time passes
+        Holdings served = oldOwner.holdings();
+        assertTrue(IntStream.range(0, SLOTS).allMatch(slot -> served.isFollowedBy(Identity.of(taker.member), slot)));
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.Holdings;
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
@@ -52,6 +54,22 @@ class ReplacedPrimaryTest {
         publish(table(2).owners(SLOT, owners, ids(newOwner, successor)).build(), oldOwner, newOwner, successor);
         quiet();
         assertEquals(Slot.Role.PARKED, roleOfOldOwner());
+    }
+
+    /** If the new owner gets the slot only from a later table, the planner must see that this copy is older. */
+    @Test
+    void anUnansweredHandoverIsReportedWithTheTermThatOrderedIt() {
+        Holdings parked = oldOwner.holdings();
+        assertTrue(parked.isInSync(SLOT));
+        assertEquals(Identity.of(newOwner.member), parked.origin(SLOT));
+        assertEquals(2, parked.term(SLOT));
+
+        publish(table(3).owners(SLOT, ids(newOwner, successor)).build(), newOwner, successor);
+        bus.cut(oldOwner.id(), newOwner.id());
+        bus.resumeRun(newOwner.id());
+        settle();
+        assertEquals(Identity.of(newOwner.member), successor.holdings().origin(SLOT));
+        assertEquals(3, successor.holdings().term(SLOT));
     }
 
     private Slot.Role roleOfOldOwner() {

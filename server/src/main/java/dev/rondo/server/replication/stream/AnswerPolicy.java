@@ -8,12 +8,14 @@ package dev.rondo.server.replication.stream;
 final class AnswerPolicy {
     static final long INTERVAL_NS = 100_000_000;
 
-    /** A message asks in any case after this many full ones, so that copies need not pause for an answer. */
-    private static final int MAX_FULL_MESSAGES = 2;
-
+    /** A message asks after this many full ones, so that copies need not pause for an answer. */
+    private static final int FULL_MESSAGES = 2;
+    /** It asks later if the peer has much to do: only this many times for a whole backlog. */
+    private static final int PARTS_OF_BACKLOG = 2;
     /** It asks earlier if the stream's limit is low, because bytes without an answer count towards that limit. */
     private static final int PARTS_OF_LIMIT = 4;
 
+    private final long usualBytes;
     private final long maxBytes;
     private long asked; // the offset after the last message that has asked
     private long askedAtNs;
@@ -22,10 +24,11 @@ final class AnswerPolicy {
      * Begins so that the first message asks.
      *
      * @param messageBytes the number of the stream's bytes in a full message
-     * @param limitBytes the stream breaks if more bytes are not acknowledged
+     * @param limitBytes the stream pauses or breaks if more bytes are not acknowledged
      */
     AnswerPolicy(int messageBytes, long limitBytes, long nowNs) {
-        this.maxBytes = Math.min(MAX_FULL_MESSAGES * (long) messageBytes, limitBytes / PARTS_OF_LIMIT);
+        this.usualBytes = FULL_MESSAGES * (long) messageBytes;
+        this.maxBytes = limitBytes / PARTS_OF_LIMIT;
         this.askedAtNs = nowNs - INTERVAL_NS;
     }
 
@@ -34,9 +37,11 @@ final class AnswerPolicy {
      *
      * @param end the stream's offset after the message
      * @param needed a client or a copy needs the acknowledgement up to this offset
+     * @param backlog the bytes that the peer has not acknowledged, whether they were sent or not
      */
-    boolean asks(long end, long needed, long nowNs) {
-        if (end == asked || needed <= asked && end - asked < maxBytes && nowNs - askedAtNs < INTERVAL_NS) {
+    boolean asks(long end, long needed, long backlog, long nowNs) {
+        long bytes = Math.min(maxBytes, Math.max(usualBytes, backlog / PARTS_OF_BACKLOG));
+        if (end == asked || needed <= asked && end - asked < bytes && nowNs - askedAtNs < INTERVAL_NS) {
             return false;
         }
         asked = end;

@@ -39,7 +39,7 @@ public final class PeerStream implements AutoCloseable {
     private static final long PROBE_NS = 1_000_000_000;
 
     /** Maximum number of arrays that are kept for later messages. Copies fill about this many in one go. */
-    private static final int MAX_SPARE = 6;
+    private static final int MAX_SPARE = 8;
 
     private final long id;
     private final long limitBytes;
@@ -97,7 +97,10 @@ public final class PeerStream implements AutoCloseable {
         this.settings = settings;
         this.acknowledgedAtNs = settings.nanoTime().getAsLong();
         this.peer = peer;
-        this.answers = new AnswerPolicy(settings.messageBytes() - HEADER_BYTES, limitBytes, acknowledgedAtNs);
+        this.answers = new AnswerPolicy(
+                settings.messageBytes() - HEADER_BYTES,
+                Math.min(limitBytes, settings.unacknowledgedBytes()),
+                acknowledgedAtNs);
         this.linger = new Linger(settings.lingerNs());
         this.tail = new byte[settings.messageBytes()];
         this.id = id;
@@ -224,27 +227,21 @@ public final class PeerStream implements AutoCloseable {
 
     /** Asks for the acknowledgement of everything appended so far, as soon as it has been sent in the usual way. */
     public void wantAnswer() {
-        wantAnswer(end());
-    }
 
-    private void wantAnswer(long offset) {
         boolean isNew;
         synchronized (this) {
-            isNew = offset > lastWanted;
-            lastWanted = Math.max(lastWanted, offset);
+            isNew = appended > lastWanted;
+            lastWanted = appended;
         }
         if (isNew && senderIdle) {
             wake();
         }
     }
 
-    /** Makes {@link #hasReachedAwaited} report when the offset is acknowledged. */
-    public void await(long offset) {
-        synchronized (this) {
-            lastAwaited = Math.max(lastAwaited, offset);
-            nextAwaited = Math.min(nextAwaited, offset);
-        }
-        wantAnswer(offset);
+    /** Makes {@link #hasReachedAwaited} report when the offset is acknowledged. This asks for no acknowledgement. */
+    public synchronized void await(long offset) {
+        lastAwaited = Math.max(lastAwaited, offset);
+        nextAwaited = Math.min(nextAwaited, offset);
     }
 
     /** Whether an awaited offset was acknowledged since the last call. */
@@ -363,7 +360,10 @@ public final class PeerStream implements AutoCloseable {
                 message,
                 size,
                 answers.asks(
-                        sent + size - HEADER_BYTES, needed, settings.nanoTime().getAsLong()));
+                        sent + size - HEADER_BYTES,
+                        needed,
+                        backlog(),
+                        settings.nanoTime().getAsLong()));
         giveBack(message);
         if (size < settings.messageBytes() && !urgent && settings.lingerNs() > 0) {
             linger();
@@ -399,7 +399,7 @@ public final class PeerStream implements AutoCloseable {
         long nowNs = settings.nanoTime().getAsLong();
         boolean isOverdue =
                 sent != acknowledged && nowNs - sentAtNs >= PROBE_NS && nowNs - acknowledgedAtNs >= PROBE_NS;
-        if (!answers.asks(sent, needed, nowNs) && !isOverdue) {
+        if (!answers.asks(sent, needed, backlog(), nowNs) && !isOverdue) {
             return false;
         }
         send(new byte[HEADER_BYTES], HEADER_BYTES, true);

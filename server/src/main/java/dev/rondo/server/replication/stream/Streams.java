@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,7 +32,7 @@ public final class Streams implements AutoCloseable {
     private final AtomicLong nextId;
     private final Map<NodeId, PeerStream> byPeer = new ConcurrentHashMap<>();
     /** The reachable peers, each with its incarnation. */
-    private volatile Map<NodeId, Long> reachable = Map.of();
+    private volatile Map<NodeId, Identity> reachable = Map.of();
 
     private volatile boolean closed;
     private final LongAdder broken = new LongAdder();
@@ -123,11 +124,13 @@ public final class Streams implements AutoCloseable {
 
     /** Closes the streams to peers that are gone or have restarted, and opens streams to new peers. */
     public void reachable(Map<NodeId, Long> peers) {
-        Map<NodeId, Long> before = reachable;
+        Map<NodeId, Identity> before = reachable;
+        Map<NodeId, Identity> now = new LinkedHashMap<>();
         // Sorted, so that simulations are repeatable.
-        reachable = Collections.unmodifiableMap(new TreeMap<>(peers));
+        new TreeMap<>(peers).forEach((peer, incarnation) -> now.put(peer, new Identity(peer, incarnation)));
+        reachable = Collections.unmodifiableMap(now);
         byPeer.forEach((peer, stream) -> {
-            if (!peers.containsKey(peer) || !peers.get(peer).equals(before.get(peer))) {
+            if (!now.containsKey(peer) || !now.get(peer).equals(before.get(peer))) {
                 forget(stream);
                 stream.close();
                 whenBroken.accept(stream);
@@ -148,13 +151,12 @@ public final class Streams implements AutoCloseable {
 
     /** The current incarnation of a peer; null if the peer is unreachable. */
     public @Nullable Identity life(NodeId peer) {
-        Long incarnation = reachable.get(peer);
-        return incarnation == null ? null : new Identity(peer, incarnation);
+        return reachable.get(peer);
     }
 
     public boolean isIncarnation(NodeId peer, long incarnation) {
-        Long known = reachable.get(peer);
-        return known != null && known == incarnation;
+        Identity known = life(peer);
+        return known != null && known.incarnation() == incarnation;
     }
 
     public Set<NodeId> reachable() {

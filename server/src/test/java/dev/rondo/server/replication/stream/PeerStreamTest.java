@@ -128,14 +128,18 @@ class PeerStreamTest {
         sender.step();
         sender.step();
         assertEquals(0, stream.backlog(), "a client waits for two messages");
-        stream.await(stream.end() + 1);
-        send.accept(10);
+        stream.await(stream.append(record(new byte[10])));
+        sender.step();
+        assertTrue(stream.backlog() > 0, "more copies follow");
+        stream.wantAnswer();
+        sender.step();
         assertEquals(0, stream.backlog(), "a copy waits");
 
         int before = peer.acknowledgements;
-        stream.await(stream.append(record(new byte[6 * 4000])));
+        stream.append(record(new byte[6 * 4000]));
+        stream.wantAnswer();
         IntStream.range(0, 5).forEach(i -> sender.step());
-        assertEquals(before + 2, peer.acknowledgements, "every second full message");
+        assertEquals(before + 2, peer.acknowledgements, "after half of the backlog, then after two full messages");
         sender.step();
         assertEquals(0, stream.backlog(), "the last message of the copy");
     }
@@ -143,9 +147,18 @@ class PeerStreamTest {
     @Test
     void aStreamWithALowLimitAsksBeforeItWouldBreak() {
         AnswerPolicy answers = new AnswerPolicy(4096, 4000, 0);
-        assertTrue(answers.asks(10, 0, 0));
-        assertFalse(answers.asks(1000, 0, 1));
-        assertTrue(answers.asks(1010, 0, 2));
+        assertTrue(answers.asks(10, 0, 0, 0));
+        assertFalse(answers.asks(1000, 0, 0, 1));
+        assertTrue(answers.asks(1010, 0, 0, 2));
+    }
+
+    @Test
+    void aLongBacklogNeedsFewerAnswersButNeverPausesTheStream() {
+        AnswerPolicy answers = new AnswerPolicy(100, 8000, 0);
+        assertTrue(answers.asks(100, 0, 3000, 0));
+        assertFalse(answers.asks(1500, 0, 3000, 1));
+        assertTrue(answers.asks(1600, 0, 3000, 2), "half of the backlog");
+        assertTrue(answers.asks(3600, 0, 1_000_000, 3), "a quarter of the limit");
     }
 
     private static RecordWriter record(byte[] content) {

@@ -1,4 +1,4 @@
-package dev.rondo.server.replication;
+package dev.rondo.server.replication.rate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

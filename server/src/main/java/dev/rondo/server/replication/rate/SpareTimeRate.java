@@ -1,4 +1,4 @@
-package dev.rondo.server.replication;
+package dev.rondo.server.replication.rate;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;

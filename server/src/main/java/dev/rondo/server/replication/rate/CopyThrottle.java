@@ -1,0 +1,81 @@
+package dev.rondo.server.replication.rate;
+
+/** Keeps copies to their {@link CopyRate}, as a token bucket. Confined to the sync thread, except where noted. */
+public final class CopyThrottle {
+    /** How fast copies may be sent at the moment. */
+    public enum Pace {
+        /** The rate forbids sending. */
+        WAIT,
+        /** One part after the other, so that clients and their effects get their turns. */
+        STEADY,
+        /** Only the peers limit the copies, because this node has no clients. */
+        FULL_SPEED
+    }
+
+    /**
+     * The maximum burst, as a time at the current rate. The sync thread sleeps for 1 ms or more, and sends many small
+     * slots at once after that.
+     */
+    private static final double BURST_NS = 2e6;
+    /** The sync thread has other work too, and the rate can grow. So it never sleeps longer. */
+    private static final long MAX_REST_NS = 5_000_000;
+
+    private static final double NS_PER_SECOND = 1e9;
+
+    private volatile CopyRate bytesPerSecond = () -> 0;
+    private volatile Pace pace = Pace.STEADY;
+    /** Bytes sent beyond what the rate has allowed so far. While this is positive, nothing is sent. */
+    private double owedBytes;
+
+    private long paidAtNs;
+
+    /** Starts without a limit. */
+    public CopyThrottle(long nowNs) {
+        paidAtNs = nowNs;
+    }
+
+    /** Limits the bytes of copies per second; 0 = no limit. Any thread. */
+    public void limit(CopyRate rate) {
+        bytesPerSecond = rate;
+    }
+
+    /** Decides on the pace of the next step. Unused allowance is kept for later, up to {@link #BURST_NS}. */
+    public Pace nextPace(long nowNs) {
+        long rate = bytesPerSecond.getAsLong();
+        if (rate == 0) {
+            owedBytes = 0;
+            pace = bytesPerSecond.hasNoClients() ? Pace.FULL_SPEED : Pace.STEADY;
+        } else {
+            double allowed = (nowNs - paidAtNs) / NS_PER_SECOND * rate;
+            owedBytes = Math.max(owedBytes - allowed, -BURST_NS / NS_PER_SECOND * rate);
+            paidAtNs = nowNs;
+            pace = owedBytes > 0 ? Pace.WAIT : Pace.STEADY;
+        }
+        return pace;
+    }
+
+    /** The pace of the last step. Any thread. */
+    public Pace pace() {
+        return pace;
+    }
+
+    /** Counts bytes that were sent. Those of copies that must ignore {@link Pace#WAIT} delay no other copies. */
+    public void sent(long bytes, long tookNs) {
+        bytesPerSecond.copied(bytes, tookNs);
+        owedBytes += pace == Pace.WAIT ? 0 : bytes;
+    }
+
+    /** How long the sync thread may sleep while there are copies. At full speed, acknowledgements wake it. */
+    public long restNs() {
+        if (pace == Pace.FULL_SPEED) {
+            return MAX_REST_NS;
+        }
+        long rate = bytesPerSecond.getAsLong();
+        return rate == 0 ? 0 : Math.min(MAX_REST_NS, (long) (owedBytes / rate * NS_PER_SECOND));
+    }
+
+    /** Called after the sync thread has slept while there may have been something to copy. */
+    public void slept(long wantedNs, long tookNs) {
+        bytesPerSecond.slept(wantedNs, tookNs);
+    }
+}

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
 import org.awaitility.Awaitility;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,6 +35,8 @@ final class FillBench implements Callable<Integer> {
     private static final int PIPELINE_BYTES = 100_000;
     private static final int FIRST_CHARACTER = '!';
     private static final int CHARACTERS = 94;
+    private static final int KEYS_OF_SHAPE = 1_000_000;
+    private static final int DEPTH_OF_SHAPE = 1000;
 
     private static final Duration WARM_UP = Duration.ofSeconds(10);
 
@@ -45,6 +48,9 @@ final class FillBench implements Callable<Integer> {
      */
     private record Result(double seconds, double serverSeconds, double p99Ms) {}
 
+    /** The keys of one row of the table. For the last three parameters, see {@link Pipelines#fill}. */
+    private record Contents(String name, int keys, int depth, IntFunction<List<String>> command) {}
+
     @Option(names = "--rounds", description = "how often each measurement is repeated (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
@@ -53,6 +59,12 @@ final class FillBench implements Callable<Integer> {
 
     @Option(names = "--megabytes", description = "of all values together (default: ${DEFAULT-VALUE})")
     private int megabytes = 1000;
+
+    @Option(
+            names = "--shapes",
+            split = ",",
+            description = "instead of --data, a million keys of each of these, among ${COMPLETION-CANDIDATES}")
+    private List<Shape> shapes = List.of();
 
     @Option(names = "--load", description = "requests of clients per second meanwhile (default: ${DEFAULT-VALUE})")
     private int load;
@@ -67,27 +79,31 @@ final class FillBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (load > 0 && !shapes.isEmpty()) {
+            System.err.println("rondo: --load needs the strings of --data, so it does not work with --shapes");
+            return 2;
+        }
         System.out.printf(
-                "%d cores, Java %s; %d MB of random text, %d requests per second, %d rounds in turns, medians%n%n",
+                "%d cores, Java %s; %s, %d requests per second, %d rounds in turns, medians%n%n",
                 Runtime.getRuntime().availableProcessors(),
                 System.getProperty("java.version"),
-                megabytes,
+                shapes.isEmpty() ? megabytes + " MB of random text" : "a million keys",
                 load,
                 rounds);
         System.out.println(
-                "| Bytes of a value | redis-server, s | Rondo, s | ratio | Rondo's processor time, s | p99 of both, ms |");
+                "| Values | redis-server, s | Rondo, s | ratio | Rondo's processor time, s | p99 of both, ms |");
         System.out.println("|---|---|---|---|---|---|");
-        for (int bytes : dataBytes) {
+        for (Contents contents : allContents()) {
             List<Result> redis = new ArrayList<>();
             List<Result> rondo = new ArrayList<>();
             for (int round = 0; round < rounds; round++) {
-                redis.add(fillRedis(bytes));
-                rondo.add(fillRondo(bytes));
+                redis.add(fillRedis(contents));
+                rondo.add(fillRondo(contents));
             }
             System.out.printf(
                     Locale.ROOT,
-                    "| %,d | %.1f | %.1f | **%.2f** | %.1f | %.1f / %.1f |%n",
-                    bytes,
+                    "| %s | %.1f | %.1f | **%.2f** | %.1f | %.1f / %.1f |%n",
+                    contents.name,
                     Measurement.median(redis, Result::seconds),
                     Measurement.median(rondo, Result::seconds),
                     Measurement.medianRatio(rondo, redis, Result::seconds),
@@ -99,10 +115,10 @@ final class FillBench implements Callable<Integer> {
     }
 
     /** Redis gets its fastest settings: no file on either side, no delay, and no compression. */
-    private Result fillRedis(int bytes) throws InterruptedException {
+    private Result fillRedis(Contents contents) throws InterruptedException {
         try (ServerProcess primary = RedisServers.plain("--repl-diskless-sync-delay", "0", "--rdbcompression", "no");
                 ServerProcess replica = RedisServers.plain("--repl-diskless-load", "swapdb")) {
-            int keys = write(primary, bytes);
+            int keys = write(primary, contents);
             try (SteadyClients clients = warmClients(RedisClient.create(address(primary)), keys)) {
                 clients.count();
                 replica.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
@@ -114,9 +130,9 @@ final class FillBench implements Callable<Integer> {
         }
     }
 
-    private Result fillRondo(int bytes) throws InterruptedException {
+    private Result fillRondo(Contents contents) throws InterruptedException {
         try (RondoCluster cluster = RondoCluster.startAsUsersDo(1, directives())) {
-            int keys = write(cluster.node(0), bytes);
+            int keys = write(cluster.node(0), contents);
             try (SteadyClients clients = warmClients(RedisClusterClient.create(address(cluster.node(0))), keys)) {
                 clients.count();
                 ServerProcess joining = cluster.addNode().awaitPong();
@@ -168,18 +184,32 @@ final class FillBench implements Callable<Integer> {
     }
 
     /** Returns the number of keys, when the server is idle again. */
-    private int write(ServerProcess server, int bytes) {
+    private static int write(ServerProcess server, Contents contents) {
+        Pipelines.fill(server, contents.keys, contents.depth, contents.command);
+        ProcessorTime.awaitIdle(List.of(server));
+        return contents.keys;
+    }
+
+    private List<Contents> allContents() {
+        return shapes.isEmpty()
+                ? dataBytes.stream().map(this::strings).toList()
+                : shapes.stream().map(FillBench::ofShape).toList();
+    }
+
+    private static Contents ofShape(Shape shape) {
+        return new Contents(shape.name().toLowerCase(Locale.ROOT), KEYS_OF_SHAPE, DEPTH_OF_SHAPE, shape::command);
+    }
+
+    private Contents strings(int bytes) {
         int keys = Math.toIntExact(megabytes * 1_000_000L / bytes);
         int depth = Math.max(1, PIPELINE_BYTES / bytes);
         String text = new Random(1)
                 .ints(depth + bytes, FIRST_CHARACTER, FIRST_CHARACTER + CHARACTERS)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
-        Pipelines.fill(server, keys, depth, number -> {
+        return new Contents(String.format(Locale.ROOT, "%,d bytes", bytes), keys, depth, number -> {
             int from = number % depth;
             return List.of("SET", "key:" + number, text.substring(from, from + bytes));
         });
-        ProcessorTime.awaitIdle(List.of(server));
-        return keys;
     }
 }

@@ -4,7 +4,6 @@ import dev.rondo.compat.process.RedisServers;
 import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.ServerProcess;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -25,44 +24,9 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = "Measures the memory for each key in redis-server and in Rondo.")
 final class MemoryBench implements Callable<Integer> {
-    private static final int ELEMENTS = 10;
     private static final int PIPELINE = 1000;
     private static final Pattern USED_MEMORY = Pattern.compile("used_memory:(\\d+)");
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
-
-    /** Keys have 16 bytes. Collections have 10 elements of 10 bytes. */
-    enum Shape {
-        STRING,
-        EXPIRING,
-        HASH,
-        SET,
-        ZSET,
-        LIST;
-
-        List<String> command(int number) {
-            String key = Pipelines.padded("key:", number, 16);
-            return switch (this) {
-                case STRING -> List.of("SET", key, Pipelines.padded("value:", number, 100));
-                case EXPIRING -> List.of("SET", key, Pipelines.padded("value:", number, 100), "EX", "86400");
-                case HASH -> collection("HSET", key, "field:");
-                case SET -> collection("SADD", key, "");
-                case ZSET -> collection("ZADD", key, "1");
-                case LIST -> collection("RPUSH", key, "");
-            };
-        }
-
-        /** @param before the start of a word that comes before each element; empty if there is none */
-        private static List<String> collection(String command, String key, String before) {
-            List<String> words = new ArrayList<>(List.of(command, key));
-            for (int i = 0; i < ELEMENTS; i++) {
-                if (!before.isEmpty()) {
-                    words.add(before + i);
-                }
-                words.add(Pipelines.padded("member:", i, 10));
-            }
-            return words;
-        }
-    }
 
     /**
      * Bytes for each key.
@@ -86,7 +50,7 @@ final class MemoryBench implements Callable<Integer> {
                 "Java %s; %,d keys of 16 bytes; strings of 100 bytes, collections of %d elements of 10 bytes%n%n",
                 System.getProperty("java.version"),
                 keys,
-                ELEMENTS);
+                Shape.ELEMENTS);
         System.out.println(
                 "| Bytes for each key | redis-server | Rondo | ratio | redis-server's process | Rondo's | ratio | both after MEMORY PURGE | ratio |");
         System.out.println("|---|---|---|---|---|---|---|---|---|");

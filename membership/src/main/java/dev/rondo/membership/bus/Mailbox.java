@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * the threads of the bus put, the membership thread takes.
  */
 final class Mailbox implements Bus.Listener {
-
     private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 
     /** A request for a report, and its sender. */

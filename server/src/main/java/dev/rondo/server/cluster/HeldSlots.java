@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports to the planner of slot tables what this node has of each slot. Runs on the membership thread. */
 final class HeldSlots {
-
     private final Replication replication;
     private final SlotStates states;
     /**
@@ -30,7 +29,6 @@ final class HeldSlots {
     volatile BooleanSupplier areKept = () -> false;
 
     HeldSlots(Replication replication) {
-
         this.replication = replication;
         this.states = replication.states();
     }

@@ -75,7 +75,6 @@ final class SlotRoles {
             LongSupplier nanoTime,
             Consumer<Slot> slotLeft) {
         this.nanoTime = nanoTime;
-
         this.self = self;
         this.replication = replication;
         this.states = replication.states();

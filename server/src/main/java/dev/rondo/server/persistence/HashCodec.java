@@ -99,7 +99,6 @@ final class HashCodec implements ValueCodec<HashValue> {
         if (pack.count() % 2 != 0) {
             throw new RdbFormatException("field without a value");
         }
-
         return new HashValue(pack);
     }
 

@@ -85,7 +85,6 @@ final class SortedSetCodec implements ValueCodec<SortedSetValue> {
     }
 
     private static SortedSetValue fromListpack(Listpack pack) throws RdbFormatException {
-
         SortedSetValue set = SortedSetValue.of(pack);
         if (set == null) {
             throw new RdbFormatException("members without scores or out of order");

@@ -38,10 +38,7 @@ final class Copies {
     /** The same in bytes, for a higher limit or none. */
     private static final long HURRY_BYTES = 16 << 20;
 
-    /**
-     * Without clients, a peer may have this many times the usual backlog. No effects wait behind the chunks then, and
-     * the stream needs fewer acknowledgements.
-     */
+    /** At full speed, a peer may have this many times the usual backlog. That needs fewer acknowledgements. */
     private static final int FULL_SPEED_BACKLOGS = 3;
     /** A part of a copy counts for at least this size in a step, because even an empty slot takes time. */
     private static final int MIN_PART_BYTES = 2048;
@@ -169,14 +166,16 @@ final class Copies {
         return size;
     }
 
-    /** Sends a chunk to each peer that has room, or a message at full speed. Returns whether there was work. */
-    boolean step() {
+    /**
+     * Sends a chunk to each peer that has room, or a whole message at full speed. Returns whether there was work.
+     *
+     * @param othersWait whether digests or merges wait for room in a stream. They go on only below the usual backlog
+     */
+    boolean step(boolean othersWait) {
         if (byPeer.isEmpty()) {
             return false;
         }
         Pace pace = throttle.nextPace(settings.nanoTime().getAsLong());
-        long maxBytes = pace == Pace.FULL_SPEED ? settings.streams().messageBytes() : MIN_PART_BYTES;
-        long maxBacklog = settings.backlogBytes() * (pace == Pace.FULL_SPEED ? FULL_SPEED_BACKLOGS : 1);
         boolean progress = false;
         Iterator<Map.Entry<PeerStream, CopyQueue>> each = byPeer.entrySet().iterator();
         while (each.hasNext()) {
@@ -185,47 +184,55 @@ final class Copies {
             if (stream.isClosed() || peer.getValue().size() == 0) {
                 peer.getValue().dropAll();
                 each.remove();
-            } else if ((pace != Pace.WAIT || mustHurry(stream))
-                    && stream.backlog() < maxBacklog
-                    && !mustCatchUp.test(stream)) {
-                long before = bytesCopied.sum();
-                long beginNs = settings.nanoTime().getAsLong();
-                progress |= sendParts(peer.getValue(), maxBytes, beginNs);
-                long bytes = bytesCopied.sum() - before;
-                figures.sentBytes.add(bytes);
-                throttle.sent(bytes, settings.nanoTime().getAsLong() - beginNs);
-                stream.wakeIfMessageIsFull();
+            } else if ((pace != Pace.WAIT || mustHurry(stream)) && !mustCatchUp.test(stream)) {
+                progress |= sendParts(stream, peer.getValue(), roomIn(stream, pace == Pace.FULL_SPEED && !othersWait));
             }
         }
         count();
         return progress;
     }
 
-    /** Sends parts of copies until they have about {@code maxBytes}. Returns whether any copy was due. */
-    private boolean sendParts(CopyQueue queue, long maxBytes, long nowNs) {
-        long bytes = 0;
-        while (bytes < maxBytes) {
-            Copy copy = queue.pollDue(nowNs);
-            if (copy == null) {
-                break;
-            }
-            long before = bytesCopied.sum();
-            sendPart(copy, queue);
-            bytes += Math.max(MIN_PART_BYTES, bytesCopied.sum() - before);
-        }
-        return bytes > 0;
+    /** About how many bytes a peer may get in one step. Copies leave half of the stream's limit to effects. */
+    private long roomIn(PeerStream stream, boolean isAtFullSpeed) {
+        long maxBacklog = settings.backlogBytes() * (isAtFullSpeed ? FULL_SPEED_BACKLOGS : 1);
+        long room = Math.min(maxBacklog, stream.limitBytes() / 2) - stream.backlog();
+        return Math.min(room, isAtFullSpeed ? settings.streams().messageBytes() : MIN_PART_BYTES);
     }
 
-    private void sendPart(Copy copy, CopyQueue queue) {
+    /** Sends parts of copies until they have about {@code roomBytes}. Returns whether it has sent any. */
+    private boolean sendParts(PeerStream stream, CopyQueue queue, long roomBytes) {
+        long copiedBefore = bytesCopied.sum();
+        long beginNs = settings.nanoTime().getAsLong();
+        long used = 0;
+        while (used < roomBytes) {
+            Copy copy = queue.pollDue(beginNs);
+            if (copy == null) {
+                stream.wantAwaited();
+                break;
+            }
+            used += sendPart(copy, queue);
+        }
+        long copied = bytesCopied.sum() - copiedBefore;
+        figures.sentBytes.add(copied);
+        throttle.sent(copied, settings.nanoTime().getAsLong() - beginNs);
+        stream.wakeIfMessageIsFull();
+        return used > 0;
+    }
+
+    /** Returns the bytes that the part counts for. A comparison sends little, but takes as long as a chunk. */
+    private long sendPart(Copy copy, CopyQueue queue) {
+        long begin = copy.stream.end();
         boolean isAwaited = awaited.contains(copy.slot);
-        if (!isOver(copy)) {
+        if (isOver(copy)) {
+            copy.drop();
+            if (isAwaited || queue.size() == 0) { // other copies can wait for the next regular acknowledgement
+                copy.stream.wantAwaited();
+            }
+        } else {
             queue.addAgain(copy, isAwaited);
-            return;
         }
-        copy.drop();
-        if (isAwaited || queue.size() == 0) { // other copies can wait for the next regular acknowledgement
-            copy.stream.wantAnswer();
-        }
+        return Math.max(
+                copy.stream.end() - begin, MIN_PART_BYTES + (copy.comparison == null ? 0 : settings.chunkBytes()));
     }
 
     /** Sends the next part of a slot. Returns whether the copy has ended, successfully or not. */

@@ -242,7 +242,7 @@ final class Requests {
 
     /** Whether no slot waits for its digest. */
     boolean isEmpty() {
-        return queues.values().stream().allMatch(queue -> queue.waiting.isEmpty());
+        return queues.isEmpty() || queues.values().stream().allMatch(queue -> queue.waiting.isEmpty());
     }
 
     /** Processes one chunk for each primary that may get more digests. Returns false if there was none. */

@@ -221,7 +221,7 @@ final class SlotSync implements AutoCloseable {
             SlotSync.this::reopenStreams,
             SlotSync.this::runTasks,
             requests::step,
-            copies::step,
+            () -> copies.step(!requests.isEmpty() || !merges.isEmpty()),
             merges::step,
             () -> handovers.step(copies.size() > 0),
             SlotSync.this::goOnWithInventory

@@ -224,7 +224,7 @@ public final class Listpack implements Packing.Elements {
                 if (number && toLong(at) == wanted) {
                     return at;
                 }
-            } else if (!number && holds(at, value)) {
+            } else if (holds(at, value)) { // a listpack from outside may have a number as a string
                 return at;
             }
             for (int i = 0; i < step && at < end; i++) {
@@ -433,10 +433,9 @@ public final class Listpack implements Packing.Elements {
             return 0;
         }
         own(0);
-        int length = behind(found[0]) - found[0];
         int target = found[0];
         for (int i = 0; i < found.length; i++) {
-            int from = found[i] + length;
+            int from = behind(found[i]);
             int to = i + 1 < found.length ? found[i + 1] : end;
             System.arraycopy(bytes, from, bytes, target, to - from);
             target += to - from;

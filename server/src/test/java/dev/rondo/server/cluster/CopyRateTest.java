@@ -129,10 +129,25 @@ class CopyRateTest {
 
     @Test
     void withoutClientsThePeerGetsALongerBacklogThatIsStillBounded() {
+        oldOwner.streamLimitBytes = 0;
         begin();
         IntStream.range(0, SLOTS).forEach(slot -> write(slot, "key", 10));
         AtomicBoolean isIdle = new AtomicBoolean();
         oldOwner.hasNoClientsWhile(isIdle::get);
+        requestCopiesAndHang();
+        long usual = oldOwner.replication.backlog(taker.id());
+
+        isIdle.set(true);
+        settle();
+        long longer = oldOwner.replication.backlog(taker.id());
+        assertTrue(longer > 2 * usual && longer < 4 * usual, longer + " bytes after " + usual);
+
+        bus.resumeRun(taker.id());
+        settle();
+        assertTrue(areCopiedFrom(0));
+    }
+
+    private void requestCopiesAndHang() {
         publish(2, List.of(oldOwner.id(), taker.id()));
         while (oldOwner.replication.slotsMoving() == 0) { // the requests take several messages
             taker.stepAll();
@@ -141,12 +156,16 @@ class CopyRateTest {
         }
         bus.stop(taker.id());
         settle();
-        long usual = oldOwner.replication.backlog(taker.id());
+    }
 
-        isIdle.set(true);
-        settle();
-        long longer = oldOwner.replication.backlog(taker.id());
-        assertTrue(longer > 2 * usual && longer < 4 * usual, longer + " bytes after " + usual);
+    @Test
+    void copiesAloneDoNotBreakAStreamWithALowLimit() {
+        oldOwner.streamLimitBytes = 500;
+        begin();
+        IntStream.range(0, SLOTS).forEach(slot -> write(slot, "key", 10));
+        oldOwner.hasNoClientsWhile(() -> true);
+        requestCopiesAndHang();
+        assertEquals(0, oldOwner.replication.brokenStreams());
 
         bus.resumeRun(taker.id());
         settle();

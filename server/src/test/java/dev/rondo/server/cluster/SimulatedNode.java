@@ -45,6 +45,7 @@ final class SimulatedNode {
 
     final Member member;
     final int maxParked;
+    long streamLimitBytes = STREAM_LIMIT_BYTES; // for streams that open later
     final SimulatedDisk disk;
     final Keyspace keyspace;
     final Replication replication;
@@ -116,7 +117,7 @@ final class SimulatedNode {
                 member.id(),
                 bus.of(member),
                 member.incarnation(),
-                () -> STREAM_LIMIT_BYTES,
+                () -> streamLimitBytes,
                 () -> table,
                 SimulatedCommands::keysOf,
                 (slot, version, nowMs, command) -> SimulatedCommands.run(slot, version, command),

@@ -10,10 +10,12 @@ import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 
 class ListpackTest {
     private static final int[] LENGTHS = {0, 1, 5, 62, 63, 64, 65, 126, 127, 128, 4094, 4095, 4096, 16_376, 16_390};
@@ -184,5 +186,20 @@ class ListpackTest {
             assertSame(elements, read);
         }
         assertNull(Listpack.of(java.util.Arrays.copyOf(bytes, bytes.length - 1)));
+    }
+
+    /** RESTORE accepts such listpacks, although neither Redis nor Rondo writes them. */
+    @Test
+    void aNumberIsFoundAndRemovedInAnyOfItsEncodings() {
+        String sevenAsString = "813702";
+        String sevenInOneByte = "0701";
+        String letter = "817802";
+        Listpack pack = Objects.requireNonNull(
+                Listpack.of(HexFormat.of().parseHex("0f0000000300" + sevenAsString + sevenInOneByte + letter + "ff")));
+        byte[] seven = {'7'};
+
+        assertEquals(pack.first(), pack.find(seven));
+        assertEquals(2, pack.removeAll(seven, 10, false));
+        assertEquals("0a0000000100" + letter + "ff", HexFormat.of().formatHex(pack.toByteArray()));
     }
 }

@@ -49,6 +49,11 @@ final class AnswerPolicy {
         return true;
     }
 
+    /** Whether a message has asked for the acknowledgement of this offset. */
+    boolean hasAskedFor(long offset) {
+        return offset <= asked;
+    }
+
     /** The time until an empty message at the offset {@code end} asks; {@link Long#MAX_VALUE} for never. */
     long dueInNs(long end, long nowNs) {
         return end == asked ? Long.MAX_VALUE : INTERVAL_NS - (nowNs - askedAtNs);

@@ -67,7 +67,7 @@ public final class PeerStream implements AutoCloseable {
      */
     private volatile long nextAwaited = Long.MAX_VALUE; // written under this
 
-    private long lastAwaited; // guarded by this
+    private volatile long lastAwaited; // written under this
     private long lastWanted; // guarded by this
     private long lastHurried; // guarded by this
     private volatile boolean senderIdle;
@@ -227,11 +227,19 @@ public final class PeerStream implements AutoCloseable {
 
     /** Asks for the acknowledgement of everything appended so far, as soon as it has been sent in the usual way. */
     public void wantAnswer() {
+        wantAnswer(end());
+    }
 
+    /** As {@link #wantAnswer()}, but only up to the last offset that is {@linkplain #await awaited}. */
+    public void wantAwaited() {
+        wantAnswer(lastAwaited);
+    }
+
+    private void wantAnswer(long offset) {
         boolean isNew;
         synchronized (this) {
-            isNew = appended > lastWanted;
-            lastWanted = appended;
+            isNew = offset > lastWanted;
+            lastWanted = Math.max(lastWanted, offset);
         }
         if (isNew && senderIdle) {
             wake();
@@ -418,6 +426,7 @@ public final class PeerStream implements AutoCloseable {
     private synchronized boolean hasWork() {
         return closed
                 || refused
+                || !answers.hasAskedFor(Math.min(sent, lastWanted))
                 || sent - acknowledged < settings.unacknowledgedBytes()
                         && (overflowed || !full.isEmpty() || tailSize > HEADER_BYTES);
     }

@@ -106,19 +106,30 @@ public final class MoveRules {
 
     /**
      * The target that the next table may have for the slot. It is {@code wanted}, unless this starts a handover to a
-     * former primary that still serves the slot. Then the primary stays first until that member has given the slot up.
-     * Otherwise, if the primary died, the member's report would look like a completed handover.
+     * former primary that still serves the slot, or from which a member still has a copy. Then the primary stays first
+     * until these reports have changed. Otherwise, if the primary died, they would look like a completed handover.
      */
     public List<NodeId> allowedTarget(int slot, int primary, List<NodeId> wanted) {
         int first = succession.indexOf(wanted.get(0));
         boolean hasStarted =
                 first == succession.handedTo(slot) && primary == succession.sameIncarnation(newest.primary(slot));
-        if (first == primary || hasStarted || !succession.holdings(first).isPrimary(slot)) {
+        if (first == primary || hasStarted || !hasTracesAsPrimary(first, primary, slot)) {
             return wanted;
         }
         List<NodeId> target = new ArrayList<>(List.of(id(primary)));
         wanted.forEach(id -> addOnce(target, id));
         return target.subList(0, wanted.size());
+    }
+
+    /** Whether a member reports that it serves the slot, or any member but the primary reports a copy from it. */
+    private boolean hasTracesAsPrimary(int index, int primary, int slot) {
+        Identity former = Identity.of(succession.members().get(index));
+        for (int i = 0; i < succession.members().size(); i++) {
+            if (i != primary && former.equals(succession.holdings(i).origin(slot))) {
+                return true;
+            }
+        }
+        return succession.holdings(index).isPrimary(slot);
     }
 
     private NodeId id(int index) {

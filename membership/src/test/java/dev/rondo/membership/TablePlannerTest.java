@@ -430,6 +430,26 @@ class TablePlannerTest {
         assertEquals(SLOTS / 3.0, (double) handedBack, 1);
     }
 
+    /** On the losing side of a split, b was the primary and has counted more writes than a. */
+    @Test
+    void noSlotIsHandedToAFormerPrimaryWhileAnOldCopyFromItCouldWin() {
+        Member loser = Samples.member(7);
+        SlotTable.Builder merged = SlotTable.builder(10, List.of(a, b, c, loser));
+        merged.owners(0, SLOTS, List.of(a.id(), c.id(), b.id(), loser.id()), List.of(a.id(), c.id()));
+        SlotTable healed = merged.build();
+        SlotReport primary = all(a, 10, Held.PRIMARY, 50, null);
+        SlotReport former = all(b, 10, Held.UNMERGED, 90, null);
+        SlotReport replica = all(c, 10, Held.COPY, 50, a);
+        SlotReport old = all(loser, 10, Held.OUTDATED, 90, b);
+
+        SlotTable next = TablePlanner.plan(11, healed, List.of(primary, former, replica, old), WAIT);
+        assertAllServedBy(c, TablePlanner.plan(12, next, List.of(former, replica, old), WAIT));
+
+        SlotReport renewed = all(loser, 11, Held.COPY, 50, a);
+        SlotTable later = TablePlanner.plan(12, next, List.of(primary, former, replica, renewed), WAIT);
+        assertTrue(later.anyRun(slot -> later.isHandover(a.id(), b.id(), slot)));
+    }
+
     /** A member that was cut off may regard an old copy as in sync. Only the primary can tell. */
     @Test
     void noCopyIsGivenUpWhileThePrimaryHasNotReported() {

@@ -43,7 +43,7 @@ public final class PlanSchedule {
         boolean hasFurtherReplicas = false; // after a handover, these get no writes until the next table
         for (int first = 0; first < SlotTable.SLOTS && goingOn < MANY_MOVES; first = newest.runEnd(first)) {
             if (newest.isMoving(first)) {
-                int moves = newest.runEnd(first) - first - needingTable(newest, first, reported);
+                int moves = newest.runEnd(first) - first - movesNeedingTable(newest, first, reported);
                 goingOn += moves;
                 hasFurtherReplicas |= moves > 0 && newest.target(first).size() > 2;
             }
@@ -58,7 +58,7 @@ public final class PlanSchedule {
      * The number of moves in a run that are finished or handed over. After a handover, replicas learn their primary
      * from the table.
      */
-    private static int needingTable(SlotTable newest, int first, Function<Member, Holdings> reported) {
+    private static int movesNeedingTable(SlotTable newest, int first, Function<Member, Holdings> reported) {
         List<Member> target = newest.target(first);
         boolean isHandover = !target.isEmpty() && !target.get(0).equals(newest.primary(first));
         BitSet arrived = new BitSet();

@@ -36,7 +36,7 @@ final class FillBench implements Callable<Integer> {
     private static final int FIRST_CHARACTER = '!';
     private static final int CHARACTERS = 94;
     private static final int KEYS_OF_SHAPE = 1_000_000;
-    private static final int DEPTH_OF_SHAPE = 1000;
+    private static final int SHAPE_PIPELINE_DEPTH = 1000;
 
     private static final Duration WARM_UP = Duration.ofSeconds(10);
 
@@ -197,7 +197,7 @@ final class FillBench implements Callable<Integer> {
     }
 
     private static Contents ofShape(Shape shape) {
-        return new Contents(shape.name().toLowerCase(Locale.ROOT), KEYS_OF_SHAPE, DEPTH_OF_SHAPE, shape::command);
+        return new Contents(shape.name().toLowerCase(Locale.ROOT), KEYS_OF_SHAPE, SHAPE_PIPELINE_DEPTH, shape::command);
     }
 
     private Contents strings(int bytes) {

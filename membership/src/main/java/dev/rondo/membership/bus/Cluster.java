@@ -142,7 +142,7 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Notes that the slots held by this node have changed. The next report covers all changes until then. It is sent
-     * when they have paused, or after 700 ms; see {@link dev.rondo.membership.ReportSchedule}.
+     * when they have paused, or after 700 ms; see {@code ReportSchedule}.
      */
     public void holdingsChanged() {
         membership.holdingsChanged();

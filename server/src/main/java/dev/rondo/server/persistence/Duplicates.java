@@ -5,8 +5,8 @@ import dev.rondo.server.type.HashTable;
 import dev.rondo.server.type.Listpack;
 
 /**
- * Finds duplicate elements in a listpack. Loading a file or filling a node checks millions of small listpacks, which
- * hardly ever have any. So cheap fingerprints rule duplicates out first. Pure functions.
+ * Finds duplicate elements in a listpack. Loading an RDB file checks millions of small listpacks, and hardly any has a
+ * duplicate. So cheap fingerprints rule duplicates out first. Pure functions.
  */
 final class Duplicates {
     /** An attacker can choose fingerprints that take quadratic time. So longer listpacks get only the exact check. */

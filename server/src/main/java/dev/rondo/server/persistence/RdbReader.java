@@ -55,7 +55,7 @@ public final class RdbReader {
 
     private final @Nullable Source source; // null if the array has all bytes
     private boolean isOfValkey;
-    private boolean isOfRondo;
+    private boolean skipsDuplicateCheck;
     private byte[] bytes;
     private int end;
     private int at;
@@ -79,7 +79,7 @@ public final class RdbReader {
      */
     public static RdbReader ofRondo(byte[] bytes, int from, int to) {
         RdbReader reader = new RdbReader(bytes, from, to);
-        reader.isOfRondo = true;
+        reader.skipsDuplicateCheck = true;
         return reader;
     }
 
@@ -224,7 +224,7 @@ public final class RdbReader {
     /** Reads a listpack in which the first element and every {@code step}th one after it must all differ. */
     Listpack readDistinct(int step) throws RdbFormatException {
         Listpack pack = readListpack();
-        if (!isOfRondo && Duplicates.occurIn(pack, step)) {
+        if (!skipsDuplicateCheck && Duplicates.occurIn(pack, step)) {
             throw new RdbFormatException("field or member repeated");
         }
         return pack;

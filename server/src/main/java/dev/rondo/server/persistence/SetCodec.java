@@ -40,18 +40,18 @@ final class SetCodec implements ValueCodec<SetValue> {
         if (count == 0) {
             return new SetValue();
         }
-        byte[][] first = new byte[(int) Math.min(count, Limits.DEFAULT.setEntries())][];
-        boolean isSmall = first.length == count;
-        for (int i = 0; i < first.length; i++) {
-            first[i] = in.readStringBytes();
-            isSmall &= first[i].length <= Limits.DEFAULT.setValueBytes();
+        byte[][] firstMembers = new byte[(int) Math.min(count, Limits.DEFAULT.setEntries())][];
+        boolean isSmall = firstMembers.length == count;
+        for (int i = 0; i < firstMembers.length; i++) {
+            firstMembers[i] = in.readStringBytes();
+            isSmall &= firstMembers[i].length <= Limits.DEFAULT.setValueBytes();
         }
-        if (isSmall && !Ascii.isLong(first[0])) { // adding them one by one would compare each with all others
-            return fromListpack(Listpack.ofElements(first));
+        if (isSmall && !Ascii.isLong(firstMembers[0])) { // adding them one by one would compare each with all others
+            return fromListpack(Listpack.ofElements(firstMembers));
         }
-        SetValue set = SetValue.expecting(first[0], count, Limits.DEFAULT);
+        SetValue set = SetValue.expecting(firstMembers[0], count, Limits.DEFAULT);
         for (int i = 0; i < count; i++) {
-            if (!set.add(i < first.length ? first[i] : in.readStringBytes(), Limits.DEFAULT)) {
+            if (!set.add(i < firstMembers.length ? firstMembers[i] : in.readStringBytes(), Limits.DEFAULT)) {
                 throw repeated();
             }
         }

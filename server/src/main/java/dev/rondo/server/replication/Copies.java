@@ -39,9 +39,9 @@ final class Copies {
     private static final long HURRY_BYTES = 16 << 20;
 
     /** At full speed, a peer may have this many times the usual backlog. That needs fewer acknowledgements. */
-    private static final int FULL_SPEED_BACKLOGS = 3;
-    /** A part of a copy counts for at least this size in a step, because even an empty slot takes time. */
-    private static final int MIN_PART_BYTES = 2048;
+    private static final int FULL_SPEED_BACKLOG_FACTOR = 3;
+    /** So many small parts cost as much as a chunk, because even an empty slot takes time. */
+    private static final int SMALL_PARTS_OF_A_CHUNK = 32;
 
     private final ReplicationSettings settings;
     private final Feeds feeds;
@@ -167,11 +167,13 @@ final class Copies {
     }
 
     /**
-     * Sends a chunk to each peer that has room, or a whole message at full speed. Returns whether there was work.
+     * Sends one part of a copy to each peer that has room. At full speed, sends about one full message. Returns whether
+     * there was work.
      *
-     * @param othersWait whether digests or merges wait for room in a stream. They go on only below the usual backlog
+     * @param hasOtherWork whether digests or merges are pending. They need a backlog below the usual limit, so copies
+     *     must not use the higher one
      */
-    boolean step(boolean othersWait) {
+    boolean step(boolean hasOtherWork) {
         if (byPeer.isEmpty()) {
             return false;
         }
@@ -185,18 +187,18 @@ final class Copies {
                 peer.getValue().dropAll();
                 each.remove();
             } else if ((pace != Pace.WAIT || mustHurry(stream)) && !mustCatchUp.test(stream)) {
-                progress |= sendParts(stream, peer.getValue(), roomIn(stream, pace == Pace.FULL_SPEED && !othersWait));
+                progress |=
+                        sendParts(stream, peer.getValue(), roomIn(stream, pace == Pace.FULL_SPEED && !hasOtherWork));
             }
         }
         count();
         return progress;
     }
 
-    /** About how many bytes a peer may get in one step. Copies leave half of the stream's limit to effects. */
-    private long roomIn(PeerStream stream, boolean isAtFullSpeed) {
-        long maxBacklog = settings.backlogBytes() * (isAtFullSpeed ? FULL_SPEED_BACKLOGS : 1);
-        long room = Math.min(maxBacklog, stream.limitBytes() / 2) - stream.backlog();
-        return Math.min(room, isAtFullSpeed ? settings.streams().messageBytes() : MIN_PART_BYTES);
+    /** About how many bytes a peer may get in one step. Room for one byte allows exactly one part. */
+    private long roomIn(PeerStream stream, boolean mayBatch) {
+        long room = stream.roomBelow(settings.backlogBytes() * (mayBatch ? FULL_SPEED_BACKLOG_FACTOR : 1));
+        return Math.min(room, mayBatch ? settings.streams().messageBytes() : 1);
     }
 
     /** Sends parts of copies until they have about {@code roomBytes}. Returns whether it has sent any. */
@@ -207,7 +209,7 @@ final class Copies {
         while (used < roomBytes) {
             Copy copy = queue.pollDue(beginNs);
             if (copy == null) {
-                stream.wantAwaited();
+                stream.wantAnswerForAwaited();
                 break;
             }
             used += sendPart(copy, queue);
@@ -219,20 +221,21 @@ final class Copies {
         return used > 0;
     }
 
-    /** Returns the bytes that the part counts for. A comparison sends little, but takes as long as a chunk. */
+    /** Sends the next part of a copy, and returns its cost in bytes. A comparison costs as much as a chunk. */
     private long sendPart(Copy copy, CopyQueue queue) {
         long begin = copy.stream.end();
         boolean isAwaited = awaited.contains(copy.slot);
         if (isOver(copy)) {
             copy.drop();
             if (isAwaited || queue.size() == 0) { // other copies can wait for the next regular acknowledgement
-                copy.stream.wantAwaited();
+                copy.stream.wantAnswerForAwaited();
             }
         } else {
             queue.addAgain(copy, isAwaited);
         }
-        return Math.max(
-                copy.stream.end() - begin, MIN_PART_BYTES + (copy.comparison == null ? 0 : settings.chunkBytes()));
+        long minCost =
+                copy.comparison == null ? 1 + settings.chunkBytes() / SMALL_PARTS_OF_A_CHUNK : settings.chunkBytes();
+        return Math.max(copy.stream.end() - begin, minCost);
     }
 
     /** Sends the next part of a slot. Returns whether the copy has ended, successfully or not. */

@@ -256,7 +256,7 @@ final class Feeds {
 
     /**
      * Starts a feed to a peer that has a complete copy. It replaces an existing one over the same stream. A feed over a
-     * closed stream ends at once.
+     * closed stream ends at once. If its confirmation is urgent, call {@link PeerStream#wantAnswerForAwaited}.
      *
      * @param startedAt the stream offset after the record that tells the peer of the feed
      */

@@ -54,7 +54,7 @@ final class Handovers {
     /** The time between two checks of all parked slots. */
     private static final long CHECK_NS = 5_000_000;
     /** Without clients, this many times the usual number of slots may be parked. */
-    private static final int IDLE_GROUPS = 8;
+    private static final int IDLE_PARKED_FACTOR = 8;
 
     /** A slot that is parked once its new primary has caught up to an offset. */
     private record Ready(PeerStream stream, long offset, long sinceNs) {}
@@ -116,7 +116,7 @@ final class Handovers {
         this.checkedAtNs = settings.nanoTime().getAsLong();
     }
 
-    /** Makes handovers wait for no backlog while the condition holds. Any thread. */
+    /** Sets the check for a node without clients. Such a node ignores the backlog, and parks more slots. Any thread. */
     void hurryWhile(BooleanSupplier nobodyWouldWait) {
         hasNoClients = nobodyWouldWait;
     }
@@ -194,7 +194,7 @@ final class Handovers {
     }
 
     private boolean handOverReady(boolean isIdle, long nowNs) {
-        int maxParked = settings.maxParked() * (isIdle ? IDLE_GROUPS : 1);
+        int maxParked = settings.maxParked() * (isIdle ? IDLE_PARKED_FACTOR : 1);
         boolean progress = false;
         Iterator<Map.Entry<Slot, Ready>> each = ready.entrySet().iterator();
         while (each.hasNext() && asked.size() < maxParked) {
@@ -276,7 +276,7 @@ final class Handovers {
         question.askedAtNs = settings.nanoTime().getAsLong();
     }
 
-    /** Repeats questions: at once if the stream broke, and otherwise after a timeout. */
+    /** Repeats a question if its stream has broken or its answer is overdue. */
     private void askAgain() {
         if (asked.isEmpty()) {
             return;

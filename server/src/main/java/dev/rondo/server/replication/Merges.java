@@ -135,7 +135,7 @@ final class Merges {
     }
 
     private boolean sendNext(Merge merge, PeerStream stream) {
-        if (stream.backlog() >= settings.backlogBytes()) {
+        if (stream.roomBelow(settings.backlogBytes()) <= 0) {
             return false;
         }
         Slot slot = merge.slots.get(merge.next);

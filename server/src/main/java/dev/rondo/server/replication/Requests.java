@@ -275,7 +275,7 @@ final class Requests {
         if (queue.sentBytes >= UNANSWERED_BYTES) {
             queue.forgetAnswered();
         }
-        return queue.sentBytes < UNANSWERED_BYTES && stream.backlog() < settings.backlogBytes();
+        return queue.sentBytes < UNANSWERED_BYTES && stream.roomBelow(settings.backlogBytes()) > 0;
     }
 
     /**

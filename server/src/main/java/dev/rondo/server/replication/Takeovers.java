@@ -173,7 +173,7 @@ final class Takeovers {
         PeerStream back = streams.to(from);
         if (back != null) {
             feeds.start(slot.index(), back, back.end());
-            back.wantAwaited();
+            back.wantAnswerForAwaited();
         }
         listener.holdingsChanged();
         return true;

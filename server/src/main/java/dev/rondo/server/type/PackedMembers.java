@@ -315,6 +315,7 @@ final class PackedMembers implements MemberStore, Packing.Elements {
         return true;
     }
 
+    /** Entries are ordered by their scores, and then by the bytes of their members. */
     private boolean areInOrder(int one, int other) {
         double score = scoreAt(one);
         double otherScore = scoreAt(other);

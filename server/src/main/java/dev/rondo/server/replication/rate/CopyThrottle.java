@@ -59,7 +59,7 @@ public final class CopyThrottle {
         return pace;
     }
 
-    /** Counts bytes that were sent. Those of copies that must ignore {@link Pace#WAIT} delay no other copies. */
+    /** Counts bytes that were sent. Bytes sent during {@link Pace#WAIT} are urgent, and delay no others. */
     public void sent(long bytes, long tookNs) {
         bytesPerSecond.copied(bytes, tookNs);
         owedBytes += pace == Pace.WAIT ? 0 : bytes;

@@ -10,7 +10,7 @@ final class AnswerPolicy {
 
     /** A message asks after this many full ones, so that copies need not pause for an answer. */
     private static final int FULL_MESSAGES = 2;
-    /** It asks later if the peer has much to do: only this many times for a whole backlog. */
+    /** With a long backlog, a message asks only after the backlog divided by this number. */
     private static final int PARTS_OF_BACKLOG = 2;
     /** It asks earlier if the stream's limit is low, because bytes without an answer count towards that limit. */
     private static final int PARTS_OF_LIMIT = 4;

@@ -231,7 +231,7 @@ public final class PeerStream implements AutoCloseable {
     }
 
     /** As {@link #wantAnswer()}, but only up to the last offset that is {@linkplain #await awaited}. */
-    public void wantAwaited() {
+    public void wantAnswerForAwaited() {
         wantAnswer(lastAwaited);
     }
 
@@ -279,6 +279,14 @@ public final class PeerStream implements AutoCloseable {
         return end() - acknowledged;
     }
 
+    /**
+     * How many bytes of copies, digests or merges fit into a backlog of this size; negative if it is longer already.
+     * They leave half of the stream's limit to effects.
+     */
+    public long roomBelow(long maxBacklogBytes) {
+        return Math.min(maxBacklogBytes, limitBytes / 2) - backlog();
+    }
+
     public long secondsSinceAcknowledged() {
         return (settings.nanoTime().getAsLong() - acknowledgedAtNs) / 1_000_000_000L;
     }
@@ -294,7 +302,9 @@ public final class PeerStream implements AutoCloseable {
             if (offset <= acknowledged) {
                 return;
             }
-            mayBeHeldUp = appended - acknowledged >= settings.unacknowledgedBytes();
+            // A shorter backlog can also make the next acknowledgement due.
+            mayBeHeldUp = appended - acknowledged >= settings.unacknowledgedBytes()
+                    || appended - offset >= settings.messageBytes();
             acknowledged = offset;
             acknowledgedAtNs = settings.nanoTime().getAsLong();
         }

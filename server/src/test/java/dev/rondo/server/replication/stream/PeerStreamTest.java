@@ -131,14 +131,16 @@ class PeerStreamTest {
         stream.await(stream.append(record(new byte[10])));
         sender.step();
         assertTrue(stream.backlog() > 0, "more copies follow");
-        stream.wantAnswer();
+        stream.wantAnswerForAwaited();
         sender.step();
         assertEquals(0, stream.backlog(), "a copy waits");
 
         int before = peer.acknowledgements;
         stream.append(record(new byte[6 * 4000]));
         stream.wantAnswer();
-        IntStream.range(0, 5).forEach(i -> sender.step());
+        IntStream.range(0, 2).forEach(i -> sender.step());
+        assertEquals(before, peer.acknowledgements, "less than half of the backlog was sent");
+        IntStream.range(0, 3).forEach(i -> sender.step());
         assertEquals(before + 2, peer.acknowledgements, "after half of the backlog, then after two full messages");
         sender.step();
         assertEquals(0, stream.backlog(), "the last message of the copy");

@@ -217,14 +217,14 @@ public final class Holdings {
         return positions.term(slot);
     }
 
-    /** Splits runs until their slots differ only in their positions: terms, sequence numbers and versions. */
+    /** Splits runs until their slots differ only in their sequence numbers and versions. */
     void split(SlotRuns runs) {
         List.of(primary, inSync, outdated, unmerged, stale).forEach(runs::split);
         if (followers != null) {
             followers.values().forEach(runs::split);
         }
         restored.split(runs);
-        positions.splitByOrigin(runs);
+        positions.split(runs);
     }
 
     /**

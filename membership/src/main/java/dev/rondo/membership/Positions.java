@@ -81,9 +81,10 @@ final class Positions {
         return held.get(slot) ? terms.get(slot) : 0;
     }
 
-    /** Splits runs until all slots of each have the same origin. */
-    void splitByOrigin(SlotRuns runs) {
+    /** Splits runs until all slots of each have the same origin and term. */
+    void split(SlotRuns runs) {
         origins.split(runs);
+        terms.split(runs);
     }
 
     private int heldBefore(int slot) {

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>1d</td><td>the one with the highest sequence number;</td></tr>
  *   <tr><td>1e</td><td>the one with the lowest id.</td></tr>
  *   <tr><td>2</td><td>A member that serves the slot does not count if the newest table names another primary, and there
- *       is a complete or outdated copy of that primary's data. Exception: it counts if it is on another side of a
- *       split, and that side has more copies.</td></tr>
+ *       is a complete or outdated copy of that primary's data. It counts after all if it is on another side of a
+ *       split, and that side has more copies; or if the slot is being handed over to it, and its term is not earlier
+ *       than that of those copies.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
  *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the latest term, then the highest sequence number</td></tr>
@@ -226,16 +227,31 @@ public final class Succession {
     }
 
     /**
-     * Whether another member has a copy from a later term of the same origin. A member can name the right origin and
-     * still have old data. It may have been cut off while it was handing the slot over to that origin, or while the
-     * origin was the primary in an earlier term. Terms of different origins say nothing: the side of a split with the
-     * later term may have lost.
+     * Whether a member's copy has old data, although it names the right origin. The member may have been cut off while
+     * it was handing the slot over to that origin, or while the origin was the primary in an earlier term.
      */
     private boolean isFromEarlierTerm(int i, int slot) {
+        Identity origin = holdings[i].origin(slot);
+        return hasLaterTerm(origin, i, slot) || isFromBeforeHandover(i, origin, slot);
+    }
+
+    /**
+     * Whether a member's data comes from the target of a handover, but is too old to be its result. The term after a
+     * handover is never earlier than the term before it. The opposite comparison says nothing, because the side of a
+     * split with the later term may have lost.
+     *
+     * @param author the primary that has written the member's data
+     */
+    private boolean isFromBeforeHandover(int i, @Nullable Identity author, int slot) {
+        List<Identity> primaries = newest.lastOwners(slot).primaries();
+        return primaries.size() == 2 && primaries.get(1).equals(author) && hasLaterTerm(primaries.get(0), i, slot);
+    }
+
+    /** Whether any copy from {@code origin} has a later term than the data of member {@code i}. */
+    private boolean hasLaterTerm(@Nullable Identity origin, int i, int slot) {
         long term = holdings[i].term(slot);
         for (int other = 0; term != 0 && other < holdings.length; other++) {
-            if (holdings[other].term(slot) > term
-                    && Objects.equals(holdings[other].origin(slot), holdings[i].origin(slot))) {
+            if (holdings[other].term(slot) > term && Objects.equals(holdings[other].origin(slot), origin)) {
                 return true;
             }
         }
@@ -376,9 +392,10 @@ public final class Succession {
         boolean isLost = newest.primary(slot) == null;
         int named = isLost ? lastPrimary(slot) : sameIncarnation(newest.primary(slot));
         // A replaced server gives the slot up when it sees a table that names a primary. So this one came later.
-        boolean hasTakenOver = isLost
-                ? newest.lastOwners(slot).primaries().contains(incarnations[server])
-                : server == handedTo(slot) || reports.get(server).epoch() >= newest.epoch();
+        boolean hasSeenTable = !isLost && reports.get(server).epoch() >= newest.epoch();
+        boolean isPlanned =
+                isLost ? newest.lastOwners(slot).primaries().contains(incarnations[server]) : server == handedTo(slot);
+        boolean hasTakenOver = hasSeenTable || isPlanned && !isFromBeforeHandover(server, incarnations[server], slot);
         if (hasTakenOver || named != NOBODY && holdings[named].isPrimary(slot)) {
             return false;
         }

@@ -104,6 +104,7 @@ final class SlotRunsTest {
     private Holdings holdings(Random random) {
         int[] numbers = random.ints(SLOTS, 0, 3).toArray();
         BitSet fromOther = someSlots(random);
+        BitSet ofLaterTerm = someSlots(random);
         Identity usual = Identity.of(members.get(random.nextInt(members.size())));
         Identity other = Identity.of(members.get(random.nextInt(members.size())));
         Map<Identity, BitSet> followers = new HashMap<>();
@@ -119,6 +120,7 @@ final class SlotRunsTest {
                         someSlots(random),
                         slot -> numbers[slot],
                         SlotMap.of(slot -> fromOther.get(slot) ? other : usual))
+                .withTerms(SlotMap.of(slot -> ofLaterTerm.get(slot) ? 2L : 1L))
                 .withStale(someSlots(random))
                 .withFollowers(followers)
                 .withRestored(RestoredCopies.of(someSlots(random), slot -> numbers[slot], slot -> slot % 2));

@@ -69,8 +69,13 @@ class SuccessionTest {
     /** A member reports a complete copy from the origin, which was the primary in this term. */
     private void reportCopy(Member member, Member origin, long term, long seq) {
         report(member, EPOCH, Held.COPY, seq, origin);
-        Holdings holdings = reports.remove(reports.size() - 1).holdings().withTerms(SlotMap.all(term));
-        reports.add(new SlotReport(member, EPOCH, SlotTable.NONE, holdings));
+        setTermOfLastReport(term);
+    }
+
+    private void setTermOfLastReport(long term) {
+        SlotReport last = reports.remove(reports.size() - 1);
+        reports.add(new SlotReport(
+                last.member(), last.epoch(), SlotTable.NONE, last.holdings().withTerms(SlotMap.all(term))));
     }
 
     private Succession succession() {
@@ -99,6 +104,32 @@ class SuccessionTest {
         report(a, EPOCH, Held.COPY, 9, c);
         report(c, EPOCH, Held.PRIMARY, 7, null);
         assertPrimary(c);
+    }
+
+    /** A replaced primary may be silent when a handover to it is planned, and report its old data later. */
+    @Test
+    void theTargetOfAHandoverHasNotTakenOverIfItsTermIsEarlierThanThatOfTheOldPrimary() {
+        owners = List.of(a, c, b);
+        target = List.of(c, b);
+        reportCopy(b, a, 6, 37);
+        report(c, EPOCH - 1, Held.PRIMARY, 40, null);
+        setTermOfLastReport(5);
+        assertPrimary(b);
+
+        setTermOfLastReport(6); // one table can promote a member and order it to hand over
+        assertPrimary(c);
+    }
+
+    @Test
+    void aCopyFromTheTargetOfAHandoverLosesIfItsTermIsEarlierThanThatOfTheOldPrimary() {
+        owners = List.of(a, c, b, d);
+        target = List.of(c, b);
+        reportCopy(b, a, 6, 37);
+        reportCopy(d, c, 5, 40);
+        assertPrimary(b);
+
+        setTermOfLastReport(6);
+        assertPrimary(d);
     }
 
     @Test

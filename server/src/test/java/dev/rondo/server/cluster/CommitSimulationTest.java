@@ -7,6 +7,8 @@ import org.junit.jupiter.api.Test;
 class CommitSimulationTest {
     private static final int SCHEDULES = Integer.getInteger("rondo.schedules", 100);
     private static final int ONLY = Integer.getInteger("rondo.schedule", 0);
+    /** Lets a long search go on where an earlier one has ended. */
+    private static final int FIRST = Integer.getInteger("rondo.first-schedule", 1);
 
     @Test
     void noConfirmedWriteIsLostWithAnyOneNode() {
@@ -16,7 +18,7 @@ class CommitSimulationTest {
         int lost = 0;
         long partialCopies = 0;
         long outdated = 0;
-        for (long seed = ONLY == 0 ? 1 : ONLY; seed <= (ONLY == 0 ? SCHEDULES : ONLY); seed++) {
+        for (long seed = ONLY == 0 ? FIRST : ONLY; seed <= (ONLY == 0 ? FIRST + SCHEDULES - 1 : ONLY); seed++) {
             try {
                 CommitSimulation simulation =
                         new CommitSimulation(seed, new SimulationTrace(Boolean.getBoolean("rondo.trace")));

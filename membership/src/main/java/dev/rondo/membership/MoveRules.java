@@ -105,15 +105,23 @@ public final class MoveRules {
     }
 
     /**
-     * The target that the next table may have for the slot. It is {@code wanted}, unless this starts a handover to a
-     * former primary that still serves the slot, or from which a member still has a copy. Then the primary stays first
-     * until these reports have changed. Otherwise, if the primary died, they would look like a completed handover.
+     * The target that the next table may have for the slot. It is {@code wanted}, unless this starts a handover to:
+     *
+     * <ul>
+     *   <li>a former primary that still serves the slot, or from which a member still has a copy
+     *   <li>a silent member, which could be such a former primary
+     * </ul>
+     *
+     * <p>Then the primary stays first until the reports have changed. Otherwise, if the primary died, old data would
+     * look like a completed handover.
      */
     public List<NodeId> allowedTarget(int slot, int primary, List<NodeId> wanted) {
         int first = succession.indexOf(wanted.get(0));
         boolean hasStarted =
                 first == succession.handedTo(slot) && primary == succession.sameIncarnation(newest.primary(slot));
-        if (first == primary || hasStarted || !hasTracesAsPrimary(first, primary, slot)) {
+        if (first == primary
+                || hasStarted
+                || !(succession.mayBeSilent(first) || hasTracesAsPrimary(first, primary, slot))) {
             return wanted;
         }
         List<NodeId> target = new ArrayList<>(List.of(id(primary)));

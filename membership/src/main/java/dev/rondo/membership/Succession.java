@@ -153,6 +153,11 @@ public final class Succession {
         return reports.get(index).epoch() > 0;
     }
 
+    /** Whether a member may be one that has not reported in this view, and has not confirmed the newest table. */
+    boolean mayBeSilent(int index) {
+        return !isComplete && isKnown[index] && reports.get(index).epoch() < newest.epoch();
+    }
+
     /** The index of a live member; {@link #NOBODY} if the member is not alive. */
     public int indexOf(NodeId id) {
         return indexes.getOrDefault(id, NOBODY);
@@ -244,18 +249,28 @@ public final class Succession {
      */
     private boolean isFromBeforeHandover(int i, @Nullable Identity author, int slot) {
         List<Identity> primaries = newest.lastOwners(slot).primaries();
-        return primaries.size() == 2 && primaries.get(1).equals(author) && hasLaterTerm(primaries.get(0), i, slot);
+        if (primaries.size() != 2 || !primaries.get(1).equals(author)) {
+            return false;
+        }
+        // A primary that was promoted a moment ago has no copies yet, so its own data counts too.
+        int named = sameIncarnation(newest.primary(slot));
+        return hasLaterTerm(primaries.get(0), i, slot)
+                || named != NOBODY && wasComplete(named, slot) && isLaterTerm(named, i, slot);
     }
 
     /** Whether any copy from {@code origin} has a later term than the data of member {@code i}. */
     private boolean hasLaterTerm(@Nullable Identity origin, int i, int slot) {
-        long term = holdings[i].term(slot);
-        for (int other = 0; term != 0 && other < holdings.length; other++) {
-            if (holdings[other].term(slot) > term && Objects.equals(holdings[other].origin(slot), origin)) {
+        for (int other = 0; other < holdings.length; other++) {
+            if (isLaterTerm(other, i, slot) && Objects.equals(holdings[other].origin(slot), origin)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isLaterTerm(int member, int than, int slot) {
+        long term = holdings[than].term(slot);
+        return term != 0 && holdings[member].term(slot) > term;
     }
 
     /** Whether any member has a copy that was in sync with the last primary until the end. */
@@ -395,7 +410,7 @@ public final class Succession {
         boolean hasSeenTable = !isLost && reports.get(server).epoch() >= newest.epoch();
         boolean isPlanned =
                 isLost ? newest.lastOwners(slot).primaries().contains(incarnations[server]) : server == handedTo(slot);
-        boolean hasTakenOver = hasSeenTable || isPlanned && !isFromBeforeHandover(server, incarnations[server], slot);
+        boolean hasTakenOver = (hasSeenTable || isPlanned) && !isFromBeforeHandover(server, incarnations[server], slot);
         if (hasTakenOver || named != NOBODY && holdings[named].isPrimary(slot)) {
             return false;
         }

@@ -120,6 +120,32 @@ class SuccessionTest {
         assertPrimary(c);
     }
 
+    /** The table has only just promoted b, so nobody has a copy from b yet. */
+    @Test
+    void theTargetOfAHandoverHasNotTakenOverIfThePromotedReplicaHasALaterTerm() {
+        owners = List.of(b, c);
+        target = List.of(c, b);
+        report(b, EPOCH - 1, Held.COPY, 37, a);
+        setTermOfLastReport(6);
+        report(c, EPOCH - 1, Held.PRIMARY, 40, null);
+        setTermOfLastReport(5);
+        assertPrimary(b);
+
+        setTermOfLastReport(EPOCH);
+        assertPrimary(c);
+    }
+
+    /** The target has taken the slot from a once before, and mistakes the new order for the old one. */
+    @Test
+    void anEarlierTermAlsoCountsAgainstATargetThatHasSeenTheTable() {
+        owners = List.of(a, c, b);
+        target = List.of(c, b);
+        reportCopy(b, a, 6, 37);
+        report(c, EPOCH, Held.PRIMARY, 40, null);
+        setTermOfLastReport(5);
+        assertPrimary(b);
+    }
+
     @Test
     void aCopyFromTheTargetOfAHandoverLosesIfItsTermIsEarlierThanThatOfTheOldPrimary() {
         owners = List.of(a, c, b, d);

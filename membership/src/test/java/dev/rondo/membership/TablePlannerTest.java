@@ -450,6 +450,25 @@ class TablePlannerTest {
         assertTrue(later.anyRun(slot -> later.isHandover(a.id(), b.id(), slot)));
     }
 
+    /** While it was cut off, c has promoted its old copy. It has missed the table of its return. */
+    @Test
+    void noSlotIsHandedToASilentMemberBecauseItMayServeOldData() {
+        SlotTable.Builder merged = SlotTable.builder(10, List.of(a, b, c));
+        merged.owners(0, SLOTS, List.of(a.id(), b.id()), List.of(a.id(), b.id()));
+        SlotReport primary = all(a, 10, Held.PRIMARY, 50, null);
+        SlotReport replica = all(b, 10, Held.COPY, 50, a);
+        SlotReport silent = new SlotReport(c, 0, SlotTable.NONE, Holdings.NONE);
+        TablePlanner.Config incomplete = new TablePlanner.Config(1, LostSlots.WAIT, SLOTS, false, false);
+
+        SlotTable next = TablePlanner.plan(11, merged.build(), List.of(primary, replica, silent), incomplete);
+        assertAllServedBy(b, TablePlanner.plan(12, next, List.of(replica, all(c, 7, Held.PRIMARY, 9, null)), WAIT));
+        assertTrue(next.anyRun(slot -> next.isHandover(a.id(), b.id(), slot)), "other handovers go on");
+
+        SlotReport awake = new SlotReport(c, 11, SlotTable.NONE, Holdings.NONE);
+        SlotTable later = TablePlanner.plan(12, next, List.of(primary, replica, awake), incomplete);
+        assertTrue(later.anyRun(slot -> later.isHandover(a.id(), c.id(), slot)));
+    }
+
     /** A member that was cut off may regard an old copy as in sync. Only the primary can tell. */
     @Test
     void noCopyIsGivenUpWhileThePrimaryHasNotReported() {

@@ -25,6 +25,7 @@ class InterpreterTest {
             return 3.99                                       ! :3|
             return 1/0                                        ! :-9223372036854775808|
             return 'hello'                                    ! $5|hello|
+            return ('abc'):rep(5) .. ('-'):rep(1)             ! $16|abcabcabcabcabc-|
             return nil                                        ! $-1|
             return false                                      ! $-1|
             return true                                       ! :1|

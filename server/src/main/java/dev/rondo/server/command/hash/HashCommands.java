@@ -8,6 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.FloatIncrement;
 import dev.rondo.server.command.RandomPicks;
 import dev.rondo.server.command.Scan;
 import dev.rondo.server.command.ScanOptions;
@@ -16,7 +17,6 @@ import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.type.HashValue;
-import dev.rondo.server.type.LongDouble;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -158,32 +158,18 @@ public final class HashCommands {
     }
 
     private static void incrementFloat(Call call) {
-        LongDouble increment = toLongDouble(call.argument(3), "ERR value is not a valid float");
-        if (increment == null) {
+        FloatIncrement increment = new FloatIncrement(call.argument(3));
+        if (increment.isInfinite()) {
             throw new CommandException("ERR value is NaN or Infinity");
         }
         byte[] text = present(call);
-        LongDouble old = toLongDouble(text == null ? ZERO : text, "ERR hash value is not a float");
-        LongDouble sum = old == null ? null : old.plus(increment);
-        if (sum == null) {
-            throw new CommandException("ERR increment would produce NaN or Infinity");
-        }
-        byte[] result = Ascii.bytes(sum.toString());
+        byte[] result = increment.addTo(text == null ? ZERO : text, "ERR hash value is not a float");
         long expireAtMs = change(call, result, "hincrbyfloat");
         call.propagate(HSET, call.argument(1), call.argument(2), result);
         if (expireAtMs != HashValue.NO_EXPIRY) {
             HashExpiryCommands.propagate(call, expireAtMs, List.of(call.argument(2)));
         }
         call.reply().bulk(result);
-    }
-
-    /** Parses a number. Returns null for infinity. */
-    private static @Nullable LongDouble toLongDouble(byte[] text, String error) {
-        LongDouble number = LongDouble.parse(text);
-        if (number == null && !LongDouble.isInfinity(text)) {
-            throw new CommandException(error);
-        }
-        return number;
     }
 
     private static void delete(Call call) {

@@ -8,13 +8,12 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.FloatIncrement;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.LongDouble;
 import dev.rondo.server.type.StringValue;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Strings as numbers: INCR, DECR and INCRBYFLOAT. */
 public final class CounterCommands {
@@ -69,29 +68,10 @@ public final class CounterCommands {
         byte[] addend = call.argument(2);
         Entry entry = call.write(key);
         Object old = entry == null ? Long.valueOf(0) : Call.stringOf(entry);
-        LongDouble present = toLongDouble(old);
-        LongDouble increment = toLongDouble(addend);
-        LongDouble sum = present == null || increment == null ? null : present.plus(increment);
-        if (sum == null) {
-            throw new CommandException("ERR increment would produce NaN or Infinity");
-        }
-        byte[] text = Ascii.bytes(sum.toString());
+        byte[] text = new FloatIncrement(addend).addTo(StringValue.bytes(old), FloatIncrement.NOT_A_FLOAT);
         call.set(key, entry, text, true);
         call.event(EventClass.STRING, "incrbyfloat", key);
         call.propagate(SET, key, text, KEEPTTL);
         call.reply().bulk(text);
-    }
-
-    /** Parses a number. Returns null for infinity. */
-    private static @Nullable LongDouble toLongDouble(Object string) {
-        if (string instanceof Long number) {
-            return LongDouble.of(number);
-        }
-        byte[] text = StringValue.bytes(string);
-        LongDouble number = LongDouble.parse(text);
-        if (number == null && !LongDouble.isInfinity(text)) {
-            throw new CommandException("ERR value is not a valid float");
-        }
-        return number;
     }
 }

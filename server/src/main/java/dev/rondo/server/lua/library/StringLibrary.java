@@ -132,9 +132,11 @@ public final class StringLibrary {
         }
         call.machine().beforeLongWork((long) text.length * count / 64);
         call.machine().spendBytes((long) text.length * count);
-        byte[] repeated = new byte[text.length * count];
-        for (int i = 0; i < count; i++) {
-            System.arraycopy(text, 0, repeated, i * text.length, text.length);
+        byte[] repeated = Arrays.copyOf(text, text.length * count);
+        for (int filled = text.length; filled < repeated.length; ) { // doubles what is there
+            int part = Math.min(filled, repeated.length - filled);
+            System.arraycopy(repeated, 0, repeated, filled, part);
+            filled += part;
         }
         return results(LuaString.of(repeated));
     }

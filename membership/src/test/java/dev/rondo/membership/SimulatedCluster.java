@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -133,7 +134,16 @@ public final class SimulatedCluster {
     }
 
     Node node(NodeId id) {
-        return live.stream().filter(n -> n.member.id().equals(id)).findFirst().orElseThrow();
+        return Objects.requireNonNull(find(id));
+    }
+
+    private @Nullable Node find(NodeId id) {
+        for (Node node : live) {
+            if (node.member.id().equals(id)) {
+                return node;
+            }
+        }
+        return null;
     }
 
     void join(int i) {
@@ -227,11 +237,8 @@ public final class SimulatedCluster {
             Member target = from.table.target(slot).isEmpty()
                     ? from.member
                     : from.table.target(slot).get(0);
-            Node newOwner = live.stream()
-                    .filter(n -> n.member.id().equals(target.id()))
-                    .findFirst()
-                    .orElse(from);
-            if (newOwner != from && newOwner.inSync.get(slot) && random.nextInt(3) != 0 && !from.isAheadOfTable(slot)) {
+            Node newOwner = target.id().equals(from.member.id()) ? null : find(target.id());
+            if (newOwner != null && newOwner.inSync.get(slot) && random.nextInt(3) != 0 && !from.isAheadOfTable(slot)) {
                 from.handOver(slot, newOwner);
             }
         }

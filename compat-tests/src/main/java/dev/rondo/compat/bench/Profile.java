@@ -42,6 +42,9 @@ public final class Profile implements Callable<Integer> {
     @Option(names = "--warm-up", description = "runs of each workload before (default: ${DEFAULT-VALUE})")
     private int warmUps = 3;
 
+    @Option(names = "--requests", description = "the most requests in a run (default: those of a few seconds)")
+    private int maxRequests = Integer.MAX_VALUE;
+
     @Option(names = "--out", description = "the folder for the sampled stacks (default: ${DEFAULT-VALUE})")
     private Path folder = Path.of("target", "profile");
 
@@ -66,6 +69,7 @@ public final class Profile implements Callable<Integer> {
         List<Workload> loads = tests.stream()
                 .flatMap(
                         test -> depths.stream().map(depth -> Workload.ofSeconds(test, depth, CLIENTS, dataBytes, KEYS)))
+                .map(load -> load.withAtMost(maxRequests))
                 .toList();
         List<Column> columns = new ArrayList<>();
         String[] all =

@@ -25,4 +25,10 @@ record Workload(String test, int depth, int clients, int dataBytes, int keys, in
                 test, depth, clients, dataBytes, (int) Math.max(1, Math.min(keys, MAX_STORED_BYTES / dataBytes)), (int)
                         Math.max(oneEach, Math.min(requests, MAX_SENT_BYTES / dataBytes)));
     }
+
+    /** A shorter run, with no more keys than requests. */
+    Workload withAtMost(int maxRequests) {
+        int fewer = Math.min(requests, Math.max(maxRequests, clients * depth));
+        return new Workload(test, depth, clients, dataBytes, Math.min(keys, maxRequests), fewer);
+    }
 }

@@ -22,7 +22,17 @@ class ProfileIT {
         Profile profile = new Profile(new PrintStream(output, true, StandardCharsets.UTF_8));
 
         int exitCode = Options.of(profile)
-                .execute("--tests", "SET", "--depths", "2", "--warm-up", "1", "--out", folder.toString());
+                .execute(
+                        "--tests",
+                        "SET",
+                        "--depths",
+                        "2",
+                        "--warm-up",
+                        "1",
+                        "--requests",
+                        "40000",
+                        "--out",
+                        folder.toString());
 
         assertEquals(0, exitCode);
         String text = output.toString(StandardCharsets.UTF_8);

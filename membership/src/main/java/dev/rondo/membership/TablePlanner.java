@@ -204,8 +204,9 @@ public final class TablePlanner {
         int size = 0;
         input[size++] = pending && real[slot] != NOBODY ? newOwner : real[slot];
         if (real[slot] == NOBODY || succession.isKnown(real[slot])) { // not from the other side of a split
-            for (int index : indexesOf(newest.target(slot))) {
-                size = addOnce(index, size);
+            for (Member member : newest.target(slot)) {
+                int index = succession.indexOf(member.id());
+                size = index == NOBODY ? size : addOnce(index, size);
             }
         }
         for (int i = 0; i < members.size(); i++) {
@@ -219,13 +220,6 @@ public final class TablePlanner {
             }
         }
         return idsOf(size);
-    }
-
-    private int[] indexesOf(List<Member> list) {
-        return list.stream()
-                .mapToInt(member -> succession.indexOf(member.id()))
-                .filter(index -> index != NOBODY)
-                .toArray();
     }
 
     private int addOnce(int index, int size) {

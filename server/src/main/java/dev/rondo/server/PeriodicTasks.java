@@ -89,7 +89,7 @@ final class PeriodicTasks {
     /** Schedules active expiry. It runs hz times a second, and takes at most a quarter of the time. */
     private void scheduleExpiry(Expirer expirer) {
         long periodMs = 1000 / config.get(Config.HZ);
-        housekeeping.after(periodMs, () -> {
+        housekeeping.atNextPeriod(periodMs, () -> {
             try {
                 if (activeExpiry.get()) {
                     long budgetNs = TimeUnit.MILLISECONDS.toNanos(periodMs) / 4;

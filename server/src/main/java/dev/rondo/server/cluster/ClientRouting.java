@@ -166,8 +166,11 @@ final class ClientRouting {
         SlotTable now = table.get();
         Member here = now.member(self.id());
         BitSet inHandover = roles.inHandover(); // a look at the state of each slot would take a millisecond
+        BitSet mayHaveMoved = news.slots();
+        mayHaveMoved.or(inHandover);
         return ServedRanges.of(
                 now,
+                mayHaveMoved,
                 slot -> {
                     if (!inHandover.get(slot)) {
                         return news.servedBy(now, slot);

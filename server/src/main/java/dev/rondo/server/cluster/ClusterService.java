@@ -25,6 +25,7 @@ import dev.rondo.server.stats.Guard;
 import dev.rondo.server.stats.Watchdog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -55,8 +57,6 @@ public final class ClusterService implements AutoCloseable {
     private static final long FORGET_PERIOD_MS = 1000;
     /** How often a node looks for slots that have moved. */
     private static final long NOTICES_PERIOD_MS = 500;
-
-    private static final long TABLE_PERIOD_MS = 50;
     /**
      * The lease lasts for half of the heartbeat timeout. Heartbeats come four times in that timeout, so the lease
      * always ends before other nodes can take this node for dead.
@@ -88,6 +88,7 @@ public final class ClusterService implements AutoCloseable {
     private final CompletableFuture<LeaseRenewal> leaseRenewal = new CompletableFuture<>();
     private SlotTable known = SlotTable.NONE; // from before the start
     private Runnable keepFirstTable = () -> {};
+    private volatile Runnable keepLaterTable = () -> {};
     private volatile Runnable awaitDisk = () -> {};
     private volatile Runnable leaving = () -> {};
     private volatile Runnable notices = () -> {};
@@ -234,7 +235,9 @@ public final class ClusterService implements AutoCloseable {
             // the node would not wait for other nodes. So both are on disk, in this order, before clients are served.
             disk.flush();
             keep.run();
-            repeat(keep, TABLE_PERIOD_MS);
+            keepLaterTable = () -> runSoon(keep);
+            runSoon(keep); // a table may have come meanwhile
+            repeat(keep, RETRY_MS); // after an error, or when the log is switched on
         };
     }
 
@@ -245,6 +248,15 @@ public final class ClusterService implements AutoCloseable {
     void repeat(Runnable task, long periodMs) {
         Runnable guarded = () -> Guard.run(log, "A regular task of the cluster failed", task);
         retries.scheduleWithFixedDelay(guarded, periodMs, periodMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs a task once, on the thread of {@link #repeat}. */
+    private void runSoon(Runnable task) {
+        try {
+            retries.execute(() -> Guard.run(log, "A task of the cluster failed", task));
+        } catch (RejectedExecutionException e) {
+            log.debug("The node stops", e);
+        }
     }
 
     /**
@@ -402,10 +414,13 @@ public final class ClusterService implements AutoCloseable {
     }
 
     private List<String> busAddresses(boolean leaving) {
-        return table.members().stream()
-                .filter(each -> !each.id().equals(self.id()) && leaving == (each.weight() == 0))
-                .map(each -> each.host() + ":" + each.busPort())
-                .toList();
+        List<String> addresses = new ArrayList<>();
+        for (Member each : table.members()) {
+            if (!each.id().equals(self.id()) && leaving == (each.weight() == 0)) {
+                addresses.add(each.host() + ":" + each.busPort());
+            }
+        }
+        return addresses;
     }
 
     /** Changes directives of the cluster. */
@@ -479,6 +494,7 @@ public final class ClusterService implements AutoCloseable {
                 acceptance.prepare();
             }
             roles.apply(next);
+            keepLaterTable.run();
             if (named) {
                 acceptance.accepted();
             }

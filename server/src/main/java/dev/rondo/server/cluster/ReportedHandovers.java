@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.KeySlot;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +22,13 @@ final class ReportedHandovers {
     /** Called when a new primary reports that it serves the slot. */
     void served(Identity by, int slot) {
         newOwners.put(Objects.checkIndex(slot, KeySlot.SLOTS), by);
+    }
+
+    /** The slots that have a report, as a new set. */
+    BitSet slots() {
+        BitSet slots = new BitSet();
+        newOwners.keySet().forEach(slots::set);
+        return slots;
     }
 
     /** The member that has reported that it serves the slot; null if there is none, or if the table says the same. */

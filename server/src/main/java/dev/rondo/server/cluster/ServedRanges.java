@@ -3,6 +3,7 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.SlotTable;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
@@ -20,23 +21,34 @@ final class ServedRanges {
     /**
      * Maximal runs of slots with the same owners, in slot order.
      *
+     * @param mayHaveMoved the slots for which {@code servedSince} is asked; the table is right about all others
      * @param servedSince the member of the table that has taken the slot over since the table was made; null if there
      *     is none
      * @param isPresent whether a member is reachable
      */
     static List<SlotTable.Range> of(
-            SlotTable table, IntFunction<@Nullable Member> servedSince, Predicate<Member> isPresent) {
+            SlotTable table,
+            BitSet mayHaveMoved,
+            IntFunction<@Nullable Member> servedSince,
+            Predicate<Member> isPresent) {
         List<SlotTable.Range> served = new ArrayList<>();
         for (SlotTable.Range range : table.ranges()) {
             int first = range.first();
-            Member server = servedSince.apply(first);
-            for (int slot = first + 1; slot <= range.last() + 1; slot++) {
-                Member next = slot <= range.last() ? servedSince.apply(slot) : null;
-                if (slot > range.last() || !Objects.equals(next, server)) {
-                    add(served, new SlotTable.Range(first, slot - 1, owners(range.owners(), server, isPresent)));
-                    first = slot;
-                    server = next;
+            while (first <= range.last()) {
+                Member server = mayHaveMoved.get(first) ? servedSince.apply(first) : null;
+                int last = first;
+                if (mayHaveMoved.get(first)) {
+                    while (last < range.last()
+                            && mayHaveMoved.get(last + 1)
+                            && Objects.equals(servedSince.apply(last + 1), server)) {
+                        last++;
+                    }
+                } else {
+                    int next = mayHaveMoved.nextSetBit(first);
+                    last = next < 0 ? range.last() : Math.min(range.last(), next - 1);
                 }
+                add(served, new SlotTable.Range(first, last, owners(range.owners(), server, isPresent)));
+                first = last + 1;
             }
         }
         return served;

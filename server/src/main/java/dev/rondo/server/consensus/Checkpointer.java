@@ -3,13 +3,13 @@ package dev.rondo.server.consensus;
 import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.disk.SlotsFile;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.raft.RaftGroup;
 import dev.rondo.server.raft.node.Checkpoint;
 import dev.rondo.server.raft.node.RaftNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Queue;
 import java.util.Set;
@@ -78,17 +78,17 @@ final class Checkpointer {
     void tick(RaftNode node) {
         long usedBytes =
                 IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            int number = group;
-            long most = budget.maxGroupBytes(usedBytes, copies.isCopied(group));
-            node.execute(group, RaftGroup::logBytes).whenComplete((bytes, notMember) -> {
-                logBytes.set(number, notMember == null ? bytes : 0);
-                limit(number, budget.isFarExceeded(usedBytes, logBytes.get(number)));
-                if (logBytes.get(number) > most && !isPaused(number) && begin(number)) {
+        long[] maxBytes = new long[SlotGroups.GROUPS];
+        Arrays.setAll(maxBytes, group -> budget.maxGroupBytes(usedBytes, copies.isCopied(group)));
+        node.logBytes().thenAccept(sizes -> {
+            for (int group = 0; group < sizes.length; group++) {
+                logBytes.set(group, sizes[group]);
+                limit(group, budget.isFarExceeded(usedBytes, sizes[group]));
+                if (sizes[group] > maxBytes[group] && !isPaused(group) && begin(group)) {
                     writeNext(node);
                 }
-            });
-        }
+            }
+        });
     }
 
     /** Stops the writes of a group whose log is far too large, if its checkpoint has failed or takes long. */

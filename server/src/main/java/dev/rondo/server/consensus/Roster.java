@@ -16,10 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What this node has heard of the other nodes and of the leaders of the groups. Thread-safe. */
+/**
+ * What this node has heard of the other nodes and of the leaders of the groups. Even an idle node asks about each group
+ * ten times a second, so those methods use plain loops. Thread-safe.
+ */
 final class Roster {
     private static final int HEX_DIGITS = 16;
     /** A node that leaves says so several times within this time. */
@@ -161,11 +163,15 @@ final class Roster {
             }
         });
         if (nowNs - startedNs <= maxAgeNs) {
-            Arrays.stream(leaders)
-                    .filter(Objects::nonNull)
-                    .flatMap(leader -> Stream.concat(Stream.of(leader.node), leader.others.stream()))
-                    .filter(node -> !seenNs.containsKey(node))
-                    .forEach(counted::add);
+            Set<Long> unseen = new HashSet<>();
+            for (Leader leader : leaders) {
+                if (leader != null) {
+                    unseen.add(leader.node);
+                    unseen.addAll(leader.others);
+                }
+            }
+            unseen.removeAll(seenNs.keySet());
+            counted.addAll(unseen);
         }
         if (counted.stream().filter(node -> !isRetired(node)).count() >= Placement.COPIES) {
             counted.removeIf(this::isRetired);
@@ -189,11 +195,16 @@ final class Roster {
             return true;
         }
         long nowNs = nanoTime.getAsLong();
-        long heardMembers = Stream.concat(Stream.of(last.node), last.others.stream())
-                .map(seenNs::get)
-                .filter(atNs -> atNs != null && nowNs - atNs <= maxAgeNs)
-                .count();
+        int heardMembers = wasSeenSince(last.node, nowNs - maxAgeNs) ? 1 : 0;
+        for (Long other : last.others) {
+            heardMembers += wasSeenSince(other, nowNs - maxAgeNs) ? 1 : 0;
+        }
         return 2 * heardMembers >= 1 + last.others.size();
+    }
+
+    private boolean wasSeenSince(Long node, long sinceNs) {
+        Long atNs = seenNs.get(node);
+        return atNs != null && atNs - sinceNs >= 0;
     }
 
     /** Whether some nodes include the leader and a majority of each group. Silent leaders do not count. */
@@ -249,11 +260,14 @@ final class Roster {
 
     private List<MemberId> members(int group, long maxAgeNs, Predicate<Heard> condition) {
         long nowNs = nanoTime.getAsLong();
-        return heard.values().stream()
-                .filter(last -> nowNs - last.atNs <= maxAgeNs && condition.test(last))
-                .map(last -> last.news.member(group))
-                .filter(Objects::nonNull)
-                .toList();
+        List<MemberId> members = new ArrayList<>(heard.size());
+        for (Heard last : heard.values()) {
+            MemberId member = last.news.member(group);
+            if (member != null && nowNs - last.atNs <= maxAgeNs && condition.test(last)) {
+                members.add(member);
+            }
+        }
+        return members;
     }
 
     /**
@@ -295,7 +309,12 @@ final class Roster {
             NodeId node = leader == null ? null : nodes.get(leader.node);
             if (leader != null && node != null && nanoTime.getAsLong() - leader.atNs <= maxAgeNs) {
                 members.add(node);
-                leader.others.stream().map(nodes::get).filter(Objects::nonNull).forEach(members::add);
+                for (Long other : leader.others) {
+                    NodeId known = nodes.get(other);
+                    if (known != null) {
+                        members.add(known);
+                    }
+                }
             }
             groups.add(members);
         }

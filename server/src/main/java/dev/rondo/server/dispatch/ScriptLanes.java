@@ -425,7 +425,11 @@ public final class ScriptLanes {
 
     /** Bytes of all script interpreters and of what running scripts have written. */
     public long memoryBytes() {
-        return runners.stream().mapToLong(ScriptRunner::memoryBytes).sum();
+        long sum = 0;
+        for (ScriptRunner runner : runners) {
+            sum += runner.memoryBytes();
+        }
+        return sum;
     }
 
     /** Whether the node stops, so that no script may begin. */

@@ -51,7 +51,11 @@ public final class NetworkStats {
     }
 
     private long sum(ToLongFunction<LoopMeter> count) {
-        return loops.stream().mapToLong(count).sum();
+        long sum = 0;
+        for (LoopMeter loop : loops) {
+            sum += count.applyAsLong(loop);
+        }
+        return sum;
     }
 
     /** Sets every count to zero. */

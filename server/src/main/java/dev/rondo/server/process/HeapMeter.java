@@ -139,7 +139,11 @@ public final class HeapMeter implements AutoCloseable {
     }
 
     private synchronized long minSurplus() {
-        return Arrays.stream(surplus).min().orElse(0);
+        long least = Long.MAX_VALUE;
+        for (long bytes : surplus) {
+            least = Math.min(least, bytes);
+        }
+        return least;
     }
 
     @Override

@@ -11,12 +11,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the small periodic tasks of one node on a separate thread. If a task fails, the error is logged, and the task
- * runs again at its next time.
+ * runs again at its next time. Regular tasks run at multiples of their periods, so that they share wake-ups.
  */
 public final class Housekeeping implements Timer, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Housekeeping.class);
 
     private final ScheduledThreadPoolExecutor executor;
+    private final long startedNs = System.nanoTime();
 
     public Housekeeping() {
         executor = new ScheduledThreadPoolExecutor(1, task -> {
@@ -31,7 +32,18 @@ public final class Housekeeping implements Timer, AutoCloseable {
 
     /** Runs {@code task} periodically. The task must not block. */
     public void every(long periodMs, Runnable task) {
-        executor.scheduleAtFixedRate(() -> run(task), periodMs, periodMs, TimeUnit.MILLISECONDS);
+        long periodNs = TimeUnit.MILLISECONDS.toNanos(periodMs);
+        executor.scheduleAtFixedRate(() -> run(task), nsUntilMultipleOf(periodNs), periodNs, TimeUnit.NANOSECONDS);
+    }
+
+    /** Runs {@code task} once, when {@link #every} would run it first. For regular tasks whose period can change. */
+    public void atNextPeriod(long periodMs, Runnable task) {
+        executor.schedule(
+                () -> run(task), nsUntilMultipleOf(TimeUnit.MILLISECONDS.toNanos(periodMs)), TimeUnit.NANOSECONDS);
+    }
+
+    private long nsUntilMultipleOf(long periodNs) {
+        return periodNs - (System.nanoTime() - startedNs) % periodNs;
     }
 
     @Override

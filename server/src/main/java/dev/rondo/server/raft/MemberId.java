@@ -1,5 +1,7 @@
 package dev.rondo.server.raft;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The identity of a member of a group. It stands for a node <em>with its disk</em>.
  *
@@ -20,6 +22,17 @@ public record MemberId(long node, long incarnation) {
     /** The node's identity in a group that it has left some times since its disk was empty. */
     public MemberId after(int departures) {
         return new MemberId(node, incarnation + departures);
+    }
+
+    /** Runs for each message. The generated method is slow until the optimizing compiler has reached it. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof MemberId id && node == id.node && incarnation == id.incarnation;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(node) + Long.hashCode(incarnation);
     }
 
     @Override

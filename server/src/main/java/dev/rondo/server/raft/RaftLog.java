@@ -2,6 +2,7 @@ package dev.rondo.server.raft;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -86,10 +87,11 @@ final class RaftLog {
 
     /** The members in force, and those whose removal is not committed yet. */
     List<MemberId> neededMembers() {
-        return possibleMembers().stream()
-                .flatMap(each -> each.all().stream())
-                .distinct()
-                .toList();
+        Set<MemberId> needed = new LinkedHashSet<>();
+        for (Members each : possibleMembers()) {
+            needed.addAll(each.all());
+        }
+        return List.copyOf(needed);
     }
 
     private long termAt(long index) {
@@ -164,7 +166,9 @@ final class RaftLog {
     }
 
     private List<Entry> between(long from, long end) {
-        return List.copyOf(entries.subList((int) (from - start.index() - 1), (int) (end - start.index() - 1)));
+        return from == end
+                ? List.of()
+                : List.copyOf(entries.subList((int) (from - start.index() - 1), (int) (end - start.index() - 1)));
     }
 
     // ---- changing ----

@@ -138,9 +138,11 @@ public final class FunctionLibraries {
 
     /** Returns the size of the libraries' code in bytes. */
     public long codeBytes() {
-        return state.libraries.values().stream()
-                .mapToLong(library -> library.code().length)
-                .sum();
+        long sum = 0;
+        for (FunctionLibrary library : state.libraries.values()) {
+            sum += library.code().length;
+        }
+        return sum;
     }
 
     /** Returns the memory of the libraries without their code in bytes, as measured after the last change. */

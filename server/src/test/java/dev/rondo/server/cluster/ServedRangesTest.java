@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.SlotTable;
+import java.util.BitSet;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -27,15 +28,21 @@ class ServedRangesTest {
         return builder.build();
     }
 
+    private static BitSet everySlot() {
+        BitSet slots = new BitSet();
+        slots.set(0, SlotTable.SLOTS);
+        return slots;
+    }
+
     @Test
     void withoutHandoversTheTableIsTold() {
-        assertEquals(table.ranges(), ServedRanges.of(table, slot -> null, member -> true));
+        assertEquals(table.ranges(), ServedRanges.of(table, everySlot(), slot -> null, member -> true));
     }
 
     @Test
     void theNewPrimaryGoesBeforeTheFormerOwners() {
         List<SlotTable.Range> ranges =
-                ServedRanges.of(table, slot -> slot >= 100 && slot <= 200 ? three : null, member -> true);
+                ServedRanges.of(table, everySlot(), slot -> slot >= 100 && slot <= 200 ? three : null, member -> true);
         assertEquals(
                 List.of(
                         new SlotTable.Range(0, 99, List.of(one, two)),
@@ -48,7 +55,7 @@ class ServedRangesTest {
     @Test
     void aFormerReplicaIsNamedOnceAndJoinsTheRunBesideIt() {
         List<SlotTable.Range> ranges =
-                ServedRanges.of(table, slot -> slot >= 8000 && slot < 8192 ? two : null, member -> true);
+                ServedRanges.of(table, everySlot(), slot -> slot >= 8000 && slot < 8192 ? two : null, member -> true);
         assertEquals(
                 List.of(
                         new SlotTable.Range(0, 7999, List.of(one, two)),
@@ -60,17 +67,20 @@ class ServedRangesTest {
     void whereThePrimaryIsGoneItsSuccessorIsTold() {
         assertEquals(
                 List.of(new SlotTable.Range(0, 16383, List.of(two, one))),
-                ServedRanges.of(table, slot -> null, member -> !member.equals(one)));
+                ServedRanges.of(table, everySlot(), slot -> null, member -> !member.equals(one)));
         assertEquals(
                 table.ranges(),
                 ServedRanges.of(
-                        table, slot -> slot >= 100 && slot <= 200 ? three : null, member -> !member.equals(three)),
+                        table,
+                        everySlot(),
+                        slot -> slot >= 100 && slot <= 200 ? three : null,
+                        member -> !member.equals(three)),
                 "who has handed over to it has the copy");
     }
 
     @Test
     void whereNobodyIsLeftThePrimaryStays() {
-        assertEquals(table.ranges(), ServedRanges.of(table, slot -> null, member -> member.equals(three)));
+        assertEquals(table.ranges(), ServedRanges.of(table, everySlot(), slot -> null, member -> member.equals(three)));
     }
 
     @Property(tries = 100)
@@ -78,8 +88,10 @@ class ServedRangesTest {
             @ForAll @Size(max = 50) List<@IntRange(min = 0, max = 16383) Integer> handedOver) {
         @Nullable Member[] servers = new Member[SlotTable.SLOTS];
         handedOver.forEach(slot -> servers[slot] = three);
+        BitSet mayHaveMoved = new BitSet();
+        handedOver.forEach(slot -> mayHaveMoved.set(slot - slot % 3, slot + 1)); // also some that stay
         int next = 0;
-        for (SlotTable.Range range : ServedRanges.of(table, slot -> servers[slot], member -> true)) {
+        for (SlotTable.Range range : ServedRanges.of(table, mayHaveMoved, slot -> servers[slot], member -> true)) {
             assertEquals(next, range.first());
             for (int slot = range.first(); slot <= range.last(); slot++) {
                 Member expected = servers[slot] == null ? table.primary(slot) : servers[slot];

@@ -9,6 +9,7 @@ import dev.rondo.server.raft.StoredState;
 import dev.rondo.server.raft.store.GroupStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -180,6 +181,19 @@ public final class RaftNode {
      */
     public <T extends @Nullable Object> CompletableFuture<T> execute(int group, Function<RaftGroup, T> action) {
         return ask(group, (driver, answer) -> answer.complete(action.apply(driver.group())));
+    }
+
+    /**
+     * The size of each group's log in bytes; 0 for groups that this node does not have. It makes no group take a step.
+     */
+    public CompletableFuture<long[]> logBytes() {
+        return ask(answer -> {
+            long[] sizes = new long[groups.length];
+            Arrays.setAll(
+                    sizes,
+                    group -> groups[group] == null ? 0 : groups[group].group().logBytes());
+            answer.complete(sizes);
+        });
     }
 
     /**

@@ -34,7 +34,8 @@ public final class PeerStream implements AutoCloseable {
     public static final int HEADER_BYTES = 1 + Long.BYTES + Long.BYTES;
 
     private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
-    private static final long IDLE_PARK_NS = 100_000_000;
+    /** While the peer owes an acknowledgement, an idle sender checks this often whether it must ask again. */
+    private static final long UNANSWERED_PARK_NS = 100_000_000;
     /** The peer is asked for its position after this time without a message or an acknowledgement. */
     private static final long PROBE_NS = 1_000_000_000;
 
@@ -427,8 +428,9 @@ public final class PeerStream implements AutoCloseable {
     private void awaitWork() {
         senderIdle = true;
         if (!hasWork()) {
+            long longestNs = sent == acknowledged ? PROBE_NS : UNANSWERED_PARK_NS;
             LockSupport.parkNanos(Math.min(
-                    IDLE_PARK_NS, answers.dueInNs(sent, settings.nanoTime().getAsLong())));
+                    longestNs, answers.dueInNs(sent, settings.nanoTime().getAsLong())));
         }
         senderIdle = false;
     }

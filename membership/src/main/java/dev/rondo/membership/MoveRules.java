@@ -119,14 +119,16 @@ public final class MoveRules {
         int first = succession.indexOf(wanted.get(0));
         boolean hasStarted =
                 first == succession.handedTo(slot) && primary == succession.sameIncarnation(newest.primary(slot));
-        if (first == primary
-                || hasStarted
-                || !(succession.mayBeSilent(first) || hasTracesAsPrimary(first, primary, slot))) {
+        if (first == primary || hasStarted || !mayHaveOldData(first, primary, slot)) {
             return wanted;
         }
         List<NodeId> target = new ArrayList<>(List.of(id(primary)));
         wanted.forEach(id -> addOnce(target, id));
         return target.subList(0, wanted.size());
+    }
+
+    private boolean mayHaveOldData(int index, int primary, int slot) {
+        return succession.mayBeSilent(index) || hasTracesAsPrimary(index, primary, slot);
     }
 
     /** Whether a member reports that it serves the slot, or any member but the primary reports a copy from it. */

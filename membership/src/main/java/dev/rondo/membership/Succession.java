@@ -25,9 +25,11 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>1d</td><td>the one with the highest sequence number;</td></tr>
  *   <tr><td>1e</td><td>the one with the lowest id.</td></tr>
  *   <tr><td>2</td><td>A member that serves the slot does not count if the newest table names another primary, and there
- *       is a complete or outdated copy of that primary's data. It counts after all if it is on another side of a
- *       split, and that side has more copies; or if the slot is being handed over to it, and its term is not earlier
- *       than that of those copies.</td></tr>
+ *       is a complete or outdated copy of that primary's data. It counts after all:</td></tr>
+ *   <tr><td>2a</td><td>if it is on another side of a split, and that side has more copies;</td></tr>
+ *   <tr><td>2b</td><td>if it is the target of a handover, and neither the named primary nor a copy from that primary
+ *       has a later term;</td></tr>
+ *   <tr><td>2c</td><td>if it is not such a target, and has seen the newest table.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
  *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the latest term, then the highest sequence number</td></tr>
@@ -153,7 +155,10 @@ public final class Succession {
         return reports.get(index).epoch() > 0;
     }
 
-    /** Whether a member may be one that has not reported in this view, and has not confirmed the newest table. */
+    /**
+     * Whether a member's report may be missing: not all members have reported, and this one has not confirmed the
+     * newest table. A member that the table does not contain has always reported, or it would not be planned for.
+     */
     boolean mayBeSilent(int index) {
         return !isComplete && isKnown[index] && reports.get(index).epoch() < newest.epoch();
     }
@@ -237,7 +242,7 @@ public final class Succession {
      */
     private boolean isFromEarlierTerm(int i, int slot) {
         Identity origin = holdings[i].origin(slot);
-        return hasLaterTerm(origin, i, slot) || isFromBeforeHandover(i, origin, slot);
+        return anyCopyHasLaterTerm(origin, i, slot) || isFromBeforeHandover(i, origin, slot);
     }
 
     /**
@@ -252,23 +257,24 @@ public final class Succession {
         if (primaries.size() != 2 || !primaries.get(1).equals(author)) {
             return false;
         }
-        // A primary that was promoted a moment ago has no copies yet, so its own data counts too.
+        // Nobody has a copy from a newly promoted primary yet. So the term of its own copy counts too.
         int named = sameIncarnation(newest.primary(slot));
-        return hasLaterTerm(primaries.get(0), i, slot)
-                || named != NOBODY && wasComplete(named, slot) && isLaterTerm(named, i, slot);
+        return anyCopyHasLaterTerm(primaries.get(0), i, slot)
+                || named != NOBODY && wasComplete(named, slot) && hasLaterTermThan(named, i, slot);
     }
 
     /** Whether any copy from {@code origin} has a later term than the data of member {@code i}. */
-    private boolean hasLaterTerm(@Nullable Identity origin, int i, int slot) {
+    private boolean anyCopyHasLaterTerm(@Nullable Identity origin, int i, int slot) {
         for (int other = 0; other < holdings.length; other++) {
-            if (isLaterTerm(other, i, slot) && Objects.equals(holdings[other].origin(slot), origin)) {
+            if (hasLaterTermThan(other, i, slot) && Objects.equals(holdings[other].origin(slot), origin)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean isLaterTerm(int member, int than, int slot) {
+    /** False if the term of {@code than} is unknown. */
+    private boolean hasLaterTermThan(int member, int than, int slot) {
         long term = holdings[than].term(slot);
         return term != 0 && holdings[member].term(slot) > term;
     }
@@ -406,7 +412,8 @@ public final class Succession {
     private boolean isOverruled(int server, int slot) {
         boolean isLost = newest.primary(slot) == null;
         int named = isLost ? lastPrimary(slot) : sameIncarnation(newest.primary(slot));
-        // A replaced server gives the slot up when it sees a table that names a primary. So this one came later.
+        // A replaced server gives the slot up when it sees a table that names another primary. Only the target of a
+        // handover may keep old data, so its term decides.
         boolean hasSeenTable = !isLost && reports.get(server).epoch() >= newest.epoch();
         boolean isPlanned =
                 isLost ? newest.lastOwners(slot).primaries().contains(incarnations[server]) : server == handedTo(slot);

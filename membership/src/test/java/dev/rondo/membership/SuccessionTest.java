@@ -135,7 +135,7 @@ class SuccessionTest {
         assertPrimary(c);
     }
 
-    /** The target has taken the slot from a once before, and mistakes the new order for the old one. */
+    /** Node c took the slot over from node a in an earlier term. It mistakes the new handover for that one. */
     @Test
     void anEarlierTermAlsoCountsAgainstATargetThatHasSeenTheTable() {
         owners = List.of(a, c, b);

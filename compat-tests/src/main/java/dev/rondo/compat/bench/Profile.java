@@ -42,7 +42,7 @@ public final class Profile implements Callable<Integer> {
     @Option(names = "--warm-up", description = "runs of each workload before (default: ${DEFAULT-VALUE})")
     private int warmUps = 3;
 
-    @Option(names = "--requests", description = "the most requests in a run (default: those of a few seconds)")
+    @Option(names = "--requests", description = "upper limit of requests per run (default: enough for a few seconds)")
     private int maxRequests = Integer.MAX_VALUE;
 
     @Option(names = "--out", description = "the folder for the sampled stacks (default: ${DEFAULT-VALUE})")

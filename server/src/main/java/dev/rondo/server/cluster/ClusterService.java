@@ -481,6 +481,7 @@ public final class ClusterService implements AutoCloseable {
                 return;
             }
             table = next;
+            keepLaterTable.run(); // first, because applying the table can wait for a slot, or fail
             clientRouting.tableChanged(previous, next);
             allMoves.tableChanged(next);
             urgentMoves.tableChanged(next);
@@ -494,7 +495,6 @@ public final class ClusterService implements AutoCloseable {
                 acceptance.prepare();
             }
             roles.apply(next);
-            keepLaterTable.run();
             if (named) {
                 acceptance.accepted();
             }

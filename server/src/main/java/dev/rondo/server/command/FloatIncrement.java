@@ -11,7 +11,7 @@ public final class FloatIncrement {
 
     private final byte[] text;
     private final @Nullable FixedPoint fast; // null if the number needs the general arithmetic
-    private final @Nullable LongDouble general; // null if the number is fast or infinite
+    private final @Nullable LongDouble general; // null if FixedPoint has parsed the number, or if it is infinite
 
     /**
      * Parses an argument.

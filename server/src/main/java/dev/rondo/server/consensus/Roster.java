@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What this node has heard of the other nodes and of the leaders of the groups. Even an idle node asks about each group
- * ten times a second, so those methods use plain loops. Thread-safe.
+ * ten times a second, so the queries for groups use loops instead of streams. Thread-safe.
  */
 final class Roster {
     private static final int HEX_DIGITS = 16;

@@ -18,7 +18,7 @@ public final class FixedPoint {
     /** The number of bits after the point in {@link #high}. */
     private static final int HIGH_FRACTION_BITS = 16;
 
-    /** A remainder of a division by 5^17 has 40 bits, so a long has room for this many more. */
+    /** Three steps of long division give 63 bits. A remainder of 40 bits, shifted by one step, fits in a long. */
     private static final int DIVISION_STEP_BITS = 21;
 
     private final boolean isNegative;
@@ -29,6 +29,7 @@ public final class FixedPoint {
     private FixedPoint(boolean isNegative, long high, long low) {
         int surplusBits = Long.SIZE - Long.numberOfLeadingZeros(high);
         long surplus = (1L << surplusBits) - 1;
+        // Adds just under half of the last kept bit, plus 1 if that bit is set.
         long raised = surplusBits == 0 ? low : low + (surplus >>> 1) + (low >>> surplusBits & 1);
         this.isNegative = isNegative;
         this.high = high + oneIfBelow(raised, low);
@@ -82,7 +83,7 @@ public final class FixedPoint {
         if (remainder == 0) {
             return new FixedPoint(isNegative, high, quotient);
         }
-        // Rounding needs two bits beyond the 64. The lowest is a sticky bit.
+        // Rounding needs 66 significant bits. The lowest one records that there is a remainder (sticky bit).
         return high < 2 ? null : new FixedPoint(isNegative, high, quotient | 1);
     }
 
@@ -119,13 +120,13 @@ public final class FixedPoint {
 
     /** The bits after the point times {@code 5^17 / 2^63}, rounded half to even. The result is at most 10^17. */
     private long roundedDecimals() {
-        long fractionHigh = high & (1L << HIGH_FRACTION_BITS) - 1;
+        long fractionHigh = high & ((1L << HIGH_FRACTION_BITS) - 1);
         long signCorrection = low < 0 ? FIVE_TO_17 : 0;
         long productHigh = fractionHigh * FIVE_TO_17 + Math.multiplyHigh(low, FIVE_TO_17) + signCorrection;
         long productLow = low * FIVE_TO_17;
-        long kept = productHigh << 1 | productLow >>> Long.SIZE - 1;
+        long kept = productHigh << 1 | productLow >>> (Long.SIZE - 1);
         long rest = productLow & Long.MAX_VALUE;
-        long half = 1L << Long.SIZE - 2;
+        long half = 1L << (Long.SIZE - 2);
         return rest > half || rest == half && (kept & 1) == 1 ? kept + 1 : kept;
     }
 }

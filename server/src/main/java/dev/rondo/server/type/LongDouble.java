@@ -31,6 +31,8 @@ public final class LongDouble {
     private static final List<BigInteger> POWERS_OF_TEN =
             Stream.iterate(BigInteger.ONE, BigInteger.TEN::multiply).limit(32).toList();
 
+    private static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0);
+
     // The number is mantissa * 2^exponent.
     private final BigInteger mantissa;
     private final int exponent;
@@ -38,10 +40,6 @@ public final class LongDouble {
     private LongDouble(BigInteger mantissa, int exponent) {
         this.mantissa = mantissa;
         this.exponent = exponent;
-    }
-
-    public static LongDouble of(long number) {
-        return new LongDouble(BigInteger.valueOf(number), 0); // 64 bits of precision hold any long
     }
 
     /** Exactly this finite double. */
@@ -112,7 +110,7 @@ public final class LongDouble {
     /** The number nearest to {@code exact * 2^exponent}, the even one of two; null beyond the largest. */
     private static @Nullable LongDouble round(BigInteger exact, int exponent) {
         if (exact.signum() == 0) {
-            return of(0);
+            return ZERO;
         }
         BigInteger magnitude = exact.abs();
         int surplus = Math.max(0, Math.max(magnitude.bitLength() - PRECISION_BITS, MIN_EXPONENT - exponent));
@@ -184,7 +182,7 @@ public final class LongDouble {
             }
             BigInteger mantissa = new BigInteger(digits.toString(), radix);
             if (mantissa.signum() == 0) {
-                return of(0);
+                return ZERO;
             }
             if (Math.abs(exponent) >= FAR_EXPONENT) {
                 return null; // certainly an overflow or an underflow

@@ -105,7 +105,6 @@ class LongDoubleTest {
 
     @Property
     void everyLongIsHeldExactly(@ForAll long number) {
-        assertEquals(Long.toString(number), LongDouble.of(number).toString());
         assertEquals(Long.toString(number), String.valueOf(parse(Long.toString(number))));
     }
 

@@ -184,7 +184,8 @@ public final class RaftNode {
     }
 
     /**
-     * The size of each group's log in bytes; 0 for groups that this node does not have. It makes no group take a step.
+     * The size of each group's log in bytes; 0 for groups that this node does not have. Unlike {@link #execute}, this
+     * does not wake the groups.
      */
     public CompletableFuture<long[]> logBytes() {
         return ask(answer -> {

@@ -34,6 +34,8 @@ public final class PeerStream implements AutoCloseable {
     public static final int HEADER_BYTES = 1 + Long.BYTES + Long.BYTES;
 
     private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
+    /** The longest sleep of a sender whose peer has acknowledged everything. */
+    private static final long IDLE_PARK_NS = 1_000_000_000;
     /** While the peer owes an acknowledgement, an idle sender checks this often whether it must ask again. */
     private static final long UNANSWERED_PARK_NS = 100_000_000;
     /** The peer is asked for its position after this time without a message or an acknowledgement. */
@@ -428,7 +430,7 @@ public final class PeerStream implements AutoCloseable {
     private void awaitWork() {
         senderIdle = true;
         if (!hasWork()) {
-            long longestNs = sent == acknowledged ? PROBE_NS : UNANSWERED_PARK_NS;
+            long longestNs = sent == acknowledged ? IDLE_PARK_NS : UNANSWERED_PARK_NS;
             LockSupport.parkNanos(Math.min(
                     longestNs, answers.dueInNs(sent, settings.nanoTime().getAsLong())));
         }

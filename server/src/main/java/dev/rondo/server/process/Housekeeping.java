@@ -36,7 +36,7 @@ public final class Housekeeping implements Timer, AutoCloseable {
         executor.scheduleAtFixedRate(() -> run(task), nsUntilMultipleOf(periodNs), periodNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Runs {@code task} once, when {@link #every} would run it first. For regular tasks whose period can change. */
+    /** Runs {@code task} once, at the next multiple of the period. A task with a changing period uses this. */
     public void atNextPeriod(long periodMs, Runnable task) {
         executor.schedule(
                 () -> run(task), nsUntilMultipleOf(TimeUnit.MILLISECONDS.toNanos(periodMs)), TimeUnit.NANOSECONDS);

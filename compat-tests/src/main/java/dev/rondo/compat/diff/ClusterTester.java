@@ -18,6 +18,9 @@ import java.util.TreeMap;
  * Compares a cluster with redis-server. Episodes use keys in a few slots of one primary. After each episode, the
  * primary must have the same data as redis-server, and its replicas the same data as the primary. Sometimes the primary
  * is killed, and the new primary is compared instead.
+ *
+ * <p>A node that has lost an election redirects commands and lists no keys, which the model never does. So if episodes
+ * differ while a Raft leader changes by itself, the same episodes are played again. The last attempt always counts.
  */
 public final class ClusterTester {
     public static final int EPISODE_LENGTH = 100;
@@ -29,6 +32,9 @@ public final class ClusterTester {
     private static final String[] STREAM_LIMITS = {
         "CONFIG", "SET", "stream-node-max-entries", "100", "stream-node-max-bytes", "4096"
     };
+
+    private static final String REPLAYED = "episodes are played again: a Raft leader has changed meanwhile";
+    private static final int ATTEMPTS = 4;
 
     private static final int SLOTS = 16384;
 
@@ -64,20 +70,41 @@ public final class ClusterTester {
      */
     public DifferentialTester.Result run(long seed, long episodes, int maxDifferences) {
         for (long done = 0; done < episodes && differences.size() < maxDifferences; done += episodesPerLife) {
-            List<String> tags = tagsOfOnePrimary();
-            ServerProcess primary = cluster.primaryOf(tagged(tags.get(0)));
-            cluster.nodes().forEach(node -> node.ask("FLUSHALL"));
-            cluster.nodes().forEach(node -> node.ask(STREAM_LIMITS));
-            serveSlotsOf(primary);
-            long last = Math.min(episodes, done + episodesPerLife) - 1;
-            try (CopyCheck copies = new CopyCheck(cluster.nodes())) {
-                play(seed + done, last - done, maxDifferences, tags, primary, copies);
-                playAndKill(seed + last, tags, primary, copies);
-            }
-            cluster.restart(primary);
-            cluster.awaitOk();
+            playUndisturbed(seed + done, Math.min(episodes - done, episodesPerLife), maxDifferences);
         }
         return new DifferentialTester.Result(commands, differences, explained);
+    }
+
+    private void playUndisturbed(long seed, long episodes, int maxDifferences) {
+        int known = differences.size();
+        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+            if (attempt > 1) {
+                differences.subList(known, differences.size()).clear();
+                explained.merge(REPLAYED, 1, Integer::sum);
+            }
+            LeaderWatch leaders = new LeaderWatch(cluster);
+            playLife(seed, episodes, maxDifferences, leaders);
+            if (differences.size() == known || !leaders.hasChanged()) {
+                return;
+            }
+        }
+    }
+
+    /** Plays episodes with one primary, kills it after the last one, and starts it again. */
+    private void playLife(long seed, long episodes, int maxDifferences, LeaderWatch leaders) {
+        cluster.awaitOk(); // an election may have begun before the watch
+        List<String> tags = tagsOfOnePrimary();
+        ServerProcess primary = cluster.primaryOf(tagged(tags.get(0)));
+        cluster.nodes().forEach(node -> node.ask("FLUSHALL"));
+        cluster.nodes().forEach(node -> node.ask(STREAM_LIMITS));
+        serveSlotsOf(primary);
+        try (CopyCheck copies = new CopyCheck(cluster.nodes())) {
+            play(seed, episodes - 1, maxDifferences, tags, primary, copies);
+            playAndKill(seed + episodes - 1, tags, primary, copies, leaders);
+        }
+        leaders.look();
+        cluster.restart(primary);
+        cluster.awaitOk();
     }
 
     private void play(
@@ -107,17 +134,20 @@ public final class ClusterTester {
     // ---- the new primary ----
 
     /** Plays an episode, and kills the primary at the end, as soon as the replica has everything. */
-    private void playAndKill(long seed, List<String> tags, ServerProcess primary, CopyCheck copies) {
+    private void playAndKill(
+            long seed, List<String> tags, ServerProcess primary, CopyCheck copies, LeaderWatch leaders) {
         List<Step> steps = generator(tags).episode(new SplittableRandom(seed), EPISODE_LENGTH);
         EpisodeRunner runner = new EpisodeRunner(modelPort, primary.port(), meant, (length, model, candidate) -> {
             Optional<Mismatch> before = new KeyspaceComparison(model, candidate)
                     .values(length)
                     .or(() -> compareCopies(length, candidate, tags, copies));
+            leaders.look();
             cluster.kill(primary);
             return before.or(() -> compareSuccessor(length, model, tags));
         });
         Optional<Mismatch> mismatch = runner.play(steps);
         if (primary.isAlive()) {
+            leaders.look();
             cluster.kill(primary);
         }
         mismatch.ifPresent(found -> differences.add("seed " + seed + ", whose primary was killed at the end: "

@@ -3,16 +3,22 @@ package dev.rondo.compat.diff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Makes a failing episode as small as possible. It repeats the episode with steps left out and with simpler arguments,
- * and keeps each change that still shows a difference of the same subject. It gives up after a fixed number of plays.
+ * and keeps each change that still shows a difference of the same subject. It gives up after a fixed number of plays,
+ * or after a fixed time.
  */
 final class Minimiser {
     private static final int MAX_PLAYS = 3000;
+    /** On a busy cluster, one play can take a second. */
+    private static final long MAX_NS = TimeUnit.SECONDS.toNanos(30);
+
     private static final List<String> SIMPLER_ARGUMENTS = List.of("a", "1", "");
 
     private final EpisodeRunner runner;
+    private final long beganNs = System.nanoTime();
     private int playsLeft = MAX_PLAYS;
 
     Minimiser(EpisodeRunner runner) {
@@ -49,7 +55,7 @@ final class Minimiser {
     }
 
     private Optional<Mismatch> fails(List<Step> steps, String subject) {
-        if (playsLeft-- <= 0) {
+        if (playsLeft-- <= 0 || System.nanoTime() - beganNs > MAX_NS) {
             return Optional.empty();
         }
         return runner.play(steps).filter(mismatch -> mismatch.subject().equals(subject));

@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -31,6 +32,8 @@ public final class RondoCluster implements AutoCloseable {
     private static final Pattern SERVED = Pattern.compile("cluster_slots_primary:(\\d+)");
     /** Numbers of slots that a node serves, or has a complete copy of. */
     private static final Pattern HELD = Pattern.compile("cluster_slots_(?:primary|replica):(\\d+)");
+
+    private static final Pattern ENDED = Pattern.compile("raft_leaderships_ended:(\\d+)");
 
     private static @Nullable RondoCluster shared; // null until it is needed
 
@@ -226,6 +229,12 @@ public final class RondoCluster implements AutoCloseable {
     /** Whether the commit mode is {@code raft}. */
     public boolean isRaft() {
         return unit > 1;
+    }
+
+    /** How often a running node has stopped leading a Raft group since its start; 0 in other commit modes. */
+    public static int endedLeaderships(ServerProcess node) {
+        Matcher field = ENDED.matcher(node.ask("INFO", "raft").asText());
+        return field.find() ? Integer.parseInt(field.group(1)) : 0;
     }
 
     /** The number of replicas that each slot has while all nodes run. */

@@ -79,6 +79,9 @@ class RaftModeIT {
             assertEquals(from, read(slot + "to"));
             assertTrue(List.of(round + "-" + last, round + "-" + (last + 1)).contains(from), from + " after " + last);
             killer.join(); // the sockets close before this JVM knows that the process has ended
+            if (leader.isAlive()) { // it lost an election before the killer was started
+                leader.kill();
+            }
             cluster.restart(leader);
             cluster.awaitOk();
         }
@@ -92,6 +95,7 @@ class RaftModeIT {
         ServerProcess alone = cluster.primaryOf(key);
         List<ServerProcess> others =
                 cluster.nodes().stream().filter(node -> node != alone).toList();
+        int endedBefore = RondoCluster.endedLeaderships(alone);
         others.forEach(
                 node -> assertEquals(Reply.status("OK"), alone.ask("RONDO", "BREAK-LINK", "127.0.0.1:" + node.port())));
 
@@ -105,6 +109,8 @@ class RaftModeIT {
         // If the first request to each group waited for an election, these would take more than a minute.
         Awaitility.await().atMost(SERVICE_RESUMES).until(() -> IntStream.range(0, KEYS)
                 .allMatch(i -> alone.ask("GET", "key" + i).toString().contains("CLUSTERDOWN")));
+
+        assertTrue(RondoCluster.endedLeaderships(alone) > endedBefore);
 
         alone.ask("RONDO", "HEAL-ALL");
         cluster.awaitOk();

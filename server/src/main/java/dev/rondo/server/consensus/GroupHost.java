@@ -186,6 +186,7 @@ final class GroupHost implements AutoCloseable {
                 IntStream.range(0, SlotGroups.GROUPS)
                         .filter(group -> served.of(group) != null)
                         .count());
+        text.field("raft_leaderships_ended", served.endedTerms());
         text.field("raft_refused_log_full", served.refusals());
         figures.describe(text);
     }

@@ -12,6 +12,7 @@ final class ServedGroups {
     private final AtomicReferenceArray<@Nullable LeaderTerm> terms = new AtomicReferenceArray<>(SlotGroups.GROUPS);
     private final AtomicLong fullLogs = new AtomicLong(); // a bit for each group
     private final LongAdder refusals = new LongAdder();
+    private final LongAdder endedTerms = new LongAdder();
 
     /** Sets whether a group's log is too large for further writes. Returns whether that is a change. */
     boolean markFull(int group, boolean isFull) {
@@ -38,9 +39,16 @@ final class ServedGroups {
         terms.set(group, term);
     }
 
-    /** Returns the term that has ended; null if this node did not serve the group. */
-    @Nullable LeaderTerm end(int group) {
-        return terms.getAndSet(group, null);
+    /** Notes that this node does not serve a group. */
+    void end(int group) {
+        if (terms.getAndSet(group, null) != null) {
+            endedTerms.increment();
+        }
+    }
+
+    /** How often this node has stopped serving a group, after a handover or the loss of its majority. */
+    long endedTerms() {
+        return endedTerms.sum();
     }
 
     /** The present term of a group; null if this node does not serve it. */

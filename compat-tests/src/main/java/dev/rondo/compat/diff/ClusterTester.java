@@ -20,7 +20,8 @@ import java.util.TreeMap;
  * is killed, and the new primary is compared instead.
  *
  * <p>A node that has lost an election redirects commands and lists no keys, which the model never does. So if episodes
- * differ while a Raft leader changes by itself, the same episodes are played again. The last attempt always counts.
+ * differ while a Raft leader changes by itself, the same episodes are played again. The last attempt always counts,
+ * and so do copies that differ. {@code rondo chaos} checks what clients see during elections.
  */
 public final class ClusterTester {
     public static final int EPISODE_LENGTH = 100;
@@ -48,6 +49,7 @@ public final class ClusterTester {
     private final Map<String, Integer> explained = new TreeMap<>();
     private final List<String> differences = new ArrayList<>();
     private long commands;
+    private boolean haveCopiesDiffered;
 
     /**
      * Prepares a run.
@@ -79,12 +81,14 @@ public final class ClusterTester {
         int known = differences.size();
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (attempt > 1) {
-                differences.subList(known, differences.size()).clear();
+                List<String> doubtful = differences.subList(known, differences.size());
+                doubtful.forEach(each -> System.err.println(REPLAYED + "; " + each));
+                doubtful.clear();
                 explained.merge(REPLAYED, 1, Integer::sum);
             }
             LeaderWatch leaders = new LeaderWatch(cluster);
             playLife(seed, episodes, maxDifferences, leaders);
-            if (differences.size() == known || !leaders.hasChanged()) {
+            if (differences.size() == known || !leaders.hasChanged() || haveCopiesDiffered) {
                 return;
             }
         }
@@ -125,6 +129,7 @@ public final class ClusterTester {
         if (difference == null) {
             return Optional.empty();
         }
+        haveCopiesDiffered |= copies.difference(Duration.ZERO) != null; // and were not only incomplete
         // The next episode must begin with equal copies. Only slots with keys tell their replicas about a flush.
         tags.forEach(tag -> candidate.inspect("SET", tagged(tag), ""));
         candidate.inspect("FLUSHALL");

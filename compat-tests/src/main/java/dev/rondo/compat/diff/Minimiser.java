@@ -50,7 +50,7 @@ final class Minimiser {
         }
         current = withSimplerArguments(withoutNeedlessSteps(current, found.subject()), found.subject());
         current = withoutNeedlessSteps(current, found.subject());
-        Mismatch last = fails(current, found.subject()).orElse(again.get());
+        Mismatch last = play(current, found.subject()).orElse(again.get());
         return new Minimised(current, last, true);
     }
 
@@ -58,6 +58,10 @@ final class Minimiser {
         if (playsLeft-- <= 0 || System.nanoTime() - beganNs > MAX_NS) {
             return Optional.empty();
         }
+        return play(steps, subject);
+    }
+
+    private Optional<Mismatch> play(List<Step> steps, String subject) {
         return runner.play(steps).filter(mismatch -> mismatch.subject().equals(subject));
     }
 

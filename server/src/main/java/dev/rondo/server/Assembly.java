@@ -338,7 +338,11 @@ final class Assembly {
         });
         of.replication()
                 .limitCopies(new SpareTimeRate(
-                        () -> config.get(Config.COPY_RATE), of::movingForNs, of::urgentForNs, newLull()));
+                        () -> config.get(Config.COPY_RATE),
+                        of::movingForNs,
+                        of::urgentForNs,
+                        () -> of.replication().refillLastsNs() >= 0,
+                        newLull()));
         new ClusterInfo(
                         of,
                         node.get().databases().get(0),

@@ -34,6 +34,10 @@ import org.slf4j.LoggerFactory;
  *   <li>The new primary continues the sequence of effects after the old primary's last one.
  * </ol>
  *
+ * <p>{@linkplain Copy#isRefill Refills} go first. While a node with clients sends any, it pauses after each group of
+ * handovers. The requests for these few slots let the JVM of a new node compile its code. There are no pauses while a
+ * node is leaving.
+ *
  * <p>A parked slot is released by the new primary's answer, by its first effect, or by a slot table without the new
  * primary. If a table names the new primary, and no answer comes for 5 s, that table releases the slot.
  *
@@ -51,6 +55,8 @@ final class Handovers {
 
     /** How long a slot waits at most for others that are still being copied. */
     private static final long GATHER_NS = 100_000_000;
+    /** The time between two groups of handovers while refills go first. */
+    private static final long PAUSE_NS = 2_000_000_000L;
     /** The time between two checks of all parked slots. */
     private static final long CHECK_NS = 5_000_000;
     /** Without clients, this many times the usual number of slots may be parked. */
@@ -91,7 +97,9 @@ final class Handovers {
     private final Map<Slot, Asked> asked = new LinkedHashMap<>();
     private final List<PeerStream> askedOver = new ArrayList<>(); // in this step
     private volatile BooleanSupplier hasNoClients = () -> false;
+    private boolean isPaused; // refills go first
     private long lastNumber;
+    private long lastGroupNs; // when slots were last parked, or when there were none to hand over
     private long checkedAtNs;
     private volatile int size;
     final LongAdder handedOver = new LongAdder();
@@ -114,6 +122,7 @@ final class Handovers {
         this.listener = listener;
         this.table = table;
         this.checkedAtNs = settings.nanoTime().getAsLong();
+        this.lastGroupNs = checkedAtNs;
     }
 
     /** Sets the check for a node without clients. Such a node ignores the backlog, and parks more slots. Any thread. */
@@ -154,10 +163,10 @@ final class Handovers {
     /**
      * Whether the peer must catch up before it gets more chunks, because many slots are ready to be handed over to it.
      * The clients of a parked slot wait until the new primary has applied everything before the HANDOVER record in the
-     * stream.
+     * stream. False during a pause.
      */
     boolean isWaitedFor(PeerStream stream) {
-        return readyByPeer.getOrDefault(stream, 0) >= settings.maxParked() && !hasNoClients.getAsBoolean();
+        return !isPaused && readyByPeer.getOrDefault(stream, 0) >= settings.maxParked() && !hasNoClients.getAsBoolean();
     }
 
     private boolean follows(Slot slot, PeerStream stream) {
@@ -165,16 +174,24 @@ final class Handovers {
         return feed != null && !feed.copying;
     }
 
-    /** {@code isCopying} tells whether copies are under way, so that more slots may be ready soon. */
-    boolean step(boolean isCopying) {
+    /**
+     * Does what is possible now, and returns whether a slot was parked.
+     *
+     * @param isCopying whether copies are under way, so that more slots may be ready soon
+     * @param isRefilling whether some of them are refills
+     */
+    boolean step(boolean isCopying, boolean isRefilling) {
+        long nowNs = settings.nanoTime().getAsLong();
         if (size == 0) {
+            lastGroupNs = nowNs;
             return false;
         }
-        long nowNs = settings.nanoTime().getAsLong();
         boolean isIdle = hasNoClients.getAsBoolean();
-        boolean progress = false;
-        if (!isCopying || !isGathering(isIdle, nowNs)) {
-            progress = handOverReady(isIdle, nowNs);
+        pause(isRefilling && !isIdle && nowNs - lastGroupNs < PAUSE_NS && !isAnyoneLeaving(), nowNs);
+        boolean mustWait = isPaused || isCopying && isGathering(isIdle, nowNs);
+        boolean progress = !mustWait && handOverReady(isIdle, nowNs);
+        if (progress) {
+            lastGroupNs = nowNs;
         }
         if (nowNs - checkedAtNs >= CHECK_NS) {
             checkedAtNs = nowNs;
@@ -191,6 +208,24 @@ final class Handovers {
         return !ready.isEmpty()
                 && (isIdle || ready.size() < settings.maxParked())
                 && nowNs - ready.values().iterator().next().sinceNs < GATHER_NS;
+    }
+
+    /** After a pause, the peers must catch up again: they have received more copies meanwhile, or may have stopped. */
+    private void pause(boolean yes, long nowNs) {
+        if (isPaused && !yes) {
+            ready.replaceAll((slot, old) -> new Ready(old.stream, old.stream.end(), nowNs));
+        }
+        isPaused = yes;
+    }
+
+    /** Only so many slots of the cluster move at a time. So a pause here would also hold up another node's leave. */
+    private boolean isAnyoneLeaving() {
+        for (Member each : table.get().members()) {
+            if (each.weight() == 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean handOverReady(boolean isIdle, long nowNs) {

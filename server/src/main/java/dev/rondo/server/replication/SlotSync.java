@@ -223,7 +223,7 @@ final class SlotSync implements AutoCloseable {
             requests::step,
             () -> copies.step(!requests.isEmpty() || !merges.isEmpty()),
             merges::step,
-            () -> handovers.step(copies.size() > 0),
+            () -> handovers.step(copies.size() > 0, copies.refillLastsNs() >= 0),
             SlotSync.this::goOnWithInventory
         };
 

@@ -159,10 +159,11 @@ class HandoverTest {
         oldOwner.replication.limitCopies(() -> 1);
         List<NodeId> present = List.of(oldOwner.id(), newOwner.id());
         List<NodeId> all = List.of(oldOwner.id(), newOwner.id(), witness.id());
-        publish(table(2).owners(SLOT, present).owners(OTHER_SLOT, all));
+        List<NodeId> moved = List.of(oldOwner.id(), witness.id()); // for balance, so the copy is not a refill
+        publish(table(2).owners(SLOT, present).owners(OTHER_SLOT, all, moved));
         quiet();
         publish(table(3).owners(SLOT, present, List.of(newOwner.id(), oldOwner.id()))
-                .owners(OTHER_SLOT, all));
+                .owners(OTHER_SLOT, all, moved));
         quiet();
         boolean isFullGroup = oldOwner.maxParked == 1;
         assertEquals(isFullGroup, newOwner.holdings().isPrimary(SLOT));

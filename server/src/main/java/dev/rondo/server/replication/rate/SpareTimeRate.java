@@ -22,8 +22,10 @@ public final class SpareTimeRate implements CopyRate {
          * not compiled yet.
          */
         BALANCE(300_000, 250e3, 5_000_000_000L, 4e6),
-        /** Slots lack copies, or a node waits to leave. */
-        SAFETY(500_000, 8e6, 10_000_000_000L, MOST);
+        /** A node waits to leave. */
+        LEAVE(500_000, 8e6, 10_000_000_000L, MOST),
+        /** Slots lack replicas, so a crash could lose data. */
+        REFILL(500_000, 16e6, 10_000_000_000L, MOST);
 
         final long lateNs;
         final double firstMinimum; // bytes per second
@@ -39,6 +41,10 @@ public final class SpareTimeRate implements CopyRate {
 
         double minimumAfter(long ns) {
             return Math.min(lastMinimum, firstMinimum * Math.pow(2, ns / (double) doubledEachNs));
+        }
+
+        boolean isUrgent() {
+            return this != BALANCE;
         }
     }
 
@@ -64,6 +70,7 @@ public final class SpareTimeRate implements CopyRate {
     private final LongSupplier configured;
     private final LongSupplier movingForNs;
     private final LongSupplier urgentForNs;
+    private final BooleanSupplier isRefilling;
     private final BooleanSupplier hasNoClients;
     private Purpose purpose = Purpose.BALANCE;
     private long lastsNs; // how long the purpose has held
@@ -79,13 +86,19 @@ public final class SpareTimeRate implements CopyRate {
      * @param configured the operator's fixed rate in bytes per second; 0 if the node decides
      * @param movingForNs how long slots have been moving in the cluster; negative if none are
      * @param urgentForNs how long the copies have been urgent; negative if they are not
+     * @param isRefilling whether they are urgent because slots lack replicas
      * @param hasNoClients whether clients leave the node alone at present
      */
     public SpareTimeRate(
-            LongSupplier configured, LongSupplier movingForNs, LongSupplier urgentForNs, BooleanSupplier hasNoClients) {
+            LongSupplier configured,
+            LongSupplier movingForNs,
+            LongSupplier urgentForNs,
+            BooleanSupplier isRefilling,
+            BooleanSupplier hasNoClients) {
         this.configured = configured;
         this.movingForNs = movingForNs;
         this.urgentForNs = urgentForNs;
+        this.isRefilling = isRefilling;
         this.hasNoClients = hasNoClients;
     }
 
@@ -126,14 +139,15 @@ public final class SpareTimeRate implements CopyRate {
         }
     }
 
-    /** Notes why slots move now. New moves and a new purpose begin at the minimum rate. */
+    /** Notes why slots move now. New moves begin at the minimum rate, and so does a change of urgency. */
     private void findPurpose() {
         long urgentNs = urgentForNs.getAsLong();
         long movingNs = movingForNs.getAsLong();
-        Purpose present = urgentNs < 0 ? Purpose.BALANCE : Purpose.SAFETY;
+        Purpose urgent = isRefilling.getAsBoolean() ? Purpose.REFILL : Purpose.LEAVE;
+        Purpose present = urgentNs < 0 ? Purpose.BALANCE : urgent;
         long balanceNs = movingNs < 0 ? Long.MAX_VALUE : movingNs; // copies without moves need no slow start
         long presentNs = urgentNs < 0 ? balanceNs : urgentNs;
-        if (present != purpose || presentNs < lastsNs) {
+        if (present.isUrgent() != purpose.isUrgent() || presentNs < lastsNs) {
             bytesPerSecond = 0;
         }
         purpose = present;

@@ -12,9 +12,10 @@ final class SpareTimeRateTest {
     private final AtomicLong configured = new AtomicLong();
     private long movingForNs;
     private long urgentForNs = -1;
+    private boolean isRefilling;
     private boolean hasNoClients;
-    private final SpareTimeRate rate =
-            new SpareTimeRate(configured::get, () -> movingForNs, () -> urgentForNs, () -> hasNoClients);
+    private final SpareTimeRate rate = new SpareTimeRate(
+            configured::get, () -> movingForNs, () -> urgentForNs, () -> isRefilling, () -> hasNoClients);
 
     private void sleep(int times, long lateNs) {
         for (int i = 0; i < times; i++) {
@@ -61,24 +62,24 @@ final class SpareTimeRateTest {
 
     @Test
     void whatIsUrgentMayBeInTheWayABit() {
-        long lateNs = (SpareTimeRate.Purpose.BALANCE.lateNs + SpareTimeRate.Purpose.SAFETY.lateNs) / 2;
+        long lateNs = (SpareTimeRate.Purpose.BALANCE.lateNs + SpareTimeRate.Purpose.LEAVE.lateNs) / 2;
         sleep(1000, lateNs);
         assertEquals((long) SpareTimeRate.Purpose.BALANCE.firstMinimum, rate.getAsLong());
         urgentForNs = 0;
         sleep(1000, lateNs);
-        assertTrue(rate.getAsLong() > 2 * SpareTimeRate.Purpose.SAFETY.firstMinimum);
+        assertTrue(rate.getAsLong() > 2 * SpareTimeRate.Purpose.LEAVE.firstMinimum);
     }
 
     /** A slot with one copy, or a node that is to stop, can't wait for ever. */
     @Test
     void theLongerItIsUrgentTheMoreItMayCost() {
-        double least = SpareTimeRate.Purpose.SAFETY.firstMinimum;
+        double least = SpareTimeRate.Purpose.LEAVE.firstMinimum;
         for (int doubled = 0; doubled <= 3; doubled++) {
-            urgentForNs = doubled * SpareTimeRate.Purpose.SAFETY.doubledEachNs;
+            urgentForNs = doubled * SpareTimeRate.Purpose.LEAVE.doubledEachNs;
             sleep(1000, 10 * MS);
             assertEquals((long) (least * (1 << doubled)), rate.getAsLong());
         }
-        urgentForNs = 100 * SpareTimeRate.Purpose.SAFETY.doubledEachNs;
+        urgentForNs = 100 * SpareTimeRate.Purpose.LEAVE.doubledEachNs;
         sleep(1000, 10 * MS);
         assertEquals((long) SpareTimeRate.MOST, rate.getAsLong());
         urgentForNs = -1;
@@ -119,7 +120,27 @@ final class SpareTimeRateTest {
     @Test
     void urgentCopiesGetTheirMinimumBeforeTheFirstSleep() {
         urgentForNs = 0;
-        assertEquals((long) SpareTimeRate.Purpose.SAFETY.firstMinimum, rate.getAsLong());
+        assertEquals((long) SpareTimeRate.Purpose.LEAVE.firstMinimum, rate.getAsLong());
+    }
+
+    @Test
+    void refillsHaveAHigherMinimumThanALeave() {
+        urgentForNs = 0;
+        isRefilling = true;
+        sleep(1000, 10 * MS);
+        assertEquals(16_000_000, rate.getAsLong());
+        isRefilling = false;
+        sleep(1000, 10 * MS);
+        assertEquals(8_000_000, rate.getAsLong());
+    }
+
+    @Test
+    void aShortRefillDuringALeaveDoesNotLowerTheRate() {
+        urgentForNs = 0;
+        sleep(3000, MS / 20);
+        long reached = rate.getAsLong();
+        isRefilling = true;
+        assertEquals(reached, rate.getAsLong());
     }
 
     private void copy(int chunks, long bytes, double tookNs) {
@@ -132,7 +153,7 @@ final class SpareTimeRateTest {
     @Test
     void cheapBytesRaiseTheMinimumAndDearOnesDoNotLowerIt() {
         urgentForNs = 0;
-        double usual = SpareTimeRate.Purpose.SAFETY.firstMinimum;
+        double usual = SpareTimeRate.Purpose.LEAVE.firstMinimum;
         copy(200, 50_000, 50_000 * SpareTimeRate.USUAL_NS_PER_BYTE / 10);
         assertEquals(10 * usual, (double) rate.getAsLong(), usual / 100);
         copy(200, 0, MS); // empty slots say nothing about bytes

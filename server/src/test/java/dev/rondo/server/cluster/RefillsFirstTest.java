@@ -1,0 +1,145 @@
+package dev.rondo.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.SlotTable;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.rate.CopyRate;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A single node gets a second one. All its slots lack a replica, and half of them should be handed over. */
+class RefillsFirstTest {
+    private static final int SLOTS = 200;
+    private static final int MOVING = SLOTS / 2;
+    private static final int VALUE_BYTES = 100;
+    /** All copies together take about six seconds. */
+    private static final long BYTES_PER_SECOND = 4000;
+
+    private static final long NOW_MS = 1_700_000_000_000L;
+    private static final long STEP_NS = 10_000_000;
+    private static final int MAX_STEPS = 2000;
+
+    private final Random random = new Random(1);
+    private final SimulatedBus bus = new SimulatedBus(random);
+    private long nowNs = 1;
+    private final SimulatedNode first = node(0);
+    private final SimulatedNode second = node(1);
+    private final List<Member> members = new ArrayList<>(List.of(first.member, second.member));
+    private boolean isIdle;
+
+    @Test
+    void onlyAFewSlotsAreHandedOverUntilTheOthersHaveReplicas() {
+        join();
+        runUntilCopied(SLOTS * 9 / 10);
+        assertTrue(handedOver() > 0 && handedOver() < MOVING / 4, handedOver() + " slots were handed over");
+        runUntilCopied(SLOTS);
+        step();
+        assertEquals(MOVING, handedOver());
+    }
+
+    @Test
+    void aNodeWithoutClientsDoesNotWait() {
+        isIdle = true;
+        join();
+        runUntilCopied(SLOTS * 9 / 10);
+        assertEquals(MOVING, handedOver());
+    }
+
+    @Test
+    void noSlotIsParkedForANodeThatHasStoppedDuringAPause() {
+        join();
+        runUntilCopied(SLOTS / 10);
+        bus.stop(second.id());
+        for (int steps = 0; steps < MAX_STEPS / 4; steps++) {
+            step();
+        }
+        assertTrue(IntStream.range(0, SLOTS)
+                .allMatch(slot -> first.keyspace.slot(slot).isPrimary()));
+    }
+
+    @Test
+    void handoversDoNotWaitWhileAnyNodeIsLeaving() {
+        members.add(SimulatedMembers.member(2).withWeight(0));
+        join();
+        runUntilCopied(SLOTS * 9 / 10);
+        assertEquals(MOVING, handedOver());
+    }
+
+    private SimulatedNode node(int i) {
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+    }
+
+    private void join() {
+        SlotTable.Builder alone = SlotTable.builder(1, List.of(first.member, second.member));
+        SlotTable.Builder shared = SlotTable.builder(2, members);
+        List<NodeId> owners = List.of(first.id(), second.id());
+        for (int slot = 0; slot < SLOTS; slot++) {
+            alone.owners(slot, List.of(first.id())).born(slot);
+            shared.owners(slot, owners, slot < MOVING ? List.of(second.id(), first.id()) : owners);
+        }
+        for (SimulatedNode node : List.of(first, second)) {
+            node.nextView = Set.of(first.member, second.member);
+            node.hear();
+        }
+        publish(alone.build());
+        for (int slot = 0; slot < SLOTS; slot++) {
+            write(first.keyspace.slot(slot));
+        }
+        first.replication.limitCopies(new CopyRate() {
+            @Override
+            public long getAsLong() {
+                return BYTES_PER_SECOND;
+            }
+
+            @Override
+            public boolean hasNoClients() {
+                return isIdle;
+            }
+        });
+        publish(shared.build());
+    }
+
+    private void write(Slot slot) {
+        byte[][] set = {Ascii.bytes("SET"), Ascii.bytes("key"), new byte[VALUE_BYTES]};
+        slot.lock();
+        try {
+            first.write(slot, NOW_MS, List.<byte[][]>of(set));
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    private void publish(SlotTable table) {
+        for (SimulatedNode node : List.of(first, second)) {
+            node.nextTable = table;
+            node.hear();
+        }
+    }
+
+    private void runUntilCopied(int slots) {
+        for (int steps = 0; first.replication.slotsCopied() < slots; steps++) {
+            assertTrue(steps < MAX_STEPS, "the copies do not end");
+            step();
+        }
+    }
+
+    private void step() {
+        nowNs += STEP_NS;
+        while (bus.deliverOne() || first.stepAll() || second.stepAll()) {
+            // until nothing more is possible at this time
+        }
+    }
+
+    private int handedOver() {
+        return second.holdings().primary().cardinality();
+    }
+}

@@ -1,5 +1,7 @@
 package dev.rondo.membership.bus;
 
+import dev.rondo.membership.bus.protocol.HeartbeatDetection;
+import dev.rondo.membership.bus.protocol.SplitDetection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,7 +52,7 @@ final class BusStack implements ProtocolStackConfigurator {
         this.key = BusKey.of(config.clusterName(), config.secret(), config.oldSecret());
         add(SealedTransport.class.getName(), transport(config));
         add(SeedDiscovery.class.getName(), discovery(config));
-        add("MERGE3", "min_interval", "1000", "max_interval", "3000");
+        add(SplitDetection.class.getName(), "min_interval", "1000", "max_interval", "3000");
         add(SealedDetection.class.getName(), socketDetection(config));
         String interval = Integer.toString(Math.max(50, config.heartbeatTimeoutMs() / 4));
         add(
@@ -68,6 +70,8 @@ final class BusStack implements ProtocolStackConfigurator {
         gms.put("join_timeout", Integer.toString(config.joinTimeoutMs()));
         gms.put("max_join_attempts", "0"); // no limit: a slow node must not found another cluster
         gms.put("view_ack_collection_timeout", "2000");
+        // The leader of a merge stops waiting before views are compared again, after 1.6 times max_interval.
+        gms.put("merge_timeout", "4000");
         gms.put("log_view_warnings", "false");
         add("pbcast.GMS", gms);
         add("FRAG4", "frag_size", Integer.toString(MessageArrays.MAX_BYTES));

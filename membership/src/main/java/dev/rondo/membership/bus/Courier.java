@@ -102,7 +102,7 @@ final class Courier implements AutoCloseable {
             System.arraycopy(body, 0, bytes, 1, body.length);
             Message message = new BytesMessage(lane.to, bytes).setFlag(Message.Flag.OOB);
             if (!lane.reliable) {
-                message.setFlag(Message.Flag.NO_RELIABILITY, HeartbeatDetection.NO_SIGN);
+                Delivery.EXPRESS.mark(message);
             }
             outlet.send(message);
         } catch (Exception e) {

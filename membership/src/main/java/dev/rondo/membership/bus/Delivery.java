@@ -1,8 +1,9 @@
 package dev.rondo.membership.bus;
 
+import dev.rondo.membership.bus.protocol.BusFlags;
 import org.jgroups.Message;
 
-/** How an application message travels. */
+/** How a message travels. */
 enum Delivery {
     /** In order, and again after a loss. The sender may have to wait for buffer space. */
     ORDERED,
@@ -16,21 +17,18 @@ enum Delivery {
      */
     EXPRESS;
 
-    /** No protocol of the bus uses this flag. */
-    private static final Message.Flag DIRECT_FLAG = Message.Flag.NO_RELAY;
-
     void mark(Message message) {
         if (this == UNORDERED || this == EXPRESS) {
             message.setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY);
         }
         if (this == STREAMED || this == EXPRESS) {
-            message.setFlag(DIRECT_FLAG);
+            message.setFlag(BusFlags.DIRECT);
         }
     }
 
     /** Whether the sender writes the message to the socket itself. */
     static boolean skipsQueue(Message message) {
-        return message.isFlagSet(DIRECT_FLAG) && message.getDest() != null;
+        return message.isFlagSet(BusFlags.DIRECT) && message.getDest() != null;
     }
 
     static boolean isExpress(Message message) {

@@ -1,6 +1,5 @@
 package dev.rondo.membership.bus;
 
-import static dev.rondo.membership.bus.LocalCluster.eventually;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,18 +26,18 @@ class ClusterSplitTest {
     @Test
     void bothSidesOfASplitServeAndAgreeAgainAfterwards() throws IOException {
         List<FakeServer> servers = cluster.startNodes(3);
-        eventually(() -> cluster.isSettled(servers, 1));
+        cluster.reaches(() -> cluster.isSettled(servers, 1));
         servers.forEach(s -> s.node.mayLoseASplit = true);
         FakeServer alone = servers.get(2);
         List<FakeServer> majority = servers.subList(0, 2);
         majority.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));
-        eventually(() -> alone.table().members().size() == 1 && cluster.isSettled(majority, 1));
+        cluster.reaches(() -> alone.table().members().size() == 1 && cluster.isSettled(majority, 1));
         assertFalse(alone.table().primarySlots(alone.id()).isEmpty(), "it serves on what it has");
         assertTrue(majority.get(0).table().ranges().stream()
                 .noneMatch(r -> r.owners().isEmpty()));
 
         majority.forEach(s -> assertTrue(alone.cluster().healLink(s.id())));
-        eventually(() -> cluster.isSettled(servers, 1));
+        cluster.reaches(() -> cluster.isSettled(servers, 1));
         cluster.checkOnePrimaryPerSlot(servers);
     }
 
@@ -77,13 +76,13 @@ class ClusterSplitTest {
     /** Starts three nodes and cuts off the last one. The bus will not merge their views again. */
     private List<FakeServer> splitOffTheThirdForGood() throws IOException {
         List<FakeServer> servers = cluster.startNodes(3);
-        eventually(() -> cluster.isSettled(servers, 1));
+        cluster.reaches(() -> cluster.isSettled(servers, 1));
         servers.forEach(s -> s.node.mayLoseASplit = true);
         servers.forEach(s -> s.cluster().stopMerging());
         FakeServer alone = servers.get(2);
         List<FakeServer> majority = servers.subList(0, 2);
         majority.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));
-        eventually(() -> alone.table().members().size() == 1 && cluster.isSettled(majority, 1));
+        cluster.reaches(() -> alone.table().members().size() == 1 && cluster.isSettled(majority, 1));
         return servers;
     }
 }

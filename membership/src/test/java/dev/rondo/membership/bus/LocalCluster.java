@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Real nodes on real buses in one process. The servers behind them hold no data: copies and handovers take no time. */
@@ -313,5 +314,27 @@ final class LocalCluster implements AutoCloseable {
     /** Waits until the condition is true. */
     static void eventually(Callable<Boolean> condition) {
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(condition);
+    }
+
+    /** As {@link #eventually}, but a failure says what each node believes. */
+    void reaches(Callable<Boolean> condition) {
+        try {
+            eventually(condition);
+        } catch (ConditionTimeoutException e) {
+            StringBuilder text = new StringBuilder(String.valueOf(e.getMessage()));
+            for (FakeServer server : running.values()) {
+                text.append("%n%s reaches %s; table %d has %s"
+                        .formatted(
+                                shortIds(List.of(server.node.member)),
+                                shortIds(server.seen),
+                                server.table().epoch(),
+                                shortIds(server.table().members())));
+            }
+            throw new AssertionError(text.toString(), e);
+        }
+    }
+
+    private static List<String> shortIds(List<Member> members) {
+        return members.stream().map(each -> each.id().hex().substring(0, 4)).toList();
     }
 }

@@ -1,6 +1,5 @@
 package dev.rondo.membership.bus;
 
-import static dev.rondo.membership.bus.LocalCluster.eventually;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -32,20 +31,20 @@ class OneWayLinksTest {
     @Test
     void aNodeThatNobodyHearsFollowsThoseWhoWentOnWithoutIt() throws IOException {
         List<FakeServer> servers = cluster.startNodes(3);
-        eventually(() -> cluster.isSettled(servers, 1));
+        cluster.reaches(() -> cluster.isSettled(servers, 1));
         servers.forEach(s -> s.node.mayLoseASplit = true);
         for (FakeServer unheard : List.of(servers.get(2), servers.get(0))) {
             List<FakeServer> rest = servers.stream().filter(s -> s != unheard).toList();
             rest.forEach(s -> unheard.cluster().breakLink(s.node.member, LinkCut.OUTGOING));
 
-            eventually(() -> cluster.isSettled(rest, 1));
-            eventually(() -> unheard.doubtsEnded.get() > 0);
+            cluster.reaches(() -> cluster.isSettled(rest, 1));
+            cluster.reaches(() -> unheard.doubtsEnded.get() > 0);
             assertEquals(0, unheard.node.primary.cardinality());
-            eventually(() -> unheard.table().epoch() == rest.get(0).table().epoch());
+            cluster.reaches(() -> unheard.table().epoch() == rest.get(0).table().epoch());
             assertNull(unheard.table().member(unheard.id()), "it makes no table of its own");
 
             rest.forEach(s -> assertTrue(unheard.cluster().healLink(s.id())));
-            eventually(() -> cluster.isSettled(servers, 1));
+            cluster.reaches(() -> cluster.isSettled(servers, 1));
             cluster.checkOnePrimaryPerSlot(servers);
             unheard.doubtsEnded.set(0);
         }
@@ -54,16 +53,16 @@ class OneWayLinksTest {
     @Test
     void aNodeThatIsNeitherHeardNorHearsAnyMoreGoesOnAlone() throws IOException {
         List<FakeServer> servers = cluster.startNodes(3);
-        eventually(() -> cluster.isSettled(servers, 1));
+        cluster.reaches(() -> cluster.isSettled(servers, 1));
         servers.forEach(s -> s.node.mayLoseASplit = true);
         FakeServer alone = servers.get(2);
         List<FakeServer> rest = servers.subList(0, 2);
         rest.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.OUTGOING));
-        eventually(() -> alone.doubtsEnded.get() > 0 && alone.node.primary.isEmpty());
+        cluster.reaches(() -> alone.doubtsEnded.get() > 0 && alone.node.primary.isEmpty());
 
         rest.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));
-        eventually(() -> alone.table().members().equals(List.of(alone.node.member)));
-        eventually(() -> !alone.node.primary.isEmpty()); // the table is seen a moment before it is applied
+        cluster.reaches(() -> alone.table().members().equals(List.of(alone.node.member)));
+        cluster.reaches(() -> !alone.node.primary.isEmpty()); // the table is seen a moment before it is applied
     }
 
     /** The node may notice one silence before the other, and then serves all slots alone until the others have met. */
@@ -71,7 +70,7 @@ class OneWayLinksTest {
     @ValueSource(ints = {0, 500})
     void allSlotsAreServedWhileANodeHearsNobodyAndTheOthersGoOnWithoutIt(int betweenMs) throws Exception {
         List<FakeServer> servers = cluster.startNodes(3);
-        eventually(() -> cluster.isSettled(servers, 1));
+        cluster.reaches(() -> cluster.isSettled(servers, 1));
         servers.forEach(s -> s.node.mayLoseASplit = true);
         FakeServer deaf = servers.get(0);
         assertTrue(deaf.cluster().isCoordinator());
@@ -81,7 +80,7 @@ class OneWayLinksTest {
             Thread.sleep(betweenMs);
         }
 
-        eventually(() -> {
+        cluster.reaches(() -> {
             // The excluded node can get the table without it a moment before its successor does.
             await().atMost(Duration.ofSeconds(2))
                     .pollDelay(Duration.ZERO)
@@ -91,7 +90,7 @@ class OneWayLinksTest {
         });
 
         rest.forEach(s -> assertTrue(deaf.cluster().healLink(s.id())));
-        eventually(() -> cluster.isSettled(servers, 1));
+        cluster.reaches(() -> cluster.isSettled(servers, 1));
         cluster.checkOnePrimaryPerSlot(servers);
     }
 }

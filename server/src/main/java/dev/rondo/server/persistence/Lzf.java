@@ -1,5 +1,8 @@
 package dev.rondo.server.persistence;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -10,7 +13,6 @@ import java.util.Arrays;
 final class Lzf {
     private static final int MAX_LITERALS = 32;
     private static final int MAX_DISTANCE = 8192;
-    private static final int MIN_MATCH = 3;
     private static final int MAX_MATCH = 264;
     /** A match is stored as its length - 2. This value means that another byte must be added. */
     private static final int LONG_MATCH = 7;
@@ -23,7 +25,9 @@ final class Lzf {
     private static final int MIN_TABLE_BITS = 8;
     private static final int MAX_TABLE_BITS = 14;
 
-    /** Position + 1, by the hash of three bytes. It grows as needed, since DUMP makes an instance for one value. */
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /** Positions by the hash of three bytes. It grows as needed, since DUMP makes an instance for one value. */
     private int[] lastSeen = {};
 
     private byte[] out = {};
@@ -47,17 +51,19 @@ final class Lzf {
         outLimit = maxBytes;
         int literals = 0; // number of bytes before the current one that are not written yet
         int at = 0;
-        while (at + MIN_MATCH <= length) {
-            int hash = hash(in, at, bits);
-            int seen = lastSeen[hash] - 1;
-            lastSeen[hash] = at + 1;
-            int match = seen >= 0 && at - seen <= MAX_DISTANCE ? matchLength(in, seen, at, length) : 0;
-            if (match < MIN_MATCH) {
+        while (at + Integer.BYTES <= length) {
+            int three = three(in, at);
+            int hash = three * 0x9E3779B1 >>> Integer.SIZE - bits;
+            int seen = lastSeen[hash];
+            lastSeen[hash] = at;
+            // Empty entries mean position 0. The bytes are compared first, which helps branch prediction.
+            if (three(in, seen) != three || seen == at || at - seen > MAX_DISTANCE) {
                 int step = Math.min(MAX_STEP, 1 + literals / LITERALS_PER_STEP);
                 at += step;
                 literals += step;
                 continue;
             }
+            int match = matchLength(in, seen, at, length);
             if (!writeLiterals(in, at, literals) || !writeReference(at - seen, match)) {
                 return 0;
             }
@@ -67,15 +73,12 @@ final class Lzf {
         return writeLiterals(in, length, literals + length - at) ? outSize : 0;
     }
 
-    private static int hash(byte[] in, int at, int bits) {
-        int three = (in[at] & 0xff) << 16 | (in[at + 1] & 0xff) << 8 | in[at + 2] & 0xff;
-        return three * 0x9E3779B1 >>> Integer.SIZE - bits;
+    /** The three bytes at a position. A fourth one must follow. */
+    private static int three(byte[] in, int at) {
+        return (int) INTS.get(in, at) & 0xffffff;
     }
 
     private static int matchLength(byte[] in, int earlier, int at, int length) {
-        if (in[earlier] != in[at]) { // only the hashes are equal
-            return 0;
-        }
         int most = Math.min(MAX_MATCH, length - at);
         int mismatch = Arrays.mismatch(in, earlier, earlier + most, in, at, at + most);
         return mismatch < 0 ? most : mismatch;

@@ -2,6 +2,7 @@ package dev.rondo.server.appendonly;
 
 import dev.rondo.server.stats.Durations;
 import dev.rondo.server.stats.Guard;
+import dev.rondo.server.stats.Linger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,8 +30,10 @@ public final class LogWriter implements AutoCloseable {
     private static final int MAX_SPARE_BLOCKS = 16;
     /** A write waits for the next sync and for its end. Both together should take at most a second. */
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** Minimum time between two writes, if no reply waits for them. Each write costs about as much as a command. */
+    /** Usual time between two writes, if no reply waits for them. Each write costs as much as several commands. */
     private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final long NS_PER_MS = 1_000_000;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -59,11 +62,12 @@ public final class LogWriter implements AutoCloseable {
     private final BlockWriter out; // confined to the writer thread like the following fields, except for its figures
     private final Deque<Block> unwritten = new ArrayDeque<>();
     private final Deque<Block> done = new ArrayDeque<>();
+    private final Linger linger = new Linger(GATHER_NS);
     private boolean isFlushing;
     private long covered; // the writer thread's copy
     private long forcedAtNs = System.nanoTime();
     private boolean isRetrying;
-    private long wroteAtNs = System.nanoTime() - GATHER_NS;
+    private long gatherUntilNs = System.nanoTime();
     private long retryAtNs;
 
     private LogWriter(LogFile file, SyncPolicy policy, long maxUnwrittenBytes, long periodNs, Runnable listener)
@@ -113,6 +117,7 @@ public final class LogWriter implements AutoCloseable {
                     appended += add(unit, draft);
                     if (current.size() >= Block.FULL_BYTES) {
                         endBlock();
+                        lock.notifyAll(); // gathering more would save nothing
                     }
                 } catch (RuntimeException | Error e) {
                     isDiscarding = true;
@@ -328,24 +333,29 @@ public final class LogWriter implements AutoCloseable {
 
     private void run() {
         while (awaitWork()) {
-            Throwable error = writeAll();
-            out.attempted(error);
-            isRetrying = error != null;
-            wroteAtNs = System.nanoTime();
-            retryAtNs = System.nanoTime() + periodNs;
-            out.takeSync(false);
-            if (mustForce()) {
-                if (policy == SyncPolicy.EVERYSEC && !isFlushing) {
-                    out.beginForce(this::syncEnded);
-                } else {
-                    out.force();
-                }
-                forcedAtNs = System.nanoTime();
-            }
-            out.publish(covered);
-            Guard.run(log, "The listener of the append-only log has failed", listener);
+            work();
         }
         out.close(isComplete() && writeAll() == null); // there may be a change of the file left
+    }
+
+    private void work() {
+        Throwable error = writeAll();
+        out.attempted(error);
+        isRetrying = error != null;
+        long nowNs = System.nanoTime();
+        gatherUntilNs = nowNs + linger.ns() / NS_PER_MS * NS_PER_MS; // a monitor waits for whole milliseconds
+        retryAtNs = nowNs + periodNs;
+        out.takeSync(false);
+        if (mustForce()) {
+            if (policy == SyncPolicy.EVERYSEC && !isFlushing) {
+                out.beginForce(this::syncEnded);
+            } else {
+                out.force();
+            }
+            forcedAtNs = System.nanoTime();
+        }
+        out.publish(covered);
+        Guard.run(log, "The listener of the append-only log has failed", listener);
     }
 
     private void syncEnded() {
@@ -367,11 +377,7 @@ public final class LogWriter implements AutoCloseable {
             long waitNs = idleNs();
             while (waitNs > 0 && !isCalled) {
                 isIdle = !isRetrying && current.isIdle() && !isGathering();
-                try {
-                    TimeUnit.NANOSECONDS.timedWait(lock, waitNs);
-                } catch (InterruptedException e) {
-                    log.warn("Nobody may interrupt the thread of the append-only log", e);
-                }
+                sleep(waitNs);
                 waitNs = idleNs();
             }
             isIdle = false;
@@ -380,12 +386,23 @@ public final class LogWriter implements AutoCloseable {
         }
     }
 
+    private void sleep(long maxNs) {
+        long maxMs = (maxNs - 1) / NS_PER_MS + 1;
+        long fromNs = System.nanoTime();
+        try {
+            TimeUnit.MILLISECONDS.timedWait(lock, maxMs);
+        } catch (InterruptedException e) {
+            log.warn("Nobody may interrupt the thread of the append-only log", e);
+        }
+        linger.woke(System.nanoTime() - fromNs - TimeUnit.MILLISECONDS.toNanos(maxMs));
+    }
+
     /**
-     * Whether the last write was less than {@link #GATHER_NS} ago. The thread then wakes by its timer, so commands need
-     * not wake it. False after a failure, because {@link #flush} then waits until the thread is idle.
+     * Whether the thread still collects commands after its last write. It then wakes by its timer, so commands need not
+     * wake it. False after a failure, because {@link #flush} then waits until the thread is idle.
      */
     private boolean isGathering() {
-        return policy != SyncPolicy.ALWAYS && out.failure() == null && System.nanoTime() - wroteAtNs < GATHER_NS;
+        return policy != SyncPolicy.ALWAYS && out.failure() == null && System.nanoTime() - gatherUntilNs < 0;
     }
 
     /** The time until there is something to do, if nobody calls. */
@@ -396,7 +413,7 @@ public final class LogWriter implements AutoCloseable {
         if (!full.isEmpty() || policy == SyncPolicy.ALWAYS && !current.isIdle()) {
             return 0;
         }
-        long gatherNs = wroteAtNs + GATHER_NS - System.nanoTime();
+        long gatherNs = gatherUntilNs - System.nanoTime();
         if (!current.isIdle() || isGathering()) {
             return gatherNs;
         }

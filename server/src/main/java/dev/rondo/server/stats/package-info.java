@@ -1,3 +1,6 @@
-/** Counters of a running node. They are updated without contention and summed when they are read. */
+/**
+ * What a running node measures about itself: counters, durations and delays. Counters are updated without contention
+ * and summed when they are read.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.stats;

@@ -1,6 +1,7 @@
 package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.stats.Linger;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -397,7 +398,7 @@ public final class PeerStream implements AutoCloseable {
         isLingering = true;
         LockSupport.parkNanos(linger.ns());
         isLingering = false;
-        linger.slept(settings.nanoTime().getAsLong() - fromNs);
+        linger.woke(settings.nanoTime().getAsLong() - fromNs - linger.ns());
     }
 
     /** Must not hold the lock, which event loops need, and which others take while they replace the stream. */

@@ -1,4 +1,4 @@
-package dev.rondo.server.replication.stream;
+package dev.rondo.server.stats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +13,7 @@ class LingerTest {
 
     private void sleep(int times, long lateNs) {
         for (int i = 0; i < times; i++) {
-            linger.slept(linger.ns() + lateNs);
+            linger.woke(lateNs);
         }
     }
 
@@ -24,7 +24,7 @@ class LingerTest {
     }
 
     @Test
-    void theLaterTheSenderWakesUpTheLongerItCollectsUpToALimit() {
+    void theLaterTheThreadWakesUpTheLongerItCollectsUpToALimit() {
         sleep(100, MS / 2);
         assertTrue(linger.ns() > 2 * USUAL_NS && linger.ns() < 3 * USUAL_NS, linger.ns() + " ns");
         sleep(100, 50 * MS);

@@ -25,6 +25,6 @@ public final class CommandException extends RuntimeException {
     }
 
     public static CommandException wrongArity(String fullName) {
-        return new CommandException("ERR wrong number of arguments for '" + fullName + "' command");
+        return new CommandException(Errors.wrongArity(fullName));
     }
 }

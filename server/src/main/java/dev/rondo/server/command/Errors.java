@@ -43,6 +43,10 @@ public final class Errors {
                 + " KILL or SHUTDOWN NOSAVE.";
     }
 
+    public static String wrongArity(String fullName) {
+        return "ERR wrong number of arguments for '" + fullName + "' command";
+    }
+
     public static String unknownCommand(byte[][] arguments) {
         StringBuilder text = new StringBuilder("ERR unknown command '");
         text.append(cut(arguments[0])).append("', with args beginning with: ");

@@ -135,8 +135,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     public void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {
         laps.otherWork();
         if (count >= Prefetcher.MIN_KEYS) {
-            int database = ((Client) connection.session()).database();
-            prefetcher.fetch(databases.get(database), requests, count);
+            prefetcher.fetch(databases.get(((Client) connection.session()).database()), requests, count);
             lockedSlot.begin();
         }
     }
@@ -144,6 +143,16 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     @Override
     public void upcomingEnded() {
         lockedSlot.end();
+    }
+
+    @Override
+    public boolean wantsUpcomingKeys() {
+        return true;
+    }
+
+    @Override
+    public void upcomingKeys(Connection first, byte[] @Nullable [] keys, int count) {
+        prefetcher.fetchKeys(databases.get(((Client) first.session()).database()), keys, count);
     }
 
     /** Must be called when the caller does other work between two requests, so that no command is charged with it. */
@@ -293,8 +302,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             return;
         }
         if (!spec.acceptsArity(arguments.length)) {
-            execution.reject(
-                    client, spec, reply, "ERR wrong number of arguments for '" + spec.fullName() + "' command");
+            execution.reject(client, spec, reply, Errors.wrongArity(spec.fullName()));
             return;
         }
         if (!client.isAuthenticated() && access.users().isLoginNeeded() && !spec.is(Flag.NO_AUTH)) {

@@ -58,6 +58,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private final RequestDecoder decoder;
     private final Runnable finishRead = this::finishRead;
     private ChannelHandlerContext context;
+    private SocketOutput output;
     private Object session;
     private byte[] leftover = NOTHING;
     private boolean processing;
@@ -70,10 +71,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private final PushQueue pushes = new PushQueue();
     private final HeldOutput held;
     private boolean chunkUnderWay;
-    private boolean needsFlush; // set by write(), the only method that leaves output unflushed
+    private int undeliveredReads; // how many of its reads wait in SmallInputs
     private volatile OutputLimit outputLimit = OutputLimit.NONE;
     private long overSoftLimitSinceNs;
     private boolean usesTls;
+    private boolean collectsInput; // whether it uses SmallInputs
     private String remoteAddress = "?:0";
     private String localAddress = "?:0";
 
@@ -165,6 +167,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
+        collectsInput = !usesTls && worker.handler.wantsUpcomingKeys();
+        output = new SocketOutput(ctx, worker.buffers, usesTls);
         if (!usesTls) {
             ctx.channel().config().setRecvByteBufAllocator(worker.buffers.forReads(1));
         }
@@ -193,33 +197,65 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         int received = bytes.readableBytes();
         listener.stats().received(received);
-        if (closing) { // input after the last request that gets a reply
+        byte[] input;
+        try {
+            if (received <= SmallInputs.MAX_BYTES && collectsInput) {
+                worker.smallInputs.add(this, bytes, ctx.executor());
+                undeliveredReads++;
+                return;
+            }
+            worker.smallInputs.deliver(); // they were read first
+            input = worker.input(received);
+            bytes.readBytes(input, 0, received);
+        } finally {
             bytes.release();
+        }
+        take(input, 0, received);
+    }
+
+    /** Called by {@link SmallInputs} when it is the turn of this input. */
+    void takeSmallInput(byte[] input, int from, int to) {
+        undeliveredReads--;
+        try {
+            take(input, from, to);
+            worker.flushes.add(finishRead, context.executor());
+        } catch (RuntimeException | Error e) {
+            closing = true; // even if there is no memory for closing, since a part of the input is lost
+            exceptionCaught(context, e);
+        }
+    }
+
+    /** Processes new input, or keeps it for later. */
+    private void take(byte[] input, int from, int to) {
+        if (closing) { // input after the last request that gets a reply
             return;
         }
-        byte[] input;
-        int kept = leftover.length;
-        if (kept == 0) {
-            input = worker.input(received);
-        } else {
-            input = Arrays.copyOf(leftover, kept + received);
-            leftover = NOTHING;
+        boolean mustWait = suspended || !context.channel().isWritable();
+        if (leftover.length == 0 && !mustWait) {
+            process(input, from, to);
+            return;
         }
-        bytes.readBytes(input, kept, received);
-        bytes.release();
-        if (suspended || !ctx.channel().isWritable()) {
-            keep(input, 0, kept + received);
+        int kept = leftover.length;
+        leftover = Arrays.copyOf(leftover, kept + to - from);
+        System.arraycopy(input, from, leftover, kept, to - from);
+        if (mustWait) {
             updateReading();
         } else {
-            process(input, kept + received);
+            processLeftover();
         }
+    }
+
+    private void processLeftover() {
+        byte[] input = leftover;
+        leftover = NOTHING;
+        process(input, 0, input.length);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         if (usesTls) { // Netty closes a TLS channel right after this call if the client has closed its side
             finishRead();
-        } else {
+        } else if (undeliveredReads == 0) { // otherwise takeSmallInput does this
             worker.flushes.add(finishRead, ctx.executor());
         }
     }
@@ -236,23 +272,23 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void process(byte[] input, int limit) {
+    private void process(byte[] input, int from, int limit) {
         ReplyWriter reply = worker.reply;
         reply.reset();
         processing = true;
-        processedBytes = limit;
+        processedBytes = limit - from;
         worker.handler.beginBatch();
         ListenerSettings settings = listener.settings();
         decoder.limits(settings.maxBulkBytes(), settings.maxQueryBytes());
-        decoder.position(0);
+        decoder.position(from);
         try {
             RequestBatch batch = worker.batch;
-            boolean resumeRun = !closing;
-            while (resumeRun && batch.fill(decoder, input, limit)) {
+            boolean goesOn = !closing;
+            while (goesOn && batch.fill(decoder, input, limit)) {
                 worker.handler.upcoming(this, batch.requests(), batch.size());
                 try {
                     worker.flushes.willAnswer(batch.size());
-                    resumeRun = answer(batch, reply);
+                    goesOn = answer(batch, reply);
                 } finally {
                     worker.handler.upcomingEnded();
                 }
@@ -280,7 +316,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             handler.request(this, batch.take(i), reply);
             if (reply.size() >= SPILL_BYTES) {
                 send(reply);
-                context.flush();
+                output.flush();
                 isWritable = context.channel().isWritable();
             }
             if (suspended || closing || !isWritable) {
@@ -316,20 +352,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         } else if (reply.size() == 0) {
             return;
         } else if (reply.size() <= MAX_DIRECT_BYTES && !reply.hasReferences() && held.isEmpty() && isKeepingUp()) {
-            write(reply.array(), reply.size());
+            listener.stats().sent(reply.size());
+            output.write(reply.array(), reply.size());
         } else {
             reply.pieces().forEach(held::add);
             releaseHeld();
         }
         reply.reset();
-    }
-
-    private void write(byte[] bytes, int size) {
-        listener.stats().sent(size);
-        ByteBuf out = context.alloc().ioBuffer(size);
-        out.writeBytes(bytes, 0, size);
-        needsFlush = true;
-        context.write(out, context.voidPromise());
     }
 
     /** Whether the socket has taken almost all output so far. */
@@ -346,7 +375,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
                 break;
             }
             listener.stats().sent(chunk.readableBytes());
-            ChannelFuture sent = context.writeAndFlush(chunk);
+            ChannelFuture sent = output.writeAndFlush(chunk);
             if (!sent.isDone() || chunks == CHUNKS_AT_ONCE) {
                 chunkUnderWay = true;
                 sent.addListener(done -> execute(this::chunkSent));
@@ -378,9 +407,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
         if (!suspended) {
             if (leftover.length > 0 && context.channel().isWritable()) {
-                byte[] input = leftover;
-                leftover = NOTHING;
-                process(input, input.length);
+                processLeftover();
             }
             flush();
         }
@@ -410,10 +437,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void flush() {
-        if (needsFlush) {
-            needsFlush = false;
-            context.flush();
-        }
+        output.flush();
         enforceOutputLimit();
     }
 
@@ -588,7 +612,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (!held.isEmpty()) {
             return; // releaseHeld closes once that has been sent
         }
-        context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        output.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Closes the connection at once. Any thread may call it. */
@@ -633,6 +657,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {
+            if (undeliveredReads > 0) {
+                worker.smallInputs.deliver(); // Netty may close the channel next
+            }
             halfClosed = true;
             // Deferred, since requests that waited for the client to take its replies may be about to continue.
             execute(this::continueReading);
@@ -643,7 +670,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        ctx.close(); // first, since there may be no memory left for logging
+        if (undeliveredReads > 0 && cause instanceof IOException) {
+            ctx.executor().execute(ctx::close); // requests that have arrived before a reset still run
+        } else {
+            ctx.close(); // first, since there may be no memory left for logging
+        }
         if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             log.debug("Connection to {} failed: {}", remoteAddress, cause.toString());
         } else {

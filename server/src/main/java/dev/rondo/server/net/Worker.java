@@ -9,10 +9,12 @@ final class Worker {
     final RequestBatch batch = new RequestBatch();
     final Flushes flushes = new Flushes();
     final SocketBuffers buffers = new SocketBuffers();
+    final SmallInputs smallInputs;
     private byte[] input = new byte[64 * 1024];
 
     Worker(RequestHandler handler) {
         this.handler = handler;
+        this.smallInputs = new SmallInputs(handler);
     }
 
     /** A scratch array of at least {@code bytes} bytes. */

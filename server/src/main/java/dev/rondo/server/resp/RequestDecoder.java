@@ -172,6 +172,21 @@ public final class RequestDecoder {
         return request;
     }
 
+    /**
+     * Returns a copy of the argument after the command's name, if {@code input[from..limit)} begins like a usual
+     * request; otherwise null. Consumes nothing.
+     */
+    public byte @Nullable [] peekFirstArgument(byte[] input, int from, int limit) {
+        scanned = from;
+        int nameLength = usualNumber(input, limit, '*') > 1 ? usualBulkLength(input, limit) : NONE;
+        if (nameLength == NONE) {
+            return null;
+        }
+        scanned += nameLength + 2;
+        int length = usualBulkLength(input, limit);
+        return length == NONE ? null : copy(input, scanned, length);
+    }
+
     /** Whether the request has the same head as the last one. Sets {@link #scanned} to where that head would end. */
     private boolean repeatsHead(byte[] input, int limit) {
         scanned = position + headBytes;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,17 @@ class RequestDecoderTest {
     @Test
     void emptyArraysAndLinesAreNoRequests() throws ProtocolException {
         assertEquals(List.of(List.of("PING")), decode("*0\r\n*-1\r\n\r\n\n  \r\n*1\r\n$4\r\nPING\r\n"));
+    }
+
+    @Test
+    void theFirstArgumentCanBeSeenOnlyIfItIsComplete() {
+        byte[] input = Ascii.bytes("..*3\r\n$3\r\nSET\r\n$10\r\n0123456789\r\n");
+
+        assertEquals("0123456789", Ascii.string(decoder.peekFirstArgument(input, 2, input.length)));
+        assertNull(decoder.peekFirstArgument(input, 0, input.length));
+        for (int limit = 2; limit < input.length; limit++) {
+            assertNull(decoder.peekFirstArgument(Arrays.copyOf(input, limit), 2, limit));
+        }
     }
 
     @ParameterizedTest

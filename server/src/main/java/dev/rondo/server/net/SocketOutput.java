@@ -1,0 +1,99 @@
+package dev.rondo.server.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes to the socket of one client, in the order of the calls. A short reply goes straight to the socket if nothing
+ * waits before it, because Netty's queue and pool would take about as long as running the command. Netty gets all
+ * other output, and whatever the socket does not take. Confined to the event loop.
+ */
+final class SocketOutput {
+    static final int MAX_SHORT_BYTES = 512;
+
+    private static final byte[] NOTHING = {};
+
+    private final ChannelHandlerContext context;
+    private final SocketBuffers buffers;
+    private final @Nullable Socket socket; // null if all output must pass through Netty
+    private byte[] shortReply = NOTHING;
+    private int shortBytes; // if this is not 0, Netty's queue is empty
+    private boolean isQueueUnflushed;
+
+    SocketOutput(ChannelHandlerContext context, SocketBuffers buffers, boolean usesTls) {
+        this.context = context;
+        this.buffers = buffers;
+        this.socket =
+                !usesTls && context.channel() instanceof EpollSocketChannel epoll && epoll.fd() instanceof Socket fd
+                        ? fd
+                        : null;
+    }
+
+    /** Copies the first {@code size} bytes. They leave with the next flush. */
+    void write(byte[] bytes, int size) {
+        queueUnsent(0);
+        if (socket != null && size <= MAX_SHORT_BYTES && isQueueEmpty()) {
+            if (shortReply.length < size) {
+                shortReply = new byte[size];
+            }
+            System.arraycopy(bytes, 0, shortReply, 0, size);
+            shortBytes = size;
+        } else {
+            queue(bytes, 0, size);
+        }
+    }
+
+    /** Sends a buffer after all earlier output, and releases it. */
+    ChannelFuture writeAndFlush(ByteBuf bytes) {
+        queueUnsent(0);
+        isQueueUnflushed = false;
+        return context.writeAndFlush(bytes);
+    }
+
+    /** Sends what was written, as far as the socket takes it. Netty sends the rest later. */
+    void flush() {
+        if (shortBytes > 0) {
+            int sentBytes = sendShortReply();
+            queueUnsent(sentBytes);
+        }
+        if (isQueueUnflushed) {
+            isQueueUnflushed = false;
+            context.flush();
+        }
+    }
+
+    /** Returns the number of bytes that the socket has taken. */
+    private int sendShortReply() {
+        try {
+            // The file descriptor of a closed socket may belong to another client already.
+            return socket.isOpen() ? socket.send(buffers.copyToDirect(shortReply, shortBytes), 0, shortBytes) : 0;
+        } catch (IOException broken) {
+            return 0; // Netty's attempt fails too, and it reports that as usual
+        }
+    }
+
+    /** Moves the short reply, if there is one, to Netty's queue, without its first {@code sentBytes}. */
+    private void queueUnsent(int sentBytes) {
+        int left = shortBytes - sentBytes;
+        shortBytes = 0;
+        if (left > 0) {
+            queue(shortReply, sentBytes, left);
+        }
+    }
+
+    private void queue(byte[] bytes, int from, int size) {
+        isQueueUnflushed = true;
+        context.write(context.alloc().ioBuffer(size).writeBytes(bytes, from, size), context.voidPromise());
+    }
+
+    private boolean isQueueEmpty() {
+        ChannelOutboundBuffer queue = context.channel().unsafe().outboundBuffer();
+        return queue != null && queue.totalPendingWriteBytes() == 0;
+    }
+}

@@ -2,6 +2,7 @@ package dev.rondo.server.disk;
 
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Image;
+import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.type.HashTable;
 import java.io.IOException;
@@ -113,21 +114,25 @@ final class SlotImage implements Image {
      * @param output called after each part of a large slot
      */
     void write(EncodedKeys to, Output output) throws IOException {
-        if (encodeSmall(to)) {
+        ScanPrefetcher prefetcher = new ScanPrefetcher();
+        if (encodeSmall(to, prefetcher)) {
             return;
         }
         prepareParts();
-        while (encodePart(to)) {
+        while (encodePart(to, prefetcher)) {
             output.pass();
         }
     }
 
     /** Encodes the whole slot if it is small. Returns false if it is not. */
-    private boolean encodeSmall(EncodedKeys to) {
+    private boolean encodeSmall(EncodedKeys to, ScanPrefetcher prefetcher) {
         Slot slot = lock();
         try {
             if (isDetached || slot.bytes() > SMALL_SLOT_BYTES) {
                 return false;
+            }
+            if (slot.size() >= ScanPrefetcher.MIN_KEYS) {
+                prefetcher.fetch(slot, 0);
             }
             slot.forEach(entry -> encode(entry, to));
             detach();
@@ -167,12 +172,15 @@ final class SlotImage implements Image {
     }
 
     /** Encodes the next keys. Returns whether there are more. */
-    private boolean encodePart(EncodedKeys to) {
+    private boolean encodePart(EncodedKeys to, ScanPrefetcher prefetcher) {
         int end = to.size() + PART_BYTES;
         Slot slot = lock();
         try {
             Entry[] all = Objects.requireNonNull(rest);
             while (next < all.length && (to.size() < end || all[next].hash() == all[next - 1].hash())) {
+                if (next % ScanPrefetcher.STEPS == 0) {
+                    prefetcher.fetch(all, next);
+                }
                 encode(all[next++], to);
             }
             if (next == all.length && !isDetached) {

@@ -30,6 +30,14 @@ public final class ScanPrefetcher {
         Arrays.fill(entries, 0, buckets, null);
     }
 
+    /** Loads up to {@link #STEPS} entries of an array, from an index on. */
+    public void fetch(Entry[] all, int from) {
+        int count = Math.min(STEPS, all.length - from);
+        System.arraycopy(all, from, entries, 0, count);
+        seen += loadAndAdvance(count);
+        Arrays.fill(entries, 0, count, null);
+    }
+
     /** Loads the first entries with their values, and replaces each by its successor. */
     private int loadAndAdvance(int count) {
         @Nullable Entry[] found = entries;

@@ -28,6 +28,7 @@ public final class RdbWriter {
     private byte[] buffer;
     private int size;
     private final @Nullable Lzf lzf; // null if nothing is compressed
+    private final CompressionOdds odds = new CompressionOdds();
     private byte[] compressed = {};
 
     public RdbWriter() {
@@ -141,7 +142,7 @@ public final class RdbWriter {
         writeLittleEndian(Double.doubleToRawLongBits(value), Double.BYTES);
     }
 
-    /** Writes a string value in any of its forms. Uses an integer or compressed data where that is shorter. */
+    /** Writes a string value in any of its forms. May use an integer or compressed data if that is shorter. */
     public void writeString(Object string) {
         if (string instanceof Long number) {
             if (number == (int) (long) number) {
@@ -160,7 +161,10 @@ public final class RdbWriter {
                 return;
             }
         }
-        if (lzf == null || length < SHORTEST_COMPRESSED || !writeCompressed(lzf, bytes, length)) {
+        if (lzf == null
+                || length < SHORTEST_COMPRESSED
+                || !odds.shouldTry(length)
+                || !writeCompressed(lzf, bytes, length)) {
             writePlain(bytes, length);
         }
     }
@@ -192,6 +196,7 @@ public final class RdbWriter {
         if (compressedLength == 0) {
             return false;
         }
+        odds.succeeded(length);
         writeByte(RdbReader.ENCODED | RdbReader.ENCODED_LZF);
         writeLength(compressedLength);
         writeLength(length);

@@ -14,10 +14,10 @@ final class ListCodec implements ValueCodec<ListValue> {
     private static final int STRINGS = 1;
     private static final int ZIPLIST = 10;
     private static final int ZIPLISTS = 14;
-    private static final int NODES = 18;
+    static final int NODES = 18;
 
     private static final int PLAIN = 1;
-    private static final int PACKED = 2;
+    static final int PACKED = 2;
 
     @Override
     public DataType dataType() {

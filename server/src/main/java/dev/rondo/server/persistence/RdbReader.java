@@ -149,12 +149,17 @@ public final class RdbReader {
      * false if the value must be read in the usual way.
      */
     public static boolean borrow(byte[] bytes, int from, int to, BorrowedValue small) {
-        if (to - from < 3 || bytes[from + 1] < 0) { // a length of 6 or 14 bits
+        boolean isOneNode = to - from > 3
+                && bytes[from] == ListCodec.NODES
+                && bytes[from + 1] == 1
+                && bytes[from + 2] == ListCodec.PACKED;
+        int lengthAt = from + (isOneNode ? 3 : 1);
+        if (to - lengthAt < 2 || bytes[lengthAt] < 0) { // a length of 6 or 14 bits
             return false;
         }
-        int first = bytes[from + 1];
-        int start = from + (first < LENGTH_14_BITS ? 2 : 3);
-        int length = first < LENGTH_14_BITS ? first : (first - LENGTH_14_BITS) << 8 | bytes[from + 2] & 0xff;
+        int first = bytes[lengthAt];
+        int start = lengthAt + (first < LENGTH_14_BITS ? 1 : 2);
+        int length = first < LENGTH_14_BITS ? first : (first - LENGTH_14_BITS) << 8 | bytes[lengthAt + 1] & 0xff;
         if (length != to - start) {
             return false;
         }
@@ -162,6 +167,8 @@ public final class RdbReader {
             case TYPE_STRING -> small.borrowString(bytes, start, to);
             case HashCodec.LISTPACK -> small.borrowHash(bytes, start, to);
             case SetCodec.LISTPACK -> small.borrowSet(bytes, start, to);
+            case SortedSetCodec.LISTPACK -> small.borrowSortedSet(bytes, start, to);
+            case ListCodec.NODES -> isOneNode && small.borrowList(bytes, start, to);
             default -> false;
         };
     }

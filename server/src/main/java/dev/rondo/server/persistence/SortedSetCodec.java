@@ -16,7 +16,7 @@ final class SortedSetCodec implements ValueCodec<SortedSetValue> {
     private static final int TEXT_SCORES = 3;
     private static final int BINARY_SCORES = 5;
     private static final int ZIPLIST = 12;
-    private static final int LISTPACK = 17;
+    static final int LISTPACK = 17;
 
     private static final int MINUS_INFINITY = 255;
     private static final int INFINITY = 254;

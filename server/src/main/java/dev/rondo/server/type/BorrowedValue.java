@@ -9,6 +9,7 @@ import dev.rondo.server.resp.Ascii;
 public final class BorrowedValue {
     private static final byte[] NOTHING = {};
 
+    private final PackedMembers sorted = new PackedMembers(); // a sorted set is not packed as a listpack
     private Packing packing = Packing.BYTES;
     private byte[] array = NOTHING;
     private int from;
@@ -33,6 +34,20 @@ public final class BorrowedValue {
         return borrowListpack(Packing.SET, source, start, end);
     }
 
+    /** As {@link #borrowSet}, for the only node of a list. It may have duplicates. */
+    public boolean borrowList(byte[] source, int start, int end) {
+        return borrowListpack(Packing.LIST, source, start, end);
+    }
+
+    /** As {@link #borrowSet}, for members and scores. It converts them, into an array that it uses again. */
+    public boolean borrowSortedSet(byte[] source, int start, int end) {
+        if (!borrowSet(source, start, end) || !sorted.replaceBy(new Listpack(array, from, to, elements))) {
+            return false;
+        }
+        packing = Packing.ZSET;
+        return packedBytes() <= Packing.MAX_BYTES;
+    }
+
     private boolean borrowListpack(Packing kind, byte[] source, int start, int end) {
         if (!borrow(kind, source, start + Listpack.HEADER_BYTES, end - Listpack.TERMINATOR_BYTES)) {
             return false;
@@ -55,11 +70,18 @@ public final class BorrowedValue {
 
     /** The number of bytes that {@link #pack} writes. */
     public int packedBytes() {
+        if (packing == Packing.ZSET) {
+            return sorted.packedBytes();
+        }
         return (packing == Packing.BYTES ? 0 : 1) + to - from;
     }
 
     /** Writes the value as {@link Packing#write} would. */
     public void pack(byte[] target, int at) {
+        if (packing == Packing.ZSET) {
+            sorted.pack(target, at);
+            return;
+        }
         int start = at;
         if (packing != Packing.BYTES) {
             target[start++] = (byte) elements;

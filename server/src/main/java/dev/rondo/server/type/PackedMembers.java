@@ -279,19 +279,33 @@ final class PackedMembers implements MemberStore, Packing.Elements {
     /** See {@link SortedSetValue#of}. */
     static @Nullable PackedMembers of(Listpack pack) {
         PackedMembers members = new PackedMembers(new byte[pack.sizeBytes()], 0, 0);
+        if (!members.replaceBy(pack)) {
+            return null;
+        }
+        return members.bytes.length - members.end > members.end / 8 + FIRST_BYTES ? members.copy() : members;
+    }
+
+    /**
+     * Replaces all members by those of a listpack. Returns false if it is not a sorted set; then the members are
+     * undefined. The array must not be borrowed.
+     */
+    boolean replaceBy(Listpack pack) {
+        assert !isBorrowed;
+        end = begin;
+        count = 0;
         int last = NONE;
         for (int at = pack.first(); at != Listpack.NONE; ) {
             int scoreAt = pack.next(at);
-            int added = members.end;
+            int added = end;
             if (scoreAt == Listpack.NONE
-                    || !members.appendElement(pack, at, scoreOf(pack, scoreAt))
-                    || last != NONE && !members.areInOrder(last, added)) {
-                return null;
+                    || !appendElement(pack, at, scoreOf(pack, scoreAt))
+                    || last != NONE && !areInOrder(last, added)) {
+                return false;
             }
             last = added;
             at = pack.next(scoreAt);
         }
-        return members.bytes.length - members.end > members.end / 8 + FIRST_BYTES ? members.copy() : members;
+        return true;
     }
 
     private static double scoreOf(Listpack pack, int at) {

@@ -3,6 +3,7 @@ package dev.rondo.server.replication;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.rondo.server.keyspace.Entry;
@@ -15,6 +16,7 @@ import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.HashValue;
 import dev.rondo.server.type.Limits;
+import dev.rondo.server.type.ListValue;
 import dev.rondo.server.type.Packing;
 import dev.rondo.server.type.SetValue;
 import dev.rondo.server.type.SortedSetValue;
@@ -30,6 +32,7 @@ final class KeyStateTest {
     private static final int HEAD_BYTES = 5; // length and kind
 
     private final Slot source = new Keyspace(0).slot(0);
+    private final KeyState state = new KeyState();
     private final Slot copy = new Keyspace(0).slot(0);
 
     @BeforeEach
@@ -64,19 +67,37 @@ final class KeyStateTest {
         HashValue hash = new HashValue();
         SetValue set = new SetValue();
         SortedSetValue sorted = new SortedSetValue();
+        ListValue list = new ListValue();
+        SortedSetValue halves = new SortedSetValue(); // larger in memory than in a record
         double[] scores = {0, -1, 4096, 1e15, 0x1p62, 0.1, -Double.MIN_NORMAL, Double.POSITIVE_INFINITY};
         for (int size = 1; size <= Limits.DEFAULT.setEntries(); size++) {
             byte[] member = Ascii.bytes("m".repeat(size % 7) + size);
             hash.put(member, Ascii.decimal(size), Limits.DEFAULT);
             set.add(member, Limits.DEFAULT);
             sorted.put(member, scores[size % scores.length], Limits.DEFAULT);
-            for (Value value : List.of(hash, set, sorted)) {
+            list.addLast(member, Limits.DEFAULT);
+            halves.put(member, 0.5, Limits.DEFAULT);
+            for (Value value : List.of(hash, set, sorted, halves, list)) {
                 for (String prefix : new String[] {"short", "long".repeat(100)}) {
-                    Entry entry = source.add(Ascii.bytes(prefix + value.type() + size), value.copy());
+                    Entry entry = source.add(Ascii.bytes(prefix + source.size()), value.copy());
                     assertArrives(entry);
                     assertArrives(entry); // replaces the first value
                 }
             }
+        }
+    }
+
+    @Test
+    void smallListsAndSortedSetsArriveWithoutObjectsOfTheirOwn() {
+        ListValue list = new ListValue();
+        list.addLast(Ascii.bytes("element"), Limits.DEFAULT);
+        SortedSetValue sorted = new SortedSetValue();
+        sorted.put(Ascii.bytes("member"), 1.5, Limits.DEFAULT);
+
+        for (Value value : List.of(list, sorted)) {
+            byte[] key = Ascii.bytes(value.type().name());
+            assertArrives(source.add(key, value));
+            assertNull(copy.find(key).unpacked());
         }
     }
 
@@ -95,8 +116,8 @@ final class KeyStateTest {
     private void assertArrives(Entry entry) {
         RecordWriter record = new RecordWriter().begin(RecordKind.SYNC_ENTRIES);
         KeyState.write(record, entry);
-        KeyState.read(new RecordReader(record.array(), HEAD_BYTES, record.size()))
-                .copyTo(copy);
+        state.readNext(new RecordReader(record.array(), HEAD_BYTES, record.size()));
+        state.copyTo(copy);
         Arrays.fill(record.array(), (byte) 0);
 
         Entry arrived = copy.find(entry.key());

@@ -46,7 +46,8 @@ public final class SteadyWrites implements AutoCloseable {
     private final SplittableRandom random = new SplittableRandom(1);
     private final CompletableFuture<String> outcome;
     private long redirected;
-    private long failed;
+    private long errors;
+    private long unanswered;
     private volatile boolean isStopped;
 
     /** Starts to write. Its keys are its own, because a write to a {@link Stock} could hide a loss. */
@@ -96,11 +97,12 @@ public final class SteadyWrites implements AutoCloseable {
         }
         return String.format(
                 Locale.ROOT,
-                "Further load: %d SET/s wanted, %.0f sent; %d redirected, %d failed",
+                "Further load: %d SET/s wanted, %.0f sent; %d redirected, %d error replies, %d without a reply",
                 perSecond,
                 sent * 1e9 / (System.nanoTime() - beginNs),
                 redirected,
-                failed);
+                errors,
+                unanswered);
     }
 
     private void queueOne(List<Pipeline> used) {
@@ -170,13 +172,13 @@ public final class SteadyWrites implements AutoCloseable {
                 primaries[Integer.parseInt(words[1])] = owner < 0 ? place : owner;
                 redirected++;
             } else if (reply.isError()) {
-                failed++;
+                errors++;
             }
         }
 
         /** Gives up a node that does not answer. Asks the next node for its slots, which answers MOVED. */
         private void giveUp() {
-            failed += pending.size();
+            unanswered += pending.size();
             pending.clear();
             close();
             for (int slot = 0; slot < primaries.length; slot++) {

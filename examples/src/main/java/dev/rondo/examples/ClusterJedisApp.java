@@ -42,12 +42,12 @@ public final class ClusterJedisApp {
             }
             System.out.printf("%d keys written, %d read back%n", CITIES.size(), found);
             if (seconds > 0) {
-                resumeRun(redis, seconds);
+                keepWorking(redis, seconds);
             }
         }
     }
 
-    private static void resumeRun(RedisClusterClient redis, int seconds) throws InterruptedException {
+    private static void keepWorking(RedisClusterClient redis, int seconds) throws InterruptedException {
         System.out.printf("going on for %d s%n", seconds);
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         int rounds = 0;

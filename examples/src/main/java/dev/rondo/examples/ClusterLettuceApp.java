@@ -47,7 +47,7 @@ public final class ClusterLettuceApp {
         try (StatefulRedisClusterConnection<String, String> connection = client.connect()) {
             pipeline(connection);
             if (seconds > 0) {
-                resumeRun(connection.sync(), seconds);
+                keepWorking(connection.sync(), seconds);
             }
         } finally {
             client.suspendTopologyRefresh(); // otherwise a running refresh logs that it was interrupted
@@ -76,7 +76,7 @@ public final class ClusterLettuceApp {
                 replies.size(), nodes, all, last.toCompletableFuture().join());
     }
 
-    private static void resumeRun(RedisAdvancedClusterCommands<String, String> redis, int seconds)
+    private static void keepWorking(RedisAdvancedClusterCommands<String, String> redis, int seconds)
             throws InterruptedException {
         System.out.printf("going on for %d s%n", seconds);
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

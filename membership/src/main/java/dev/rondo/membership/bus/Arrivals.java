@@ -43,7 +43,7 @@ final class Arrivals {
      */
     record Contact(PhysicalAddress place, Address node, String difference, boolean isMember) {
 
-        boolean isUnauthenticated() {
+        boolean isStranger() {
             return !difference.isEmpty();
         }
     }
@@ -121,7 +121,7 @@ final class Arrivals {
     List<Contact> companions() {
         return met.values().stream()
                 .map(Sign::contact)
-                .filter(contact -> !contact.isUnauthenticated())
+                .filter(contact -> !contact.isStranger())
                 .toList();
     }
 

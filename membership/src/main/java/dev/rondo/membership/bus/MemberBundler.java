@@ -96,8 +96,7 @@ public final class MemberBundler extends PerDestinationBundler {
      * leaving member be sent.
      */
     private void forgetStrangers() {
-        List<Address> now =
-                dests.keySet().stream().filter(this::isUnauthenticated).toList();
+        List<Address> now = dests.keySet().stream().filter(this::isStranger).toList();
         removeLeftMembers(now.stream().filter(strangers::contains).toList());
         strangers = Set.copyOf(now);
     }
@@ -106,7 +105,7 @@ public final class MemberBundler extends PerDestinationBundler {
      * Whether the destination is a former member. Physical addresses do not count, since there are only as many as
      * nodes. The common destination for messages to all members does not count either.
      */
-    private boolean isUnauthenticated(Address destination) {
+    private boolean isStranger(Address destination) {
         List<Address> present = members;
         return !(destination instanceof PhysicalAddress) && !NULL.equals(destination) && !present.contains(destination);
     }

@@ -260,12 +260,12 @@ final class CommitSimulation {
             }
             case STOPPED -> {
                 if (random.nextInt(4) == 0) {
-                    resumeRun(Trouble.NONE);
+                    resume(Trouble.NONE);
                 } else {
                     exclude(Trouble.STOPPED_AND_EXCLUDED);
                 }
             }
-            case STOPPED_AND_EXCLUDED -> resumeRun(Trouble.EXCLUDED);
+            case STOPPED_AND_EXCLUDED -> resume(Trouble.EXCLUDED);
             case EXCLUDED -> takeBack();
         }
     }
@@ -318,7 +318,7 @@ final class CommitSimulation {
         cluster.note("crash of " + SimulatedMembers.number(victim));
         trouble = Trouble.NONE;
         odd = null;
-        cluster.bus.resumeRun(victim.id());
+        cluster.bus.resume(victim.id());
         cluster.remove(victim);
         if (random.nextBoolean()) {
             planOnView();
@@ -336,10 +336,10 @@ final class CommitSimulation {
         }
     }
 
-    private void resumeRun(Trouble next) {
+    private void resume(Trouble next) {
         cluster.note(SimulatedMembers.number(odd) + " goes on");
         trouble = next;
-        cluster.bus.resumeRun(odd.id());
+        cluster.bus.resume(odd.id());
         odd = next == Trouble.NONE ? null : odd;
     }
 

@@ -142,7 +142,7 @@ class CopyRateTest {
         long longer = oldOwner.replication.backlog(taker.id());
         assertTrue(longer > 2 * usual && longer < 4 * usual, longer + " bytes after " + usual);
 
-        bus.resumeRun(taker.id());
+        bus.resume(taker.id());
         settle();
         assertTrue(areCopiedFrom(0));
     }
@@ -167,7 +167,7 @@ class CopyRateTest {
         requestCopiesAndHang();
         assertEquals(0, oldOwner.replication.brokenStreams());
 
-        bus.resumeRun(taker.id());
+        bus.resume(taker.id());
         settle();
         assertTrue(areCopiedFrom(0));
     }

@@ -220,7 +220,7 @@ class LostSlotTest {
         mergedWithoutTheLosersKnowing();
         bus.cut(loser.id(), winner.id());
         bus.heal(loser.id(), winner.id());
-        bus.resumeRun(loser.id());
+        bus.resume(loser.id());
         quiet();
         loser.roles.requestMissing();
         quiet();
@@ -274,7 +274,7 @@ class LostSlotTest {
         mergedWithoutTheLosersKnowing();
         table(loser, won(3, loser, winner));
         long sequence = sequence(loser);
-        bus.resumeRun(loser.id());
+        bus.resume(loser.id());
         quiet();
         assertTrue(loser.holdings().isPrimary(SLOT));
         assertTrue(loser.holds(SLOT, "a"));

@@ -66,7 +66,7 @@ class ReplacedPrimaryTest {
 
         publish(table(3).owners(SLOT, ids(newOwner, successor)).build(), newOwner, successor);
         bus.cut(oldOwner.id(), newOwner.id());
-        bus.resumeRun(newOwner.id());
+        bus.resume(newOwner.id());
         settle();
         assertEquals(Identity.of(newOwner.member), successor.holdings().origin(SLOT));
         assertEquals(3, successor.holdings().term(SLOT));
@@ -133,9 +133,9 @@ class ReplacedPrimaryTest {
     /** Delivers the question of the old owner before any message of the successor. */
     private void deliverQuestion() {
         bus.stop(successor.id());
-        bus.resumeRun(newOwner.id());
+        bus.resume(newOwner.id());
         quiet();
-        bus.resumeRun(successor.id());
+        bus.resume(successor.id());
     }
 
     /** All nodes get the newest table. Then the slot moves to the new owner, and every copy has these keys. */
@@ -217,7 +217,7 @@ class ReplacedPrimaryTest {
         List<NodeId> here = ids(oldOwner, newOwner);
         List<NodeId> there = ids(newOwner, oldOwner);
         publish(table(3).owners(SLOT, there).build(), oldOwner); // must be applied again when the answer is there
-        bus.resumeRun(newOwner.id());
+        bus.resume(newOwner.id());
         quiet();
         publish(table(4).owners(SLOT, there, here).build(), newOwner);
         quiet();

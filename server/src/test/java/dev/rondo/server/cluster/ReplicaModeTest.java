@@ -196,7 +196,7 @@ class ReplicaModeTest {
         bus.stop(second.id());
         settle();
         table(3, List.of(first), List.of(first), second); // the first node does not have this table yet
-        bus.resumeRun(second.id());
+        bus.resume(second.id());
         settle();
         assertFalse(second.holds(SLOT, "a"));
         assertEquals(0, progress().replicas());

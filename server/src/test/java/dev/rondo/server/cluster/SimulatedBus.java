@@ -64,12 +64,12 @@ final class SimulatedBus {
         cut.remove(new Link(b, a));
     }
 
-    /** Stops a node until {@link #resumeRun}. Messages to it wait, and messages from it still arrive. */
+    /** Stops a node until {@link #resume}. Messages to it wait, and messages from it still arrive. */
     void stop(NodeId id) {
         stopped.add(id);
     }
 
-    void resumeRun(NodeId id) {
+    void resume(NodeId id) {
         stopped.remove(id);
     }
 

@@ -42,7 +42,7 @@ public record GeoShape(GeoPoint center, boolean isBox, double width, double heig
      * cell.
      */
     public void search(SortedSetValue set, Visitor visitor) {
-        boolean[] resumeRun = {true};
+        boolean[] goesOn = {true};
         for (GeoCell cell : cells()) {
             double end = cell.scoreBehind();
             int from = set.countBelow(cell.minScore(), false);
@@ -52,10 +52,10 @@ public record GeoShape(GeoPoint center, boolean isBox, double width, double heig
                 }
                 GeoPoint point = GeoPoint.ofScore(score);
                 double meters = metersTo(point);
-                resumeRun[0] = Double.isNaN(meters) || visitor.visit(member, score, point, meters);
-                return resumeRun[0];
+                goesOn[0] = Double.isNaN(meters) || visitor.visit(member, score, point, meters);
+                return goesOn[0];
             });
-            if (!resumeRun[0]) {
+            if (!goesOn[0]) {
                 return;
             }
         }

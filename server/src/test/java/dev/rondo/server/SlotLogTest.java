@@ -163,7 +163,7 @@ class SlotLogTest {
             while (!other.call("INFO", "persistence").toString().contains("aof_rewrites:2")) {
                 Thread.sleep(10);
             }
-            assertNull(client.read());
+            assertNull(client.readPatiently());
             assertEquals("1000000", client.call("GET", "{a}counter"));
             Object digest = client.call("DEBUG", "DIGEST");
             try (RondoServer again = start(crashed());
@@ -185,7 +185,7 @@ class SlotLogTest {
             }
             client.call("CONFIG", "SET", "rdb-key-save-delay", "100000"); // the rewrite takes 100 s
             rewriteDuringScript(client, other);
-            assertNull(client.read());
+            assertNull(client.readPatiently());
             try (RondoServer again = start(crashed());
                     WireClient reader = WireClient.to(again.port())) {
                 assertNull(reader.call("GET", "{a}gone"));

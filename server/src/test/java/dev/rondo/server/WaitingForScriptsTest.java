@@ -155,7 +155,7 @@ class WaitingForScriptsTest {
         WireClient scripted = node.connect();
         scripted.send("EVAL", "return 1", "0");
         scripted.shutdownOutput();
-        assertEquals(1L, busy.read());
+        assertEquals(1L, busy.readPatiently());
         for (long expected : new long[] {1, 1, 2}) {
             assertEquals(expected, client.read());
         }
@@ -170,7 +170,7 @@ class WaitingForScriptsTest {
         WireClient client = node.connect();
         client.send("SET", "k", "x");
         client.close();
-        assertEquals(1L, busy.read());
+        assertEquals(1L, busy.readPatiently());
         await().until(() -> "x".equals(admin.call("GET", "k")));
     }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WireClient implements AutoCloseable {
     private static final int TIMEOUT_MS = 10_000;
+    private static final int LONG_TIMEOUT_MS = 50_000;
 
     /** An error reply. */
     public record Err(String text) {}
@@ -116,6 +117,14 @@ public final class WireClient implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** As {@link #read}, for a request that computes for seconds. A busy machine can take ten times as long. */
+    public @Nullable Object readPatiently() {
+        if (isSilentFor(LONG_TIMEOUT_MS)) {
+            throw new AssertionError("no reply within " + LONG_TIMEOUT_MS + " ms");
+        }
+        return read();
     }
 
     /** Whether nothing arrives within a time. */

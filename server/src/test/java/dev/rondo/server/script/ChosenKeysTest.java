@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.lua.LuaString;
 import dev.rondo.server.resp.Ascii;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** A client who chooses keys with the same hash slows down no script, and {@code pairs} has the order of Redis. */
 class ChosenKeysTest {
     private static final int BLOCK = 4; // letters
-    private static final long MAX_NS = TimeUnit.SECONDS.toNanos(3); // 0.1 s; without an index it takes 30 s
+    private static final int MAX_SLOWDOWN = 25; // it is about 3, and far more without an index
 
     /**
      * 2^blocks strings with one hash. The hash goes through a string from its end. So two blocks that lead from one
@@ -71,12 +71,22 @@ class ChosenKeysTest {
                         .map(key -> LuaString.of(Ascii.bytes(key)).hashCode())
                         .distinct()
                         .count());
+        List<String> usual =
+                IntStream.range(0, keys.size()).mapToObj(i -> keys.get(i) + i).toList();
+
+        long usualNs = processorNsToRead(usual);
+        long chosenNs = processorNsToRead(keys);
+
+        assertTrue(chosenNs < MAX_SLOWDOWN * usualNs, () -> chosenNs + " ns against " + usualNs);
+    }
+
+    /** Unlike the time on the clock, this does not include waiting for the processor or the garbage collector. */
+    private static long processorNsToRead(List<String> keys) {
         String object = keys.stream().collect(Collectors.joining("\":1,\"", "{\"", "\":1}"));
         String script = "local n = 0 for _ in pairs(cjson.decode(ARGV[1])) do n = n + 1 end return n";
-        long beganAtNs = System.nanoTime();
-        assertEquals(":65536|", new Evaluation().eval(script, object));
-        long tookNs = System.nanoTime() - beganAtNs;
-        assertTrue(tookNs < MAX_NS, () -> "took " + TimeUnit.NANOSECONDS.toMillis(tookNs) + " ms");
+        long beforeNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        assertEquals(":" + keys.size() + "|", new Evaluation().eval(script, object));
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - beforeNs;
     }
 
     /** The digest is that of Redis 7.0.15: keys are added, some are removed, and others take their places. */

@@ -28,7 +28,7 @@ public interface RequestHandler {
      * Announces the probable keys of the next requests of several clients. This is only a hint: the arrays may be any
      * bytes that clients have sent, also before they have authenticated.
      *
-     * @param first the client whose request is the next one
+     * @param first the client that is answered first
      * @param keys only the first {@code count} elements are valid
      */
     default void upcomingKeys(Connection first, byte[] @Nullable [] keys, int count) {}

@@ -11,6 +11,11 @@ import java.util.function.ToDoubleFunction;
 
 /** The results of one workload on several servers, over all rounds. For one thread. */
 final class Comparison {
+    private static final int MAX_TURNS = 5;
+
+    /** For each client. With fewer, the time to connect would matter. */
+    private static final int MIN_PIPELINES_PER_TURN = 80;
+
     private final String label;
     private final Workload load;
     private final Map<Contender, List<Result>> results = new HashMap<>();
@@ -31,10 +36,28 @@ final class Comparison {
 
     /** Measures all servers once more. In each round, another one goes first. */
     void measure(int round, List<Contender> servers) {
-        for (int i = 0; i < servers.size(); i++) {
-            Contender server = servers.get((round + i) % servers.size());
-            add(server, server.run(load));
+        int turns = turnsPerRound(servers.get(0).isCluster());
+        List<Round> rounds = servers.stream()
+                .map(server -> new Round(server, load.part(turns)))
+                .toList();
+        for (int turn = 1; turn <= turns; turn++) {
+            for (int i = 0; i < servers.size(); i++) {
+                int next = (round + i) % servers.size();
+                rounds.get(next).takeTurn();
+                if (turn == turns) {
+                    add(servers.get(next), rounds.get(next).end());
+                }
+            }
         }
+    }
+
+    /**
+     * The speed of a shared machine changes within seconds, so short turns are fairer. But they are too short for a
+     * cluster: see {@link RedisBenchmarkOutput}.
+     */
+    int turnsPerRound(boolean isCluster) {
+        int pipelinesPerClient = load.requests() / load.clients() / load.depth();
+        return isCluster ? 1 : Math.max(1, Math.min(MAX_TURNS, pipelinesPerClient / MIN_PIPELINES_PER_TURN));
     }
 
     void add(Contender server, Result result) {

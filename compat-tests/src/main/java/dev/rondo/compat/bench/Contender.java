@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * @param processes all of its nodes. The benchmark connects to the first one
  */
 record Contender(String name, List<ServerProcess> processes) {
-    private static final double US_PER_S = 1e6;
+
     /** redis-benchmark draws its keys at random. This leaves less than one in a hundred unwritten. */
     private static final int WRITES_PER_KEY = 5;
     /** In a cluster, redis-benchmark uses the given number of keys on each primary. */
@@ -31,35 +31,35 @@ record Contender(String name, List<ServerProcess> processes) {
         this(name, List.of(process));
     }
 
+    boolean isCluster() {
+        return processes.size() > 1;
+    }
+
+    /** Runs a workload once. */
     Result run(Workload load) {
+        Round round = new Round(this, load);
+        round.takeTurn();
+        return round.end();
+    }
+
+    /** Writes the data that a workload needs for itself. Returns a function that runs the workload once. */
+    Supplier<Measurement> prepare(Workload load) {
         if (load.test().equals(PipelinedLoad.MIX)) {
-            return runMix(load);
+            return prepareMix(load);
         }
-        return measure(load, () -> new RedisBenchmark(load.clients(), load.dataBytes(), load.keys())
-                .run(processes.get(0).port(), processes.size() > 1, load.test(), load.depth(), load.requests()));
+        return () -> new RedisBenchmark(load.clients(), load.dataBytes(), load.keys())
+                .run(processes.get(0).port(), isCluster(), load.test(), load.depth(), load.requests());
     }
 
     /** redis-benchmark can't mix commands. The other generator checks each reply, so it needs its own values. */
-    private Result runMix(Workload load) {
+    private Supplier<Measurement> prepareMix(Workload load) {
         ServerProcess only = processes.get(0);
         String value = "x".repeat(load.dataBytes());
         Pipelines.fill(only, load.keys(), FILL_DEPTH, number -> List.of("SET", PipelinedLoad.key(number), value));
         PipelinedLoad.Target all = new PipelinedLoad.Target(
                 only.port(), IntStream.range(0, load.keys()).toArray());
         PipelinedLoad mix = new PipelinedLoad(List.of(all), load.clients(), load.depth(), load.dataBytes());
-        return measure(load, () -> mix.run(load.test(), load.requests()));
-    }
-
-    private Result measure(Workload load, Supplier<Measurement> run) {
-        double beforeSeconds = ProcessorTime.secondsOf(processes);
-        double loadBeforeSeconds = ProcessorTime.secondsOfLoad();
-        Measurement measurement = run.get();
-        double loadSeconds = ProcessorTime.secondsOfLoad() - loadBeforeSeconds;
-        double seconds = ProcessorTime.secondsOf(processes) - beforeSeconds;
-        return new Result(
-                measurement,
-                seconds / load.requests() * US_PER_S,
-                loadSeconds / load.requests() * measurement.requestsPerSecond());
+        return () -> mix.run(load.test(), load.requests());
     }
 
     /** Replaces all keys by those of a workload, so that GET finds values of the right size. */

@@ -12,24 +12,16 @@ import java.util.stream.IntStream;
  * @param p99Ms 99th percentile of the latency, in milliseconds
  */
 public record Measurement(double requestsPerSecond, double p50Ms, double p99Ms) {
-    private static final int COLUMNS = 8;
+    /** Combines runs with equally many requests. The latencies are the means of those of the runs. */
+    static Measurement combined(List<Measurement> runs) {
+        return new Measurement(
+                1 / mean(runs, run -> 1 / run.requestsPerSecond),
+                mean(runs, Measurement::p50Ms),
+                mean(runs, Measurement::p99Ms));
+    }
 
-    /**
-     * Reads the line of a test from the output of {@code redis-benchmark --csv}:
-     * "test","rps","avg","min","p50","p95","p99","max". Some test names have a remark in parentheses.
-     */
-    static Measurement parse(String output, String test) {
-        for (String line : output.split("[\r\n]+")) {
-            String[] columns = line.replace("\"", "").split(",");
-            int extra = columns.length - COLUMNS; // the name of a test with a script has commas
-            if (extra >= 0 && columns[0].replaceFirst(" .*", "").equalsIgnoreCase(test)) {
-                return new Measurement(
-                        Double.parseDouble(columns[extra + 1]),
-                        Double.parseDouble(columns[extra + 4]),
-                        Double.parseDouble(columns[extra + 6]));
-            }
-        }
-        throw new IllegalStateException("redis-benchmark printed no line for " + test + ": " + output);
+    private static double mean(List<Measurement> runs, ToDoubleFunction<Measurement> figure) {
+        return runs.stream().mapToDouble(figure).average().orElseThrow();
     }
 
     /** The median over all rounds of a figure. */

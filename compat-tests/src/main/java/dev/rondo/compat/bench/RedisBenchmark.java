@@ -41,8 +41,7 @@ public final class RedisBenchmark {
      *     limit. It loops forever after a leaving node has closed one of its connections.
      */
     public Measurement run(int port, boolean cluster, String test, int depth, int requests) {
-        List<String> command =
-                new ArrayList<>(List.of("redis-benchmark", "-h", "127.0.0.1", "-p", text(port), "--csv"));
+        List<String> command = new ArrayList<>(List.of("redis-benchmark", "-h", "127.0.0.1", "-p", text(port)));
         command.addAll(List.of("-t", test.toLowerCase(Locale.ROOT), "-c", text(clients), "-P", text(depth)));
         command.addAll(List.of("-d", text(dataBytes), "-r", text(keys), "-n", text(requests)));
         if (cluster) {
@@ -51,7 +50,7 @@ public final class RedisBenchmark {
         if (test.equalsIgnoreCase("EVAL")) { // a command replaces the tests of redis-benchmark
             command.addAll(List.of("EVAL", SCRIPT, "1", cluster ? "limit:{tag}:__rand_int__" : "limit:__rand_int__"));
         }
-        return Measurement.parse(Program.output(command, timeoutS), test);
+        return RedisBenchmarkOutput.parse(Program.output(command, timeoutS));
     }
 
     private static String text(int number) {

@@ -31,4 +31,9 @@ record Workload(String test, int depth, int clients, int dataBytes, int keys, in
         int fewer = Math.min(requests, Math.max(maxRequests, clients * depth));
         return new Workload(test, depth, clients, dataBytes, Math.min(keys, maxRequests), fewer);
     }
+
+    /** One of so many equal parts of this run, on the same keys. */
+    Workload part(int parts) {
+        return new Workload(test, depth, clients, dataBytes, keys, requests / parts);
+    }
 }

@@ -41,6 +41,24 @@ class ComparisonTest {
     }
 
     @Test
+    void theThroughputOfARoundIsAllRequestsDividedByAllTime() {
+        Measurement round = Measurement.combined(List.of(new Measurement(1000, 3, 6), new Measurement(3000, 1, 2)));
+
+        assertEquals(1500, round.requestsPerSecond(), 1e-9);
+        assertEquals(4, round.p99Ms());
+    }
+
+    @Test
+    void onlyLongRunsAgainstOneNodeAreDividedIntoTurns() {
+        Comparison smallValues = new Comparison("SET", Workload.ofSeconds("SET", 100, 50, 100, 1000));
+        Comparison largeValues = new Comparison("SET", Workload.ofSeconds("SET", 100, 50, 100_000, 1000));
+
+        assertEquals(5, smallValues.turnsPerRound(false));
+        assertEquals(1, smallValues.turnsPerRound(true));
+        assertEquals(1, largeValues.turnsPerRound(false));
+    }
+
+    @Test
     void halfAsFastLooksAsLargeAsTwiceAsFast() throws Exception {
         RatioPlot plot = new RatioPlot();
         plot.heading("<A & B>");

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * waits before it, because Netty's queue and pool would take about as long as running the command. Netty gets all
  * other output, and whatever the socket does not take. Confined to the event loop.
  */
+@Contended
 final class SocketOutput {
     static final int MAX_SHORT_BYTES = 512;
 

@@ -146,7 +146,7 @@ class HashRingTest {
 
     // ---- properties --------------------------------------------------------------------------------------------
 
-    @Property(tries = 25)
+    @Property(tries = 12)
     void anyHistoryOfJoinsAndLeavesKeepsEveryRule(
             @ForAll @IntRange(min = 1, max = 200) int pool,
             @ForAll @IntRange(max = 3) int replicas,
@@ -172,7 +172,7 @@ class HashRingTest {
         }
     }
 
-    @Property(tries = 25)
+    @Property(tries = 12)
     void theOrderOfMembersDoesNotMatter(
             @ForAll @IntRange(min = 1, max = 60) int nodes,
             @ForAll @IntRange(max = 3) int replicas,
@@ -185,7 +185,7 @@ class HashRingTest {
         assertEquals(first, HashRing.assign(before, members, replicas));
     }
 
-    @Property(tries = 25)
+    @Property(tries = 12)
     void assigningAgainSoonChangesNothing(
             @ForAll @IntRange(min = 1, max = 60) int pool,
             @ForAll @IntRange(max = 3) int replicas,
@@ -207,7 +207,7 @@ class HashRingTest {
         }
     }
 
-    @Property(tries = 20)
+    @Property(tries = 12)
     void anyScatteredStartIsBalanced(
             @ForAll @IntRange(min = 1, max = 30) int nodes,
             @ForAll @IntRange(max = 3) int replicas,

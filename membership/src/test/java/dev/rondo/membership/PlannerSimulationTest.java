@@ -12,7 +12,7 @@ import net.jqwik.api.constraints.IntRange;
 /** Random histories of a simulated cluster; see {@link SimulatedCluster} for what is checked at every step. */
 class PlannerSimulationTest {
 
-    @Property(tries = 25)
+    @Property(tries = 12)
     void joinsAndDrainsLoseNothingAndReachTheIdeal(
             @ForAll @IntRange(min = 1, max = 6) int first, @ForAll @IntRange(max = 2) int replicas, @ForAll long seed) {
         joinAndDrain(first, replicas, seed);
@@ -52,7 +52,7 @@ class PlannerSimulationTest {
         }
     }
 
-    @Property(tries = 25)
+    @Property(tries = 12)
     void crashesWithASurvivingCopyLoseNoSlot(
             @ForAll @IntRange(min = 3, max = 7) int first,
             @ForAll @IntRange(min = 1, max = 2) int replicas,

@@ -32,6 +32,8 @@ public record Reply(Type type, @Nullable String text, @Nullable List<Reply> item
         PUSH('>'),
         ATTRIBUTE('|');
 
+        private static final Type[] ALL = values();
+
         final char marker;
 
         Type(char marker) {
@@ -39,7 +41,7 @@ public record Reply(Type type, @Nullable String text, @Nullable List<Reply> item
         }
 
         static Type of(int marker) {
-            for (Type type : values()) {
+            for (Type type : ALL) {
                 if (type.marker == marker) {
                     return type;
                 }

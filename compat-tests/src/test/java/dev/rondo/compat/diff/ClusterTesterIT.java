@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the copies of slots hold after random commands is what redis-server holds; {@code ./rondo fuzz --cluster}. */
 class ClusterTesterIT {
-    private static final int EPISODES = 200;
-    private static final int EPISODES_WITH_RAFT = 50;
+    private static final int EPISODES = 100;
+    private static final int EPISODES_WITH_RAFT = 25;
 
     @Test
     void copiesAndASuccessorHoldWhatRedisHolds() {

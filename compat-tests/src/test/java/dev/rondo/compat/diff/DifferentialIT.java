@@ -19,12 +19,14 @@ import net.jqwik.api.lifecycle.BeforeContainer;
 /**
  * Rondo answers random commands as redis-server does and ends with the same keyspace. Failing episodes are made small
  * by the tester itself, which replays them on both servers; jqwik's own shrinking is off.
+ *
+ * <p>Each run has other episodes, and only a few. {@code ./rondo fuzz} is the long form.
  */
 class DifferentialIT {
-    private static final int EPISODES = 50;
-    private static final int EPISODES_WITH_RAFT = 10;
+    private static final int EPISODES = 25;
+    private static final int EPISODES_WITH_RAFT = 5;
     private static final int EPISODES_WITH_EVENTS = 10;
-    private static final int EPISODES_OF_ONE_FAMILY = 20;
+    private static final int EPISODES_OF_ONE_FAMILY = 5;
     private static final int EPISODE_LENGTH = 1000;
 
     private static ServerProcess plainRedis;

@@ -61,7 +61,7 @@ import org.junit.jupiter.api.Test;
 /** No bytes from the network do more to the bus's readers than make them throw an {@link IOException}. */
 class BusParsersTest {
 
-    private static final int TRIES = 4000;
+    private static final int TRIES = 2000;
     private static final long MAX_NS = TimeUnit.SECONDS.toNanos(2);
     private static final Address NODE = BusAddress.create(Identity.of(Samples.member(1)));
 

@@ -101,7 +101,8 @@ class BlindDeletionTest {
         assertEquals(1 + 16384, nodes.effects.size());
     }
 
-    @Property(tries = 300)
+    /** All tries use the same nodes, so the time grows with the square of their number. */
+    @Property(tries = 100)
     void aReplicaRemembersTheDeletionsOfItsPrimary(@ForAll long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 120; i++) {

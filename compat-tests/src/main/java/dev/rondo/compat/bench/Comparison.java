@@ -34,7 +34,7 @@ final class Comparison {
         return load;
     }
 
-    /** Measures all servers once more. In each round, another one goes first. */
+    /** Measures all servers once more. The order changes with each turn. */
     void measure(int round, List<Contender> servers) {
         int turns = turnsPerRound(servers.get(0).isCluster());
         List<Round> rounds = servers.stream()
@@ -42,8 +42,11 @@ final class Comparison {
                 .toList();
         for (int turn = 1; turn <= turns; turn++) {
             for (int i = 0; i < servers.size(); i++) {
-                int next = (round + i) % servers.size();
+                int next = (round + turn + i) % servers.size();
                 rounds.get(next).takeTurn();
+                if (turns > 1) { // work that is left over would slow down much of the next server's turn
+                    ProcessorTime.awaitIdleBriefly(servers.get(next).processes());
+                }
                 if (turn == turns) {
                     add(servers.get(next), rounds.get(next).end());
                 }

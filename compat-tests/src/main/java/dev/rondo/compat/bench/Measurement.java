@@ -12,12 +12,12 @@ import java.util.stream.IntStream;
  * @param p99Ms 99th percentile of the latency, in milliseconds
  */
 public record Measurement(double requestsPerSecond, double p50Ms, double p99Ms) {
-    /** Combines runs with equally many requests. The latencies are the means of those of the runs. */
+    /** Combines runs with equally many requests. The p50 is the mean of theirs, and the p99 is the worst. */
     static Measurement combined(List<Measurement> runs) {
         return new Measurement(
                 1 / mean(runs, run -> 1 / run.requestsPerSecond),
                 mean(runs, Measurement::p50Ms),
-                mean(runs, Measurement::p99Ms));
+                runs.stream().mapToDouble(Measurement::p99Ms).max().orElseThrow());
     }
 
     private static double mean(List<Measurement> runs, ToDoubleFunction<Measurement> figure) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 
 /** The processor time that processes have used so far, as Linux counts it. Stateless. */
@@ -22,6 +23,8 @@ final class ProcessorTime {
     private static final int SYSTEM_OF_CHILDREN = 17;
 
     private static final Duration IDLE_PERIOD = Duration.ofMillis(500);
+    private static final Duration BRIEF_PERIOD = Duration.ofMillis(80);
+    private static final int MAX_BRIEF_PERIODS = 25;
     /** Servers are idle if they use less than this share of one core. */
     private static final double IDLE_SHARE = 0.15;
 
@@ -38,6 +41,17 @@ final class ProcessorTime {
                     last[0] = secondsOf(servers);
                     return last[0] - before < IDLE_SHARE * IDLE_PERIOD.toMillis() / 1000;
                 });
+    }
+
+    /** Like {@link #awaitIdle}, but faster and less sure. It gives up after two seconds, since some servers spin. */
+    static void awaitIdleBriefly(List<ServerProcess> servers) {
+        for (int i = 0; i < MAX_BRIEF_PERIODS; i++) {
+            double before = secondsOf(servers);
+            LockSupport.parkNanos(BRIEF_PERIOD.toNanos());
+            if (secondsOf(servers) - before < IDLE_SHARE * BRIEF_PERIOD.toMillis() / 1000) {
+                return;
+            }
+        }
     }
 
     /** The time of the servers, and of their children that have ended. redis-server forks to write its files. */

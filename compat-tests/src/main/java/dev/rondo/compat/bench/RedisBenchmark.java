@@ -50,7 +50,7 @@ public final class RedisBenchmark {
         if (test.equalsIgnoreCase("EVAL")) { // a command replaces the tests of redis-benchmark
             command.addAll(List.of("EVAL", SCRIPT, "1", cluster ? "limit:{tag}:__rand_int__" : "limit:__rand_int__"));
         }
-        return RedisBenchmarkOutput.parse(Program.output(command, timeoutS));
+        return RedisBenchmarkOutput.parse(Program.output(command, timeoutS), test);
     }
 
     private static String text(int number) {

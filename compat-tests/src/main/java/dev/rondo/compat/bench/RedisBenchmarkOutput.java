@@ -1,6 +1,7 @@
 package dev.rondo.compat.bench;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -8,8 +9,8 @@ import java.util.regex.Pattern;
  * Reads what redis-benchmark prints without {@code -q} and {@code --csv}. Stateless.
  *
  * <p>With {@code --cluster}, the program has several threads. Then it notices the end of a test only when the next
- * progress line is due, up to 250 ms late. So the throughput in its summary is too low, and the last progress line has
- * the better figure.
+ * progress line is due, up to 250 ms late. So the throughput in its summary is too low, and the last progress line is
+ * more accurate.
  */
 final class RedisBenchmarkOutput {
     /** The latencies are: avg, min, p50, p95, p99, max. */
@@ -21,24 +22,23 @@ final class RedisBenchmarkOutput {
     private RedisBenchmarkOutput() {}
 
     /**
-     * Returns the result of the last test. Earlier tests only prepare data, as LPUSH does for LRANGE.
+     * Returns the result of a test. The output can have other tests too, as LPUSH comes before LRANGE.
      *
      * @throws IllegalStateException if there is no result; the message contains the output
      */
-    static Measurement parse(String output) {
-        Measurement last = null;
+    static Measurement parse(String output, String test) {
+        String heading = "====== " + test.toUpperCase(Locale.ROOT) + " ";
         Matcher summary = SUMMARY.matcher(output);
         for (int from = 0; summary.find(); from = summary.end()) {
-            last = new Measurement(
-                    requestsPerSecond(
-                            output.substring(from, summary.start()), Double.parseDouble(summary.group("rate"))),
-                    Double.parseDouble(summary.group("p50")),
-                    Double.parseDouble(summary.group("p99")));
+            String outputOfTest = output.substring(from, summary.start());
+            if (outputOfTest.contains(heading)) {
+                return new Measurement(
+                        requestsPerSecond(outputOfTest, Double.parseDouble(summary.group("rate"))),
+                        Double.parseDouble(summary.group("p50")),
+                        Double.parseDouble(summary.group("p99")));
+            }
         }
-        if (last == null) {
-            throw new IllegalStateException("redis-benchmark printed no result: " + output);
-        }
-        return last;
+        throw new IllegalStateException("redis-benchmark printed no result for " + test + ": " + output);
     }
 
     private static double requestsPerSecond(String outputOfTest, double inSummary) {

@@ -32,7 +32,7 @@ record Workload(String test, int depth, int clients, int dataBytes, int keys, in
         return new Workload(test, depth, clients, dataBytes, Math.min(keys, maxRequests), fewer);
     }
 
-    /** One of so many equal parts of this run, on the same keys. */
+    /** This workload with its requests divided by {@code parts}. */
     Workload part(int parts) {
         return new Workload(test, depth, clients, dataBytes, keys, requests / parts);
     }

@@ -45,7 +45,7 @@ class ComparisonTest {
         Measurement round = Measurement.combined(List.of(new Measurement(1000, 3, 6), new Measurement(3000, 1, 2)));
 
         assertEquals(1500, round.requestsPerSecond(), 1e-9);
-        assertEquals(4, round.p99Ms());
+        assertEquals(6, round.p99Ms());
     }
 
     @Test

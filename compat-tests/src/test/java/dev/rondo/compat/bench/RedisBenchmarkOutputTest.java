@@ -26,14 +26,14 @@ class RedisBenchmarkOutputTest {
     }
 
     private static double rate(String output) {
-        return RedisBenchmarkOutput.parse(output).requestsPerSecond();
+        return RedisBenchmarkOutput.parse(output, "set").requestsPerSecond();
     }
 
     @Test
     void theSummaryOfOneThreadIsExact() {
         assertEquals(
                 new Measurement(100.5, 1.479, 9.911),
-                RedisBenchmarkOutput.parse(output(false, "100.50", "0.0", "120.0")));
+                RedisBenchmarkOutput.parse(output(false, "100.50", "0.0", "120.0"), "SET"));
     }
 
     @Test
@@ -48,7 +48,9 @@ class RedisBenchmarkOutputTest {
 
     @Test
     void neitherTheStartNorAnEarlierTestCounts() {
-        assertEquals(100, rate(output(true, "500.00", "0.0", "600.0") + output(true, "100.00", "900.0")));
+        assertEquals(
+                100,
+                rate(output(true, "500.00", "0.0", "600.0").replace("SET", "SETEX") + output(true, "100.00", "900.0")));
     }
 
     @Test

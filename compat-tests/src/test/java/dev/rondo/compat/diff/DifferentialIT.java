@@ -20,7 +20,7 @@ import net.jqwik.api.lifecycle.BeforeContainer;
  * Rondo answers random commands as redis-server does and ends with the same keyspace. Failing episodes are made small
  * by the tester itself, which replays them on both servers; jqwik's own shrinking is off.
  *
- * <p>Each run has other episodes, and only a few. {@code ./rondo fuzz} is the long form.
+ * <p>Each run has different episodes, and only a few. {@code ./rondo fuzz} is the long form.
  */
 class DifferentialIT {
     private static final int EPISODES = 25;

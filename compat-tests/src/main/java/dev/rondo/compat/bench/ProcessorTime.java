@@ -7,8 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import org.awaitility.Awaitility;
 
 /** The processor time that processes have used so far, as Linux counts it. Stateless. */
 final class ProcessorTime {
@@ -24,7 +22,6 @@ final class ProcessorTime {
 
     private static final Duration IDLE_PERIOD = Duration.ofMillis(500);
     private static final Duration BRIEF_PERIOD = Duration.ofMillis(80);
-    private static final int MAX_BRIEF_PERIODS = 25;
     /** Servers are idle if they use less than this share of one core. */
     private static final double IDLE_SHARE = 0.15;
 
@@ -32,26 +29,30 @@ final class ProcessorTime {
 
     /** Waits until the servers are idle. After many writes, a JVM may go on collecting garbage for a while. */
     static void awaitIdle(List<ServerProcess> servers) {
-        double[] last = {secondsOf(servers)};
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(5))
-                .pollInterval(IDLE_PERIOD)
-                .until(() -> {
-                    double before = last[0];
-                    last[0] = secondsOf(servers);
-                    return last[0] - before < IDLE_SHARE * IDLE_PERIOD.toMillis() / 1000;
-                });
+        if (!becomesIdle(servers, IDLE_PERIOD, Duration.ofMinutes(5))) {
+            throw new IllegalStateException("The servers are still busy after 5 minutes without load");
+        }
     }
 
     /** Like {@link #awaitIdle}, but faster and less sure. It gives up after two seconds, since some servers spin. */
     static void awaitIdleBriefly(List<ServerProcess> servers) {
-        for (int i = 0; i < MAX_BRIEF_PERIODS; i++) {
+        becomesIdle(servers, BRIEF_PERIOD, Duration.ofSeconds(2));
+    }
+
+    private static boolean becomesIdle(List<ServerProcess> servers, Duration period, Duration timeout) {
+        for (long left = timeout.dividedBy(period); left > 0; left--) {
             double before = secondsOf(servers);
-            LockSupport.parkNanos(BRIEF_PERIOD.toNanos());
-            if (secondsOf(servers) - before < IDLE_SHARE * BRIEF_PERIOD.toMillis() / 1000) {
-                return;
+            try {
+                Thread.sleep(period.toMillis());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted", e);
+            }
+            if (secondsOf(servers) - before < IDLE_SHARE * period.toMillis() / 1000) {
+                return true;
             }
         }
+        return false;
     }
 
     /** The time of the servers, and of their children that have ended. redis-server forks to write its files. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.resp.SpareRequests;
 import dev.rondo.server.security.ChannelUse;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -46,6 +47,8 @@ public final class CommandSpec {
     private final List<String> tips = new ArrayList<>(0);
     private final Map<String, CommandSpec> subcommands = new LinkedHashMap<>(0);
     private boolean wholeKeyspace;
+    private boolean borrowsArguments;
+    private boolean hasSingleKey;
     private @Nullable ToIntFunction<byte[][]> otherDatabase;
     private Predicate<byte[][]> readsUnnamedKeys = arguments -> false;
     private int[] databaseArguments = {};
@@ -195,6 +198,16 @@ public final class CommandSpec {
         return this;
     }
 
+    /**
+     * Declares that the command keeps no argument of up to {@link SpareRequests#MAX_ARGUMENT_BYTES} after it has run.
+     * Later requests then overwrite these arrays. Such a command may read keys, write strings, and propagate its
+     * arguments. It must not wait, delete a key by its argument, or put an argument into a collection.
+     */
+    public CommandSpec borrowsArguments() {
+        borrowsArguments = true;
+        return this;
+    }
+
     /** Declares that the command runs at once inside MULTI and is not queued. */
     public CommandSpec notQueued() {
         runsInTransactionState = true;
@@ -219,6 +232,11 @@ public final class CommandSpec {
     /** Sets the method that runs the command, and ends the declaration. */
     public CommandSpec runs(Body newBody) {
         body = newBody;
+        hasSingleKey = keyFinder == null
+                && otherDatabase == null
+                && keySpecs.size() == 1
+                && keySpecs.get(0).first() == 1
+                && keySpecs.get(0).last() == 1;
         completeCategories();
         return this;
     }
@@ -368,11 +386,7 @@ public final class CommandSpec {
 
     /** Whether the first argument is the only key. This is the common case, and it needs no list of keys. */
     public boolean hasSingleKey() {
-        return keyFinder == null
-                && otherDatabase == null
-                && keySpecs.size() == 1
-                && keySpecs.get(0).first() == 1
-                && keySpecs.get(0).last() == 1;
+        return hasSingleKey;
     }
 
     /** Whether the command uses keys that it does not name, in any slot. */
@@ -396,6 +410,10 @@ public final class CommandSpec {
 
     public boolean readsUnnamedKeys(byte[][] arguments) {
         return readsUnnamedKeys.test(arguments);
+    }
+
+    public boolean isBorrowingArguments() {
+        return borrowsArguments;
     }
 
     public boolean isNotQueued() {

@@ -96,6 +96,7 @@ public final class Effects {
         return bytes;
     }
 
+    /** The name and arguments. Whoever needs them after the commit must copy them, because requests reuse arrays. */
     public byte[][] command(int index) {
         return commands[index];
     }

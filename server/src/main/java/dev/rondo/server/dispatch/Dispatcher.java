@@ -1,6 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Blocked;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Client;
@@ -143,6 +142,12 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     @Override
     public void upcomingEnded() {
         lockedSlot.end();
+        prefetcher.clear(); // the same arrays may come again with other keys
+    }
+
+    @Override
+    public boolean givesBack(byte[][] arguments) {
+        return execution.givesBack(arguments);
     }
 
     @Override
@@ -298,7 +303,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             }
         }
         if (spec == null) {
-            refuseUnknown(client, arguments, reply);
+            execution.rejectUnknown(client, arguments, reply);
             return;
         }
         if (!spec.acceptsArity(arguments.length)) {
@@ -363,18 +368,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             transactions.run(client, spec, arguments, reply);
         } else {
             runCommand(client, spec, arguments, reply);
-        }
-    }
-
-    /**
-     * Any web page can make a browser send an HTTP request to this port, with commands in its body. So a line of HTTP
-     * ends the connection without a reply, as in Redis.
-     */
-    private void refuseUnknown(Client client, byte[][] arguments, ReplyWriter reply) {
-        if (Arguments.is(arguments[0], "post") || Arguments.is(arguments[0], "host:")) {
-            client.connection().closeForProtocolError("it has sent HTTP, which can be an attack through a browser");
-        } else {
-            execution.reject(client, null, reply, Errors.unknownCommand(arguments));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.Client;
@@ -30,6 +31,7 @@ final class Execution {
     private final ErrorStats errors;
     private final Observers observers;
     private final @Nullable CommandSpec exec;
+    private byte @Nullable [][] borrowed; // the last request, until it is given back
     private long nowMs; // time of the batch: all commands of one read have the same time
 
     Execution(Node node, Call call) {
@@ -74,7 +76,18 @@ final class Execution {
         showEarly(spec, arguments);
         perform(spec, spec.body(), arguments, replyStart, false);
         call.commit();
+        borrowed = spec.isBorrowingArguments() ? arguments : null;
         return finish(spec, arguments, replyStart, startNs);
+    }
+
+    /**
+     * Whether {@link #runAndCommit} has just run this request, and has {@linkplain CommandSpec#borrowsArguments kept
+     * nothing of it}. Returns true only once for a run.
+     */
+    boolean givesBack(byte[][] arguments) {
+        boolean isFree = borrowed == arguments;
+        borrowed = null;
+        return isFree;
     }
 
     /** MONITOR shows a script before its commands. */
@@ -243,6 +256,18 @@ final class Execution {
         } else {
             client.transaction().markBroken();
             reply.error(error);
+        }
+    }
+
+    /**
+     * Refuses an unknown command. Any web page can make a browser send an HTTP request to this port, with commands in
+     * its body. So a line of HTTP ends the connection without a reply, as in Redis.
+     */
+    void rejectUnknown(Client client, byte[][] arguments, ReplyWriter reply) {
+        if (Arguments.is(arguments[0], "post") || Arguments.is(arguments[0], "host:")) {
+            client.connection().closeForProtocolError("it has sent HTTP, which can be an attack through a browser");
+        } else {
+            reject(client, null, reply, Errors.unknownCommand(arguments));
         }
     }
 }

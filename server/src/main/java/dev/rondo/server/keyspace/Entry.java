@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.resp.SpareRequests;
 import dev.rondo.server.type.BorrowedValue;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.HashTable;
@@ -47,7 +48,7 @@ public final class Entry extends HashTable.Node<Entry> {
         if (packing != null) {
             packing.write(value, bytes, KEY_START + key.length);
         }
-        this.value = packing == null ? value : packing;
+        this.value = packing == null ? owned(value) : packing;
     }
 
     private Entry(byte[] key, int hash, BorrowedValue small) {
@@ -141,7 +142,14 @@ public final class Entry extends HashTable.Node<Entry> {
         if (packing != null) {
             packing.write(newValue, bytes, start);
         }
-        value = packing == null ? newValue : packing;
+        value = packing == null ? owned(newValue) : packing;
+    }
+
+    /** Copies a short string that is not packed because of its long key. A later request may overwrite its array. */
+    private static Object owned(Object value) {
+        return value instanceof byte[] string && string.length <= SpareRequests.MAX_ARGUMENT_BYTES
+                ? string.clone()
+                : value;
     }
 
     /** Whether the value is a packed collection. */

@@ -9,6 +9,11 @@ import java.util.Arrays;
  * bytes that make look-ups slow. The array must not change.
  */
 public record Key(byte[] bytes) {
+    /** For a key that is kept, if its array may belong to a request. Later requests can overwrite that. */
+    public static Key copyOf(byte[] bytes) {
+        return new Key(bytes.clone());
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof Key key && Arrays.equals(bytes, key.bytes);

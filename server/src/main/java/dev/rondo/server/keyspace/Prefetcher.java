@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each loop does one step for all keys. It only compares what an earlier loop has loaded. Otherwise the processor
  * would often guess a branch wrong, and then wait for one key after the other. The loops keep the arrays in local
- * variables, because a concurrent collector adds a check to each read of a reference field.
+ * variables, because a concurrent collector adds a check to each read of a reference field. A loop that waits
+ * for memory does little else: the processor looks ahead only a few hundred instructions.
  *
  * <p>The prefetcher reads without any lock, so what it reads may be outdated. No decision depends on it. Confined to
  * one thread.
@@ -102,6 +103,7 @@ public final class Prefetcher {
         for (int step = 0; step < MAX_CHAIN && left > 0; step++) {
             left = followChains(left);
         }
+        loadValues();
         Arrays.fill(entries, 0, size, null);
     }
 
@@ -123,9 +125,13 @@ public final class Prefetcher {
         int count = size;
         int sum = 0;
         for (int i = 0; i < count; i++) {
-            Slot home = keyspace.slot(indexes[i]);
-            found[i] = home;
-            sum += home.load();
+            found[i] = keyspace.slot(indexes[i]);
+        }
+        for (int i = 0; i < count; i++) {
+            sum += found[i].load();
+        }
+        for (int i = 0; i < count; i++) {
+            sum += found[i].loadParts();
         }
         int[] keyHashes = hashes;
         for (int i = 0; i < count; i++) {
@@ -142,18 +148,17 @@ public final class Prefetcher {
         int count = size;
         int sum = 0;
         for (int i = 0; i < count; i++) {
-            Entry entry = inSlots[i].glance(keyHashes[i]);
-            found[i] = entry;
+            found[i] = inSlots[i].glance(keyHashes[i]);
+        }
+        for (int i = 0; i < count; i++) {
+            Entry entry = found[i];
             places[i] = i;
             sum += entry == null ? 0 : entry.load();
         }
         seen += sum;
     }
 
-    /**
-     * Loads the value of each entry that has the wanted hash, and the successor of each other entry. Returns the number
-     * of keys that are still searched.
-     */
+    /** Loads the successor of each entry that has another hash. Returns the number of keys that are still searched. */
     private int followChains(int count) {
         @Nullable Entry[] found = entries;
         int[] keyHashes = hashes;
@@ -163,9 +168,7 @@ public final class Prefetcher {
         for (int i = 0; i < count; i++) {
             int place = places[i];
             Entry entry = found[place];
-            if (entry != null && entry.hash() == keyHashes[place]) {
-                sum += entry.loadParts();
-            } else if (entry != null) {
+            if (entry != null && entry.hash() != keyHashes[place]) {
                 Entry after = HashTable.glanceAfter(entry);
                 found[place] = after;
                 places[left++] = place;
@@ -174,6 +177,17 @@ public final class Prefetcher {
         }
         seen += sum;
         return left;
+    }
+
+    private void loadValues() {
+        @Nullable Entry[] found = entries;
+        int count = size;
+        int sum = 0;
+        for (int i = 0; i < count; i++) {
+            Entry entry = found[i];
+            sum += entry == null ? 0 : entry.loadParts();
+        }
+        seen += sum;
     }
 
     /**

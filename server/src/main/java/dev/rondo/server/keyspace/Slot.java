@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,14 +47,12 @@ public final class Slot extends ObservableKeys {
     private static final Logger log = LoggerFactory.getLogger(Slot.class);
     private static final Entry[] NO_ENTRIES = {};
     private static final Image[] NO_IMAGES = {};
-    /** A thread spins for up to about ten microseconds before it sleeps at the lock. Waking it would take longer. */
-    private static final int MAX_SPINS = 200;
     /** Size of the counter in the lower bits of a version. The upper bits are milliseconds. */
     static final int VERSION_COUNTER_BITS = 16;
 
     private final int database;
     private final int index;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final SlotLock lock = new SlotLock();
     private HashTable<Entry> entries = new HashTable<>();
     private @Nullable UnpackedEntries unpacked; // to be packed when the slot is unlocked; null if there are none
     private final ExpirySearch expiry = new ExpirySearch();
@@ -101,12 +98,6 @@ public final class Slot extends ObservableKeys {
     }
 
     public void lock() {
-        for (int spins = 0; spins < MAX_SPINS; spins++) {
-            if ((spins == 0 || !lock.isLocked()) && lock.tryLock()) {
-                return;
-            }
-            Thread.onSpinWait();
-        }
         lock.lock();
     }
 
@@ -118,12 +109,12 @@ public final class Slot extends ObservableKeys {
         try {
             assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
             announceTouchedQueues();
-            if (unpacked != null && lock.getHoldCount() == 1) {
+            if (unpacked != null && lock.holds() == 1) {
                 UnpackedEntries changed = unpacked;
                 unpacked = null;
                 changed.pack(this);
             }
-            if (entries.isResizing() && lock.getHoldCount() == 1) {
+            if (entries.isResizing() && lock.holds() == 1) {
                 entries.moveSome();
             }
         } finally {
@@ -137,7 +128,7 @@ public final class Slot extends ObservableKeys {
 
     @Override
     public boolean isLockedByMe() {
-        return lock.isHeldByCurrentThread();
+        return lock.isHeldExclusively();
     }
 
     // ---- ownership ----
@@ -407,14 +398,15 @@ public final class Slot extends ObservableKeys {
         return expiry;
     }
 
-    /**
-     * Reads fields across this object, its lock and its table, so that they are in the cache. Requires no lock; see
-     * {@link Prefetcher}.
-     */
+    /** Reads fields across this object, so that it is in the cache. Requires no lock; see {@link Prefetcher}. */
     int load() {
         int fields = loadFirstField() + (int) sequence + (role == null ? 1 : 0);
-        int last = (notes == null ? 1 : 0) + (whole ? 1 : 0); // the JVM decides which of them comes last
-        return fields + last + (lock.isLocked() ? 1 : 0) + entries.size();
+        return fields + (notes == null ? 1 : 0) + (whole ? 1 : 0); // the JVM decides which of them comes last
+    }
+
+    /** The same for its lock and its table. */
+    int loadParts() {
+        return lock.holds() + entries.size();
     }
 
     /**
@@ -422,7 +414,7 @@ public final class Slot extends ObservableKeys {
      * so nothing may depend on the result.
      */
     @Nullable Entry glance(int hash) {
-        return lock.isLocked() ? null : entries.glance(hash);
+        return lock.holds() > 0 ? null : entries.glance(hash);
     }
 
     /**
@@ -435,12 +427,12 @@ public final class Slot extends ObservableKeys {
 
     /** As {@link #add(byte[], Object)}, if the {@link HashTable#hash} of the key is known. */
     public Entry add(byte[] key, int hash, Object value) {
-        return insert(key, new Entry(key, hash, value));
+        return insert(new Entry(key, hash, value));
     }
 
     /** As {@link #add(byte[], int, Object)}, with a copy of a small value. */
     public Entry addCopy(byte[] key, int hash, BorrowedValue small) {
-        return insert(key, Entry.of(key, hash, small));
+        return insert(Entry.of(key, hash, small));
     }
 
     /** Says how many keys an empty slot is about to get, so that its table need not grow step by step. */
@@ -449,10 +441,10 @@ public final class Slot extends ObservableKeys {
         entries.expect(keys);
     }
 
-    private Entry insert(byte[] key, Entry entry) {
+    private Entry insert(Entry entry) {
         assert isLockedByMe();
         for (Image image : images) {
-            image.adding(key);
+            image.adding(entry.key());
         }
         entries.add(entry);
         contents.tally.noteKeys(this);

@@ -75,7 +75,7 @@ final class TrackedKeys {
         Readers readers = byKey.get(name);
         if (readers == null) {
             readers = new Readers();
-            byKey.put(name, readers);
+            byKey.put(Key.copyOf(key), readers);
             table.added(1, 0);
         }
         if (readers.add(tracker)) {

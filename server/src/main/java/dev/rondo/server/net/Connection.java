@@ -83,7 +83,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         this.worker = worker;
         this.listener = listener;
         this.held = new HeldOutput(listener.stats().shared);
-        this.decoder = new RequestDecoder();
+        this.decoder = new RequestDecoder(worker.spares);
     }
 
     /** The object that {@link RequestHandler#opened} returned. */
@@ -168,7 +168,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         context = ctx;
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
         collectsInput = !usesTls && worker.handler.wantsUpcomingKeys();
-        output = new SocketOutput(ctx, worker.buffers, usesTls);
+        output = new SocketOutput(ctx, worker.shortReplies, usesTls);
         if (!usesTls) {
             ctx.channel().config().setRecvByteBufAllocator(worker.buffers.forReads(1));
         }
@@ -186,6 +186,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             leftover = NOTHING;
             pushes.clear();
             held.clear();
+            output.dropShortReply();
             listener.closed(this);
             giveUpRequest();
             worker.handler.closed(this);
@@ -313,7 +314,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         RequestHandler handler = worker.handler;
         boolean isWritable = context.channel().isWritable(); // in this loop, only sending changes it
         for (int i = 0; i < batch.size(); i++) {
-            handler.request(this, batch.take(i), reply);
+            byte[][] request = batch.take(i);
+            handler.request(this, request, reply);
+            if (handler.givesBack(request)) {
+                worker.spares.add(request);
+            }
             if (reply.size() >= SPILL_BYTES) {
                 send(reply);
                 output.flush();

@@ -29,7 +29,7 @@ public interface RequestHandler {
      * bytes that clients have sent, also before they have authenticated.
      *
      * @param first the client that is answered first
-     * @param keys only the first {@code count} elements are valid
+     * @param keys only the first {@code count} elements are valid; they are overwritten before the next call
      */
     default void upcomingKeys(Connection first, byte[] @Nullable [] keys, int count) {}
 
@@ -42,6 +42,11 @@ public interface RequestHandler {
      * @param arguments the command's name and arguments, never empty; the handler may keep the array
      */
     void request(Connection connection, byte[][] arguments, ReplyWriter reply);
+
+    /** Whether nothing refers to the request that was just answered. If so, its arrays may be overwritten. */
+    default boolean givesBack(byte[][] arguments) {
+        return false;
+    }
 
     /**
      * Takes the replies written since the last call (or since {@link #beginBatch}) if they may not be sent yet. The

@@ -20,13 +20,6 @@ final class SocketBuffers {
     private final ByteBuf input = Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(BYTES));
     private final ByteBuf output = Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(BYTES));
 
-    private final ByteBuffer shortReply = ByteBuffer.allocateDirect(SocketOutput.MAX_SHORT_BYTES);
-
-    /** Returns a direct buffer that begins with the first {@code size} bytes. It is valid until the next call. */
-    ByteBuffer copyToDirect(byte[] bytes, int size) {
-        return shortReply.put(0, bytes, 0, size);
-    }
-
     /** Returns an empty buffer with room for so many bytes. The caller must release it, or pass it to a channel. */
     ByteBuf forWrite(int bytes) {
         return lend(output, bytes);

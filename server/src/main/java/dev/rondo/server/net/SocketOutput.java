@@ -17,20 +17,16 @@ import org.jspecify.annotations.Nullable;
  */
 @Contended
 final class SocketOutput {
-    static final int MAX_SHORT_BYTES = 512;
-
-    private static final byte[] NOTHING = {};
-
     private final ChannelHandlerContext context;
-    private final SocketBuffers buffers;
+    private final ShortReplies shortReplies;
     private final @Nullable Socket socket; // null if all output must pass through Netty
-    private byte[] shortReply = NOTHING;
+    private int shortOffset; // in shortReplies
     private int shortBytes; // if this is not 0, Netty's queue is empty
     private boolean isQueueUnflushed;
 
-    SocketOutput(ChannelHandlerContext context, SocketBuffers buffers, boolean usesTls) {
+    SocketOutput(ChannelHandlerContext context, ShortReplies shortReplies, boolean usesTls) {
         this.context = context;
-        this.buffers = buffers;
+        this.shortReplies = shortReplies;
         this.socket =
                 !usesTls && context.channel() instanceof EpollSocketChannel epoll && epoll.fd() instanceof Socket fd
                         ? fd
@@ -40,14 +36,11 @@ final class SocketOutput {
     /** Copies the first {@code size} bytes. They leave with the next flush. */
     void write(byte[] bytes, int size) {
         queueUnsent(0);
-        if (socket != null && size <= MAX_SHORT_BYTES && isQueueEmpty()) {
-            if (shortReply.length < size) {
-                shortReply = new byte[size];
-            }
-            System.arraycopy(bytes, 0, shortReply, 0, size);
+        if (socket != null && size > 0 && shortReplies.hasRoomFor(size) && isQueueEmpty()) {
+            shortOffset = shortReplies.add(bytes, size);
             shortBytes = size;
         } else {
-            queue(bytes, 0, size);
+            queue(context.alloc().ioBuffer(size).writeBytes(bytes, 0, size));
         }
     }
 
@@ -74,7 +67,7 @@ final class SocketOutput {
     private int sendShortReply() {
         try {
             // The file descriptor of a closed socket may belong to another client already.
-            return socket.isOpen() ? socket.send(buffers.copyToDirect(shortReply, shortBytes), 0, shortBytes) : 0;
+            return socket.isOpen() ? shortReplies.send(shortOffset, shortBytes, socket) : 0;
         } catch (IOException broken) {
             return 0; // Netty's attempt fails too, and it reports that as usual
         }
@@ -83,15 +76,24 @@ final class SocketOutput {
     /** Moves the short reply, if there is one, to Netty's queue, without its first {@code sentBytes}. */
     private void queueUnsent(int sentBytes) {
         int left = shortBytes - sentBytes;
-        shortBytes = 0;
+        dropShortReply();
         if (left > 0) {
-            queue(shortReply, sentBytes, left);
+            queue(shortReplies.copy(
+                    shortOffset + sentBytes, left, context.alloc().ioBuffer(left)));
         }
     }
 
-    private void queue(byte[] bytes, int from, int size) {
+    /** Must be called when the connection has ended. Otherwise other connections would run out of room. */
+    void dropShortReply() {
+        if (shortBytes > 0) {
+            shortBytes = 0;
+            shortReplies.release();
+        }
+    }
+
+    private void queue(ByteBuf bytes) {
         isQueueUnflushed = true;
-        context.write(context.alloc().ioBuffer(size).writeBytes(bytes, from, size), context.voidPromise());
+        context.write(bytes, context.voidPromise());
     }
 
     private boolean isQueueEmpty() {

@@ -1,12 +1,15 @@
 package dev.rondo.server.net;
 
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.resp.SpareRequests;
 
 /** Objects that the connections of one event loop share. Confined to that loop's thread. */
 final class Worker {
     final RequestHandler handler;
     final ReplyWriter reply = ReplyWriter.referring(64 * 1024);
     final RequestBatch batch = new RequestBatch();
+    final SpareRequests spares = new SpareRequests();
+    final ShortReplies shortReplies = new ShortReplies();
     final Flushes flushes = new Flushes();
     final SocketBuffers buffers = new SocketBuffers();
     final SmallInputs smallInputs;

@@ -32,6 +32,8 @@ public final class RequestDecoder {
     private static final int NONE = -1;
     private static final byte[] EMPTY = {};
 
+    private final SpareRequests spares;
+
     private int maxBulkBytes = DEFAULT_MAX_BULK_BYTES;
     private long maxRequestBytes = DEFAULT_MAX_REQUEST_BYTES;
     private boolean authenticated = true;
@@ -54,6 +56,16 @@ public final class RequestDecoder {
     private byte @Nullable [] bulk; // an argument that arrives in more than one piece
     private int bulkReceived;
     private long requestBytes; // size of the arguments so far, with the overhead of their arrays
+
+    /** Creates a decoder that gives each request new arrays. */
+    public RequestDecoder() {
+        this(new SpareRequests());
+    }
+
+    /** Creates a decoder that overwrites spare requests. It needs a new array only where a length differs. */
+    public RequestDecoder(SpareRequests spares) {
+        this.spares = spares;
+    }
 
     /** The size of a request as a RESP array of bulk strings, in bytes. */
     public static long sizeOf(byte[][] arguments) {
@@ -154,14 +166,14 @@ public final class RequestDecoder {
         if (!repeatsHead(input, limit) && !readHead(input, limit)) {
             return null;
         }
-        byte[][] request = new byte[headArguments][];
+        byte[][] request = spares.take(headArguments);
         request[0] = headName;
         for (int i = 1; i < request.length; i++) {
             int length = usualBulkLength(input, limit);
             if (length == NONE) {
                 return null;
             }
-            request[i] = copy(input, scanned, length);
+            copyTo(request, i, input, length);
             scanned += length + 2;
         }
         int mostBytes = scanned - position + request.length * ARRAY_OVERHEAD_BYTES;
@@ -173,18 +185,35 @@ public final class RequestDecoder {
     }
 
     /**
-     * Returns a copy of the argument after the command's name, if {@code input[from..limit)} begins like a usual
-     * request; otherwise null. Consumes nothing.
+     * Copies the argument after the command's name, if {@code input[from..limit)} begins like a usual request.
+     * Consumes nothing.
+     *
+     * @param target gets the argument at {@code index}; an array that is there may be overwritten
+     * @return false if there is no such argument
      */
-    public byte @Nullable [] peekFirstArgument(byte[] input, int from, int limit) {
+    public boolean peekFirstArgument(byte[] input, int from, int limit, byte[] @Nullable [] target, int index) {
         scanned = from;
         int nameLength = usualNumber(input, limit, '*') > 1 ? usualBulkLength(input, limit) : NONE;
         if (nameLength == NONE) {
-            return null;
+            return false;
         }
         scanned += nameLength + 2;
         int length = usualBulkLength(input, limit);
-        return length == NONE ? null : copy(input, scanned, length);
+        if (length == NONE) {
+            return false;
+        }
+        copyTo(target, index, input, length);
+        return true;
+    }
+
+    /** Copies the argument at {@link #scanned}. Overwrites {@code target[index]} if that has the same length. */
+    private void copyTo(byte[] @Nullable [] target, int index, byte[] input, int length) {
+        byte[] spare = target[index];
+        if (spare != null && spare.length == length) {
+            System.arraycopy(input, scanned, spare, 0, length);
+        } else {
+            target[index] = copy(input, scanned, length);
+        }
     }
 
     /** Whether the request has the same head as the last one. Sets {@link #scanned} to where that head would end. */

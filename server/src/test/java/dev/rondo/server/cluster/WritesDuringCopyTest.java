@@ -10,6 +10,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SyncFigures;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.Packing;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -112,14 +113,16 @@ class WritesDuringCopyTest {
         Slot slot = primary.keyspace.slot(index);
         slot.lock();
         try {
-            primary.write(
-                    slot,
-                    NOW_MS,
-                    Stream.of(commands)
-                            .map(command -> Stream.of(command.split(" "))
-                                    .map(Ascii::bytes)
-                                    .toArray(byte[][]::new))
-                            .toList());
+            List<byte[][]> requests = Stream.of(commands)
+                    .map(command ->
+                            Stream.of(command.split(" ")).map(Ascii::bytes).toArray(byte[][]::new))
+                    .toList();
+            primary.write(slot, NOW_MS, requests);
+            for (byte[][] request : requests) {
+                if (Ascii.equalsIgnoreCase(request[0], "set")) {
+                    Arrays.fill(request[1], (byte) '?'); // as a later request may do
+                }
+            }
         } finally {
             slot.unlock();
         }
@@ -208,6 +211,18 @@ class WritesDuringCopyTest {
         stepUntilSent(LARGE.length() * 3L / 2);
         assertEquals(1, replica.keyspace.slot(SLOT).size(), "only the first value has arrived");
         finishCopy(steps -> {});
+    }
+
+    @Test
+    void largeValuesThatATransactionAddsAreSentLater() {
+        write("SET large " + LARGE);
+        beginCopy();
+        stepUntilSent(1000);
+
+        write("SET a " + LARGE, "SET b " + LARGE);
+
+        finishCopy(steps -> {});
+        assertEquals(3, replica.keyspace.slot(SLOT).size());
     }
 
     @Test

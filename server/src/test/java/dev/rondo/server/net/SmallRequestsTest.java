@@ -161,10 +161,20 @@ class SmallRequestsTest {
     }
 
     @Test
+    void aRoundMayHaveMoreRepliesThanTheSharedBufferHolds() {
+        List<WireClient> ready = ofStalledLoop(8);
+        String filler = "x".repeat(ShortReplies.CAPACITY_BYTES / 5);
+        ready.forEach(client -> client.send("echo", client.address() + filler));
+        stall.release();
+
+        ready.forEach(client -> assertEquals(client.address() + filler, client.read()));
+    }
+
+    @Test
     void shortRepliesStayWholeAndInOrderWhenTheSocketIsFull() {
         WireClient client = connect();
         client.call("echo", "hello");
-        String filler = "x".repeat(SocketOutput.MAX_SHORT_BYTES - 50);
+        String filler = "x".repeat(462); // with long replies, the node would stop reading
         Connection connection = listener.connections().iterator().next();
         int sent = 0;
         while (connection.pendingOutputPieces() < 10) {

@@ -2,6 +2,7 @@ package dev.rondo.server.resp;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -50,10 +51,12 @@ class RequestDecoderTest {
     void theFirstArgumentCanBeSeenOnlyIfItIsComplete() {
         byte[] input = Ascii.bytes("..*3\r\n$3\r\nSET\r\n$10\r\n0123456789\r\n");
 
-        assertEquals("0123456789", Ascii.string(decoder.peekFirstArgument(input, 2, input.length)));
-        assertNull(decoder.peekFirstArgument(input, 0, input.length));
+        byte[][] found = new byte[1][];
+        assertTrue(decoder.peekFirstArgument(input, 2, input.length, found, 0));
+        assertEquals("0123456789", Ascii.string(found[0]));
+        assertFalse(decoder.peekFirstArgument(input, 0, input.length, found, 0));
         for (int limit = 2; limit < input.length; limit++) {
-            assertNull(decoder.peekFirstArgument(Arrays.copyOf(input, limit), 2, limit));
+            assertFalse(decoder.peekFirstArgument(Arrays.copyOf(input, limit), 2, limit, found, 0));
         }
     }
 

@@ -35,7 +35,8 @@ public final class CounterCommands {
         return command(name, arity)
                 .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
                 .acl(Category.STRING)
-                .keys(1, 1, 1, "RW", "access", "update");
+                .keys(1, 1, 1, "RW", "access", "update")
+                .borrowsArguments();
     }
 
     private static void decrBy(Call call) {

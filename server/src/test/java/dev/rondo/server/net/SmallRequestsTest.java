@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The path of clients without pipelines, through {@link SmallInputs} and {@link SocketOutput}. */
@@ -170,14 +171,15 @@ class SmallRequestsTest {
         ready.forEach(client -> assertEquals(client.address() + filler, client.read()));
     }
 
-    @Test
-    void shortRepliesStayWholeAndInOrderWhenTheSocketIsFull() {
+    @ParameterizedTest
+    @CsvSource({"462,10", "9000,5"}) // the socket's queue gets only about 64 KB
+    void shortRepliesStayWholeAndInOrderWhenTheSocketIsFull(int replyBytes, int queuedReplies) {
         WireClient client = connect();
         client.call("echo", "hello");
-        String filler = "x".repeat(462); // with long replies, the node would stop reading
+        String filler = "x".repeat(replyBytes);
         Connection connection = listener.connections().iterator().next();
         int sent = 0;
-        while (connection.pendingOutputPieces() < 10) {
+        while (connection.pendingOutputPieces() < queuedReplies) {
             assertTrue(sent < 1_000_000, "the socket does not become full");
             sendAlone(client, sent++ + filler);
         }

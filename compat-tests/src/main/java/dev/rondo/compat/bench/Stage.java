@@ -7,13 +7,17 @@ import org.jspecify.annotations.Nullable;
 /** The parts of a node's work that {@link Profile} tells apart. Each is known by the beginnings of its frames. */
 enum Stage {
     READ("io/netty/channel/epoll/AbstractEpollStreamChannel$EpollStreamUnsafe.epollInReady"),
-    DECODE("dev/rondo/server/resp/RequestDecoder", "dev/rondo/server/net/RequestBatch"),
+    DECODE(
+            "dev/rondo/server/resp/RequestDecoder",
+            "dev/rondo/server/resp/SpareRequests",
+            "dev/rondo/server/net/RequestBatch"),
     GATES("dev/rondo/server/dispatch/"),
     SLOT("dev/rondo/server/command/", "dev/rondo/server/keyspace/", "dev/rondo/server/type/"),
     REPLY("dev/rondo/server/resp/ReplyWriter"),
     WRITE(
             "io/netty/channel/AbstractChannelHandlerContext.write",
             "io/netty/channel/AbstractChannelHandlerContext.flush",
+            "dev/rondo/server/net/SocketOutput",
             "dev/rondo/server/net/Connection.send",
             "dev/rondo/server/net/Connection.releaseHeld"),
     /** Going to sleep, waking up, and finding the connections that have input. */

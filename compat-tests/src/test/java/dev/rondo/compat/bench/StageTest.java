@@ -34,4 +34,9 @@ class StageTest {
         Profiler.add("[unknown tid=7];start_thread 1", sums);
         assertEquals(Map.of(Stage.COMPILER, 42L, Stage.OTHER, 1L), sums);
     }
+
+    @Test
+    void aReplyThatBypassesNettysQueueIsAWrite() {
+        assertEquals(Stage.WRITE, Stage.of(List.of("[client-1]", LOOP, "dev/rondo/server/net/SocketOutput.flush")));
+    }
 }

@@ -369,9 +369,10 @@
     <!--
       Java 17, 21 and 25 compile Rondo without a warning. A later JDK can have new warnings, and Error Prone and the
       formatter depend on the internals of its compiler. None of this may keep a user from building.
+      The launcher also uses this profile for the first build in a clone, because the checks take much time.
     -->
     <profile>
-      <id>later-jdk</id>
+      <id>unchecked</id>
       <activation>
         <jdk>[26,)</jdk>
       </activation>

@@ -1,10 +1,14 @@
 package dev.rondo.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,5 +81,21 @@ class BorrowedArgumentsTest {
         node.connect().call("SET", "a", "new");
 
         assertEquals(new WireClient.Push(List.of("invalidate", List.of("a"))), client.read());
+    }
+
+    @Test
+    void onlyACommandThatBorrowsPassesItsArraysOn() {
+        List<byte[]> keys = new CopyOnWriteArrayList<>();
+        Seams noting = Seams.NONE.withCommits(
+                mode -> CommitMode.async((effects, nowMs) -> keys.add(effects.command(0)[1]), slot -> 0, mode.rules()));
+        try (PlainNode observed = PlainNode.with(noting)) {
+            WireClient writer = observed.connect();
+            writer.call("SET", "a", "x");
+            writer.call("SADD", "b", "x");
+            writer.call("SET", "c", "x");
+        }
+
+        assertSame(keys.get(0), keys.get(1));
+        assertNotSame(keys.get(1), keys.get(2));
     }
 }

@@ -10,7 +10,7 @@ public interface LogUnit {
     /** The database in which a command runs. */
     int database(int index);
 
-    /** A command. Its arrays must not change after the unit was appended. */
+    /** A command. Arguments of less than 64 KB are copied when the unit is appended. Others must not change. */
     byte[][] command(int index);
 
     /** What the log says about the slot of the commands; null on a server without a cluster. */

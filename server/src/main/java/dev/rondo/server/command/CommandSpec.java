@@ -201,7 +201,8 @@ public final class CommandSpec {
     /**
      * Declares that the command keeps no argument of up to {@link SpareRequests#MAX_ARGUMENT_BYTES} after it has run.
      * Later requests then overwrite these arrays. Such a command may read keys, write strings, and propagate its
-     * arguments. It must not wait, delete a key by its argument, or put an argument into a collection.
+     * arguments. It must not block, or store an argument in a collection. Nor may it pass one to {@link Call#delete},
+     * because tombstones and observers keep that array.
      */
     public CommandSpec borrowsArguments() {
         borrowsArguments = true;

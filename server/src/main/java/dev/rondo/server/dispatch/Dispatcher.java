@@ -146,8 +146,8 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     }
 
     @Override
-    public boolean givesBack(byte[][] arguments) {
-        return execution.givesBack(arguments);
+    public boolean tryReclaim(byte[][] arguments) {
+        return execution.tryReclaim(arguments);
     }
 
     @Override

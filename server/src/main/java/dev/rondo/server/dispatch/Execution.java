@@ -31,7 +31,7 @@ final class Execution {
     private final ErrorStats errors;
     private final Observers observers;
     private final @Nullable CommandSpec exec;
-    private byte @Nullable [][] borrowed; // the last request, until it is given back
+    private byte @Nullable [][] borrowed; // the last request, until it is reclaimed
     private long nowMs; // time of the batch: all commands of one read have the same time
 
     Execution(Node node, Call call) {
@@ -84,7 +84,7 @@ final class Execution {
      * Whether {@link #runAndCommit} has just run this request, and has {@linkplain CommandSpec#borrowsArguments kept
      * nothing of it}. Returns true only once for a run.
      */
-    boolean givesBack(byte[][] arguments) {
+    boolean tryReclaim(byte[][] arguments) {
         boolean isFree = borrowed == arguments;
         borrowed = null;
         return isFree;

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * bytes that make look-ups slow. The array must not change.
  */
 public record Key(byte[] bytes) {
-    /** For a key that is kept, if its array may belong to a request. Later requests can overwrite that. */
+    /** Copies the bytes. Use it to keep a key of a request, because later requests may overwrite its array. */
     public static Key copyOf(byte[] bytes) {
         return new Key(bytes.clone());
     }

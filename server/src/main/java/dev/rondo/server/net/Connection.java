@@ -134,7 +134,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Bytes of replies and messages that the client has not taken yet. */
     public long pendingOutputBytes() {
         ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
-        return pushes.bytes() + held.bytes() + (buffer == null ? 0 : buffer.totalPendingWriteBytes());
+        return pushes.bytes()
+                + held.bytes()
+                + output.shortBytes()
+                + (buffer == null ? 0 : buffer.totalPendingWriteBytes());
     }
 
     /** The number of buffers that wait in the socket's queue. */
@@ -316,7 +319,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         for (int i = 0; i < batch.size(); i++) {
             byte[][] request = batch.take(i);
             handler.request(this, request, reply);
-            if (handler.givesBack(request)) {
+            if (handler.tryReclaim(request)) {
                 worker.spares.add(request);
             }
             if (reply.size() >= SPILL_BYTES) {

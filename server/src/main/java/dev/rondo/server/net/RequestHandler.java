@@ -39,12 +39,13 @@ public interface RequestHandler {
     /**
      * Answers one request. Writes exactly one reply, unless the connection was suspended or the client wants none.
      *
-     * @param arguments the command's name and arguments, never empty; the handler may keep the array
+     * @param arguments the command's name and arguments, never empty; the handler may keep the arrays, unless
+     *     {@link #tryReclaim} returns true
      */
     void request(Connection connection, byte[][] arguments, ReplyWriter reply);
 
     /** Whether nothing refers to the request that was just answered. If so, its arrays may be overwritten. */
-    default boolean givesBack(byte[][] arguments) {
+    default boolean tryReclaim(byte[][] arguments) {
         return false;
     }
 

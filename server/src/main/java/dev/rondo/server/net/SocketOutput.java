@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes to the socket of one client, in the order of the calls. A short reply goes straight to the socket if nothing
  * waits before it, because Netty's queue and pool would take about as long as running the command. Netty gets all
- * other output, and whatever the socket does not take. Confined to the event loop.
+ * other output, and whatever the socket does not take. A reply is short if it fits into the free part of {@link
+ * ShortReplies}. Confined to the event loop.
  */
 @Contended
 final class SocketOutput {
@@ -63,6 +64,11 @@ final class SocketOutput {
         }
     }
 
+    /** The size of the reply that waits outside of Netty's queue. Other threads may read an old value. */
+    int shortBytes() {
+        return shortBytes;
+    }
+
     /** Returns the number of bytes that the socket has taken. */
     private int sendShortReply() {
         try {
@@ -83,7 +89,7 @@ final class SocketOutput {
         }
     }
 
-    /** Must be called when the connection has ended. Otherwise other connections would run out of room. */
+    /** Frees this connection's part of the shared buffer. Must also be called when the connection has ended. */
     void dropShortReply() {
         if (shortBytes > 0) {
             shortBytes = 0;

@@ -128,7 +128,8 @@ public final class RequestDecoder {
 
     /**
      * Returns the next complete request in {@code input[position..limit)}, or null if more bytes are needed. The array
-     * has exactly as many elements as the request has arguments. These must not be changed: requests may share them.
+     * has exactly as many elements as the request has arguments. They must not be changed, because requests may share
+     * the name. They are valid until the request is added to the {@link SpareRequests}.
      *
      * @throws ProtocolException if the bytes can't be a request; the connection must be closed
      */
@@ -173,7 +174,7 @@ public final class RequestDecoder {
             if (length == NONE) {
                 return null;
             }
-            copyTo(request, i, input, length);
+            SpareRequests.fill(request, i, input, scanned, length);
             scanned += length + 2;
         }
         int mostBytes = scanned - position + request.length * ARRAY_OVERHEAD_BYTES;
@@ -202,18 +203,8 @@ public final class RequestDecoder {
         if (length == NONE) {
             return false;
         }
-        copyTo(target, index, input, length);
+        SpareRequests.fill(target, index, input, scanned, length);
         return true;
-    }
-
-    /** Copies the argument at {@link #scanned}. Overwrites {@code target[index]} if that has the same length. */
-    private void copyTo(byte[] @Nullable [] target, int index, byte[] input, int length) {
-        byte[] spare = target[index];
-        if (spare != null && spare.length == length) {
-            System.arraycopy(input, scanned, spare, 0, length);
-        } else {
-            target[index] = copy(input, scanned, length);
-        }
     }
 
     /** Whether the request has the same head as the last one. Sets {@link #scanned} to where that head would end. */

@@ -5,18 +5,17 @@ import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arrays of answered requests, which a {@link RequestDecoder} fills again. New arrays would walk through the whole
- * heap: they cause cache misses, page faults and garbage collections. Holds at most about 8 MB, and usually a few KB.
- * Confined to one thread.
+ * The arrays of answered requests, which are filled again with later ones. New arrays would cause cache misses, page
+ * faults and garbage collections. Holds at most about 8 MB, and usually a few KB. Confined to one thread.
  */
 @Contended
 public final class SpareRequests {
-    /** A request with a longer argument is not used again. So a long value can be stored without a copy. */
+    /** A request with a longer argument is not reused, because the keyspace stores longer values without a copy. */
     public static final int MAX_ARGUMENT_BYTES = 500;
 
     static final int MAX_ARGUMENTS = 32;
 
-    /** For each number of arguments. No more requests are decoded together. */
+    /** The maximum for each number of arguments. An event loop decodes as many requests together. */
     static final int MAX_REQUESTS = 32;
 
     /** One stack for each number of arguments. */
@@ -24,7 +23,7 @@ public final class SpareRequests {
 
     private final int[] sizes = new int[MAX_ARGUMENTS + 1];
 
-    /** Takes a request that nobody reads any more. The command's name is never overwritten, so it may be shared. */
+    /** Adds a request that nobody reads any more. The command's name is never overwritten, so it may be shared. */
     public void add(byte[][] request) {
         int count = request.length;
         if (count <= MAX_ARGUMENTS && sizes[count] < MAX_REQUESTS && hasOnlyShortArguments(request)) {
@@ -42,7 +41,7 @@ public final class SpareRequests {
         return true;
     }
 
-    /** With assertions, code that has kept an argument fails in every test, and not only after a similar request. */
+    /** Destroys the arguments, so that tests notice code that has kept one. Returns true, for {@code assert}. */
     private static boolean overwrite(byte[][] request) {
         for (int i = 1; i < request.length; i++) {
             Arrays.fill(request[i], (byte) '?');
@@ -59,5 +58,15 @@ public final class SpareRequests {
         byte[][] request = stacks[top];
         stacks[top] = null;
         return request;
+    }
+
+    /** Copies bytes to {@code target[index]}. Overwrites the array that is there, if it has the same length. */
+    static void fill(byte[] @Nullable [] target, int index, byte[] source, int from, int length) {
+        byte[] spare = target[index];
+        if (spare != null && spare.length == length) {
+            System.arraycopy(source, from, spare, 0, length);
+        } else {
+            target[index] = Arrays.copyOfRange(source, from, from + length);
+        }
     }
 }

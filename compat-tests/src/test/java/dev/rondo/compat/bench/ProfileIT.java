@@ -24,7 +24,7 @@ class ProfileIT {
         int exitCode = Options.of(profile)
                 .execute(
                         "--tests",
-                        "SET",
+                        "LPUSH", // unlike SET, it allocates its arguments
                         "--depths",
                         "2",
                         "--warm-up",
@@ -41,6 +41,6 @@ class ProfileIT {
             assertTrue(time.contains("| " + stage + " | "), text);
         }
         assertTrue(text.substring(time.length()).contains("| decode | "), text);
-        assertTrue(Files.exists(folder.resolve("set-depth2-time-node1.txt")));
+        assertTrue(Files.exists(folder.resolve("lpush-depth2-time-node1.txt")));
     }
 }

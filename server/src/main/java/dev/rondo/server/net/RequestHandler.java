@@ -29,7 +29,7 @@ public interface RequestHandler {
      * bytes that clients have sent, also before they have authenticated.
      *
      * @param first the client that is answered first
-     * @param keys only the first {@code count} elements are valid; they are overwritten before the next call
+     * @param keys only the first {@code count} elements are valid
      */
     default void upcomingKeys(Connection first, byte[] @Nullable [] keys, int count) {}
 

@@ -80,8 +80,9 @@ final class SmallInputs {
     private void announceKeys() {
         int found = 0;
         for (int i = 0; i < size; i++) {
-            if (decoder.peekFirstArgument(bytes, starts[i], starts[i + 1], keys, found)) {
-                found++;
+            byte[] key = decoder.peekFirstArgument(bytes, starts[i], starts[i + 1]);
+            if (key != null) {
+                keys[found++] = key;
             }
         }
         handler.upcomingKeys(connections[0], keys, found);

@@ -174,7 +174,12 @@ public final class RequestDecoder {
             if (length == NONE) {
                 return null;
             }
-            SpareRequests.fill(request, i, input, scanned, length);
+            byte[] spare = request[i];
+            if (spare != null && spare.length == length) {
+                System.arraycopy(input, scanned, spare, 0, length);
+            } else {
+                request[i] = copy(input, scanned, length);
+            }
             scanned += length + 2;
         }
         int mostBytes = scanned - position + request.length * ARRAY_OVERHEAD_BYTES;
@@ -186,25 +191,18 @@ public final class RequestDecoder {
     }
 
     /**
-     * Copies the argument after the command's name, if {@code input[from..limit)} begins like a usual request.
-     * Consumes nothing.
-     *
-     * @param target gets the argument at {@code index}; an array that is there may be overwritten
-     * @return false if there is no such argument
+     * Returns a copy of the argument after the command's name, if {@code input[from..limit)} begins like a usual
+     * request; otherwise null. Consumes nothing.
      */
-    public boolean peekFirstArgument(byte[] input, int from, int limit, byte[] @Nullable [] target, int index) {
+    public byte @Nullable [] peekFirstArgument(byte[] input, int from, int limit) {
         scanned = from;
         int nameLength = usualNumber(input, limit, '*') > 1 ? usualBulkLength(input, limit) : NONE;
         if (nameLength == NONE) {
-            return false;
+            return null;
         }
         scanned += nameLength + 2;
         int length = usualBulkLength(input, limit);
-        if (length == NONE) {
-            return false;
-        }
-        SpareRequests.fill(target, index, input, scanned, length);
-        return true;
+        return length == NONE ? null : copy(input, scanned, length);
     }
 
     /** Whether the request has the same head as the last one. Sets {@link #scanned} to where that head would end. */

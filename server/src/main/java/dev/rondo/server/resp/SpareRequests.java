@@ -18,15 +18,24 @@ public final class SpareRequests {
     /** The maximum for each number of arguments. An event loop decodes as many requests together. */
     static final int MAX_REQUESTS = 32;
 
+    /**
+     * One of so many requests is left to the garbage collector. Old arrays would end up beside those of other threads,
+     * and share cache lines with them. The number is prime, so that each place of a pipeline gets its turn.
+     */
+    static final int RENEWAL_PERIOD = 251;
+
     /** One stack for each number of arguments. */
     private final byte[] @Nullable [][] stacks = new byte[(MAX_ARGUMENTS + 1) * MAX_REQUESTS][][];
 
     private final int[] sizes = new int[MAX_ARGUMENTS + 1];
+    private int sinceRenewal;
 
     /** Adds a request that nobody reads any more. The command's name is never overwritten, so it may be shared. */
     public void add(byte[][] request) {
         int count = request.length;
-        if (count <= MAX_ARGUMENTS && sizes[count] < MAX_REQUESTS && hasOnlyShortArguments(request)) {
+        if (++sinceRenewal == RENEWAL_PERIOD) {
+            sinceRenewal = 0;
+        } else if (count <= MAX_ARGUMENTS && sizes[count] < MAX_REQUESTS && hasOnlyShortArguments(request)) {
             assert overwrite(request);
             stacks[count * MAX_REQUESTS + sizes[count]++] = request;
         }
@@ -58,15 +67,5 @@ public final class SpareRequests {
         byte[][] request = stacks[top];
         stacks[top] = null;
         return request;
-    }
-
-    /** Copies bytes to {@code target[index]}. Overwrites the array that is there, if it has the same length. */
-    static void fill(byte[] @Nullable [] target, int index, byte[] source, int from, int length) {
-        byte[] spare = target[index];
-        if (spare != null && spare.length == length) {
-            System.arraycopy(source, from, spare, 0, length);
-        } else {
-            target[index] = Arrays.copyOfRange(source, from, from + length);
-        }
     }
 }

@@ -2,7 +2,6 @@ package dev.rondo.server.resp;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -51,12 +50,10 @@ class RequestDecoderTest {
     void theFirstArgumentCanBeSeenOnlyIfItIsComplete() {
         byte[] input = Ascii.bytes("..*3\r\n$3\r\nSET\r\n$10\r\n0123456789\r\n");
 
-        byte[][] found = new byte[1][];
-        assertTrue(decoder.peekFirstArgument(input, 2, input.length, found, 0));
-        assertEquals("0123456789", Ascii.string(found[0]));
-        assertFalse(decoder.peekFirstArgument(input, 0, input.length, found, 0));
+        assertEquals("0123456789", Ascii.string(decoder.peekFirstArgument(input, 2, input.length)));
+        assertNull(decoder.peekFirstArgument(input, 0, input.length));
         for (int limit = 2; limit < input.length; limit++) {
-            assertFalse(decoder.peekFirstArgument(Arrays.copyOf(input, limit), 2, limit, found, 0));
+            assertNull(decoder.peekFirstArgument(Arrays.copyOf(input, limit), 2, limit));
         }
     }
 

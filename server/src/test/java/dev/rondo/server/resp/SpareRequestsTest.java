@@ -73,4 +73,17 @@ class SpareRequestsTest {
                         .takeWhile(request -> request[1] != null)
                         .count());
     }
+
+    @Test
+    void arraysDoNotStayForEver() throws ProtocolException {
+        byte[][] first = decode("GET", "a");
+        byte[][] latest = first;
+        for (int i = 0; i < SpareRequests.RENEWAL_PERIOD; i++) {
+            assertSame(first, latest);
+            spares.add(latest);
+            latest = decode("GET", "a");
+        }
+
+        assertNotSame(first, latest);
+    }
 }

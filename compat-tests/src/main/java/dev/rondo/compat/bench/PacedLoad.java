@@ -81,6 +81,7 @@ final class PacedLoad implements AutoCloseable {
      * @throws IOException also if a reply does not come
      * @throws IllegalStateException if a reply is not as expected
      */
+    @SuppressWarnings("ThreadPriorityCheck") // a sleep is too inexact for requests that are microseconds apart
     long[] run(int perSecond, int seconds) throws IOException {
         timesNs = new long[perSecond * seconds];
         answered = 0;
@@ -101,6 +102,7 @@ final class PacedLoad implements AutoCloseable {
                 send(sent++);
                 dueNs = beginNs + sent * 1_000_000_000L / perSecond;
             }
+            Thread.yield(); // otherwise a server that Linux wakes on this core would wait for milliseconds
         }
         Arrays.sort(timesNs);
         return timesNs;

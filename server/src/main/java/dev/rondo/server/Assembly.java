@@ -467,6 +467,11 @@ final class Assembly {
         return loops > 0 ? loops : Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
     }
 
+    /** By default, the last core gets clients only from event loops with a backlog. */
+    private int spareLoops() {
+        return config.get(Config.IO_THREADS) > 0 ? 0 : Runtime.getRuntime().availableProcessors() - eventLoops();
+    }
+
     private ListenerSettings listenerSettings() {
         return new ListenerSettings(
                 addresses.all(),
@@ -474,6 +479,7 @@ final class Assembly {
                 config.get(Config.TCP_BACKLOG),
                 config.get(Config.MAX_CLIENTS),
                 eventLoops(),
+                spareLoops(),
                 (int) (long) config.get(Config.MAX_BULK_BYTES),
                 config.get(Config.MAX_QUERY_BYTES),
                 config.get(Config.TCP_KEEPALIVE));

@@ -40,31 +40,23 @@ final class Admission {
         SUSPENDED
     }
 
-    /** Sends the request of a suspended client through all gates again. Called by any thread. */
-    @FunctionalInterface
-    interface Retry {
-        void again(Client client, byte[][] arguments);
-    }
-
     private final Node node;
     private final Ownership ownership;
     private final ServingLease lease;
     private final CommitMode commitMode;
     private final Storage storage;
     private final Execution execution;
-    private final Retry retry;
     private final Evictor evictor;
     private boolean outOfMemory;
     private long admittedAtNs;
 
-    Admission(Node node, Execution execution, Retry retry) {
+    Admission(Node node, Execution execution) {
         this.node = node;
         this.ownership = node.ownership();
         this.lease = ownership.lease();
         this.commitMode = node.commitMode();
         this.storage = node.storage();
         this.execution = execution;
-        this.retry = retry;
         this.evictor = new Evictor(node);
     }
 
@@ -103,7 +95,7 @@ final class Admission {
      * @param forget removes the task from its waiting list if the client disconnects
      */
     private Runnable suspend(Client client, byte[][] arguments, Consumer<Runnable> forget) {
-        Runnable again = () -> retry.again(client, arguments);
+        Runnable again = () -> client.connection().retry(arguments);
         client.connection().suspend(() -> forget.accept(again));
         return again;
     }
@@ -128,7 +120,7 @@ final class Admission {
         client.blocked(Blocked.BY_PAUSE);
         Runnable again = () -> {
             client.blocked(null);
-            retry.again(client, arguments);
+            client.connection().retry(arguments);
         };
         boolean held = node.pauseGate().hold(write, again);
         if (held) {

@@ -91,7 +91,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         this.call = new Call(databases, path, stats, new SplittableRandom(), node.events(), ownership.isCluster());
         call.access(access);
         this.execution = new Execution(node, call);
-        this.admission = new Admission(node, execution, this::retry);
+        this.admission = new Admission(node, execution);
         this.waits = new KeyWaits(this::answerLate, node, call, admission, held == null ? null : held.ledger());
         call.blocker(waits::block);
         this.transactions = new TransactionRunner(node, call, execution, admission, waits, locks);
@@ -187,6 +187,16 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             client.atReplicaPort();
         }
         return client;
+    }
+
+    @Override
+    public boolean letsConnectionsMove() {
+        return true;
+    }
+
+    @Override
+    public void adopt(Connection connection) {
+        ((Client) connection.session()).home(this);
     }
 
     /**
@@ -396,11 +406,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         } catch (RejectedExecutionException e) {
             log.debug("The node stops, and its clients are gone", e);
         }
-    }
-
-    /** Sends a suspended request through all gates again. Thread-safe. */
-    void retry(Client client, byte[][] arguments) {
-        client.connection().retry(arguments);
     }
 
     // ---- single commands ----

@@ -63,7 +63,7 @@ public final class ScriptRequest implements LaneTask {
     /** Sends the request through all gates again, on the event loop of its client. */
     void retryLater() {
         leftLane(null, null);
-        Dispatcher.of(client).retry(client, arguments);
+        client.connection().retry(arguments);
     }
 
     /**

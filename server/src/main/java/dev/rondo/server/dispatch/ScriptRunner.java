@@ -86,8 +86,7 @@ public final class ScriptRunner {
                 databases, path, node.commandStats().newShard(false), new SplittableRandom(), node.events(), cluster);
         call.access(node.access());
         this.execution = new Execution(node, call);
-        this.admission = new Admission(
-                node, execution, (client, arguments) -> Dispatcher.of(client).retry(client, arguments));
+        this.admission = new Admission(node, execution);
         this.waits = new KeyWaits(KeyWaits.LateAnswer.NONE, node, call, admission, ledger);
         this.transactions = new TransactionRunner(node, call, execution, admission, waits, locks);
     }

@@ -12,6 +12,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
@@ -53,17 +54,21 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Maximum number of chunks of held output in a row. Then it is the turn of other clients. */
     private static final int CHUNKS_AT_ONCE = 4;
 
-    private final Worker worker;
+    private Worker worker;
     private final Listener listener;
     private final RequestDecoder decoder;
     private final Runnable finishRead = this::finishRead;
+    private final Balancer.Movable movable = this::tryMove;
     private ChannelHandlerContext context;
+    private ConnectionTasks tasks;
     private SocketOutput output;
     private Object session;
     private byte[] leftover = NOTHING;
     private boolean processing;
     private int processedBytes; // size of the input that is being processed
     private boolean suspended;
+    private boolean wasSuspended; // if so, objects of its event loop may still have tasks for it
+    private int lastRead; // for Moderation
     private boolean pushesWait;
     private volatile @Nullable Runnable whenGone; // cancels what the suspended request waits for
     private volatile boolean closing;
@@ -169,11 +174,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
+        tasks = new ConnectionTasks(ctx.executor());
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
         collectsInput = !usesTls && worker.handler.wantsUpcomingKeys();
         output = new SocketOutput(ctx, worker.shortReplies, usesTls);
         if (!usesTls) {
-            ctx.channel().config().setRecvByteBufAllocator(worker.buffers.forReads(1));
+            ctx.channel().config().setRecvByteBufAllocator(SocketBuffers.forReads(() -> worker.buffers, 1));
         }
         remoteAddress = text(ctx.channel().remoteAddress());
         localAddress = text(ctx.channel().localAddress());
@@ -201,6 +207,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         int received = bytes.readableBytes();
         listener.stats().received(received);
+        lastRead = worker.moderation.read(lastRead);
         byte[] input;
         try {
             if (received <= SmallInputs.MAX_BYTES && collectsInput) {
@@ -291,6 +298,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             while (goesOn && batch.fill(decoder, input, limit)) {
                 worker.handler.upcoming(this, batch.requests(), batch.size());
                 try {
+                    worker.balancer.willAnswer(movable, batch.size());
                     worker.flushes.willAnswer(batch.size());
                     goesOn = answer(batch, reply);
                 } finally {
@@ -463,6 +471,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      */
     public void suspend() {
         suspended = true;
+        wasSuspended = true;
     }
 
     /** Holds back messages that are pushed from now on, until the suspended request has its reply. */
@@ -478,7 +487,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      */
     public void suspend(Runnable newWhenGone) {
         whenGone = newWhenGone;
-        suspended = true;
+        suspend();
     }
 
     /** Ends a suspension without {@link #resume}, and cancels what the request waits for. Event loop only. */
@@ -558,7 +567,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         } else if (outputLimit.isOverHard(pushes.bytes())) {
             // The event loop lags behind, so its own check of the limit would come too late.
             closing = true;
-            context.executor().execute(() -> closeOverLimit(pushes.bytes()));
+            tasks.execute(() -> closeOverLimit(pushes.bytes()));
         }
     }
 
@@ -605,7 +614,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         log.warn("Closing {}: it left {} bytes of output unread", remoteAddress, pendingBytes);
         pushes.clear();
         // Deferred, since this call may come from the middle of a request.
-        context.executor().execute(context::close);
+        tasks.execute(context::close);
     }
 
     /** Closes the connection once the replies written so far are sent. Later requests are ignored. */
@@ -626,7 +635,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Closes the connection at once. Any thread may call it. */
     public void close() {
         closing = true; // stops all other work for the client
-        context.executor().execute(context::close);
+        tasks.execute(context::close);
     }
 
     /** Closes the connection at once because of what the client has sent. Counts and logs this. */
@@ -643,7 +652,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Runs a task on the connection's event loop. If it fails, the connection closes, since replies may be missing. */
     public void execute(Runnable task) {
-        context.executor().execute(() -> {
+        tasks.execute(() -> {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
@@ -652,14 +661,38 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** The event loop of this connection and of others. */
+    /** The present event loop of this connection and of others. A connection that was suspended stays on it. */
     public ScheduledExecutorService loop() {
-        return context.executor();
+        return tasks.loop();
     }
 
     /** Whether the socket is open. */
     public boolean isOpen() {
         return context.channel().isActive();
+    }
+
+    // ---- moving to another event loop ----
+
+    /** See {@link Balancer.Movable#tryMove}. A connection moves only while nothing on its loop refers to it. */
+    boolean tryMove(EventLoop target, Runnable whenLeft) {
+        boolean mayMove = !usesTls && !wasSuspended && worker.handler.letsConnectionsMove();
+        boolean isAnswered = undeliveredReads == 0 && worker.flushes.isEmpty();
+        boolean isSent = held.isEmpty() && !chunkUnderWay && output.isEmpty();
+        return mayMove
+                && isAnswered
+                && isSent
+                && !halfClosed
+                && isServed()
+                && new Move(context.channel(), tasks, this::adopt, () -> channelInactive(context), listener.stats())
+                        .tryBegin(target, whenLeft);
+    }
+
+    /** Replaces everything that belongs to an event loop. Called on that loop, before it reads. */
+    private void adopt(EventLoop loop) {
+        worker = worker.sibling(loop);
+        decoder.spares(worker.spares);
+        output = new SocketOutput(context, worker.shortReplies, usesTls);
+        worker.handler.adopt(this);
     }
 
     @Override
@@ -679,7 +712,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (undeliveredReads > 0 && cause instanceof IOException) {
-            ctx.executor().execute(ctx::close); // requests that have arrived before a reset still run
+            tasks.execute(ctx::close); // requests that have arrived before a reset still run
         } else {
             ctx.close(); // first, since there may be no memory left for logging
         }

@@ -8,9 +8,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -18,13 +18,12 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,19 +59,29 @@ public final class Listener implements AutoCloseable {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
     /** A port, and the objects that the connections to it share on each event loop. */
-    private record Door(int port, FastThreadLocal<Worker> worker) {
-        static Door of(int port, Supplier<RequestHandler> handlers) {
-            return new Door(port, new FastThreadLocal<>() {
-                @Override
-                protected Worker initialValue() {
-                    return new Worker(handlers.get());
-                }
-            });
+    private final class Door {
+        final int port;
+        private final Supplier<RequestHandler> handlers;
+        private final Map<EventLoop, Worker> workers = new ConcurrentHashMap<>();
+
+        Door(int port, Supplier<RequestHandler> handlers) {
+            this.port = port;
+            this.handlers = handlers;
+        }
+
+        /** Must be called on {@code loop}. */
+        Worker workerOf(EventLoop loop) {
+            Worker worker = workers.get(loop);
+            if (worker == null) {
+                worker = new Worker(handlers, loops.roundsOf(loop), this::workerOf);
+                workers.put(loop, worker);
+            }
+            return worker;
         }
     }
 
     private final NetworkStats stats;
-    private final EventLoopGroup loops;
+    private final EventLoops loops;
     private final List<Channel> channels = new ArrayList<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final List<Door> doors = new ArrayList<>();
@@ -86,10 +95,9 @@ public final class Listener implements AutoCloseable {
     /** Prepares the event loops; {@link #open} starts to accept. Each loop takes one handler from {@code handlers}. */
     public Listener(ListenerSettings settings, Supplier<RequestHandler> handlers, NetworkStats stats) {
         this.settings = settings;
-        this.doors.add(Door.of(settings.port(), handlers));
+        this.doors.add(new Door(settings.port(), handlers));
         this.stats = stats;
-        this.loops = new MultiThreadIoEventLoopGroup(
-                settings.eventLoops(), new DefaultThreadFactory("client"), LoopMeter.metered(newIo(), stats));
+        this.loops = new EventLoops(settings.eventLoops(), settings.spareLoops(), newIo(), stats);
     }
 
     /**
@@ -97,7 +105,7 @@ public final class Listener implements AutoCloseable {
      * port without TLS}. All other settings and limits are common. Must be called before {@link #bind}.
      */
     public void alsoOn(int port, Supplier<RequestHandler> handlers) {
-        doors.add(Door.of(port, handlers));
+        doors.add(new Door(port, handlers));
     }
 
     /**
@@ -170,7 +178,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private void bind(int port, Consumer<Channel> accept) throws IOException {
-        ServerBootstrap bootstrap = bootstrap(loops)
+        ServerBootstrap bootstrap = bootstrap(loops.group())
                 .option(ChannelOption.SO_BACKLOG, settings.backlog())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
@@ -234,7 +242,7 @@ public final class Listener implements AutoCloseable {
         if (!Connection.isFromThisHost(channel) && isProtected.getAsBoolean()) {
             reject(channel, DENIED);
         } else {
-            channel.pipeline().addLast(new Connection(door.worker.get(), this));
+            channel.pipeline().addLast(new Connection(door.workerOf(channel.eventLoop()), this));
         }
     }
 
@@ -279,14 +287,10 @@ public final class Listener implements AutoCloseable {
         return connections;
     }
 
-    public EventLoopGroup eventLoops() {
-        return loops;
-    }
-
     /** The event loops as executors. */
     public List<Executor> executors() {
         List<Executor> executors = new ArrayList<>();
-        loops.forEach(executors::add);
+        loops.group().forEach(executors::add);
         return executors;
     }
 
@@ -316,7 +320,7 @@ public final class Listener implements AutoCloseable {
     public void close() {
         stopAccepting();
         connections.forEach(Connection::close);
-        loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+        loops.group().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
         if (tlsEntrance != null) {
             tlsEntrance.close();
         }

@@ -3,7 +3,6 @@ package dev.rondo.server.net;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.IoRegistration;
 
 /**
@@ -13,23 +12,16 @@ import io.netty.channel.IoRegistration;
  */
 final class LoopMeter implements IoHandler, IoHandlerContext {
     private final IoHandler io;
+    private final Rounds between;
     private IoHandlerContext loop;
     private long awakeSinceNs;
     private long activeNs;
     private long rounds;
     private long busyNs;
 
-    private LoopMeter(IoHandler io) {
+    LoopMeter(IoHandler io, Rounds between) {
         this.io = io;
-    }
-
-    /** Wraps {@code factory} so that {@code stats} has a meter for each of its event loops. */
-    static IoHandlerFactory metered(IoHandlerFactory factory, NetworkStats stats) {
-        return executor -> {
-            LoopMeter meter = new LoopMeter(factory.newHandler(executor));
-            stats.loops.add(meter);
-            return meter;
-        };
+        this.between = between;
     }
 
     long rounds() {
@@ -51,7 +43,13 @@ final class LoopMeter implements IoHandler, IoHandlerContext {
     /** Waits for input and handles it. The loop runs its tasks between two calls. */
     @Override
     public int run(IoHandlerContext of) {
-        busyNs += System.nanoTime() - awakeSinceNs;
+        long nowNs = System.nanoTime();
+        long roundNs = nowNs - awakeSinceNs;
+        busyNs += roundNs;
+        if (!between.end(roundNs, nowNs, !of.canBlock())) {
+            awakeSinceNs = nowNs;
+            return 0;
+        }
         rounds++;
         loop = of;
         activeNs = 0;

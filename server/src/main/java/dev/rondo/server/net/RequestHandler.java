@@ -8,6 +8,14 @@ public interface RequestHandler {
     /** Called when a client has connected. The result is attached to the connection; see {@link Connection#session}. */
     Object opened(Connection connection);
 
+    /** Whether connections may move to the handler of another event loop. Those that were ever suspended never do. */
+    default boolean letsConnectionsMove() {
+        return false;
+    }
+
+    /** Called when a connection has come from another event loop, between two of its requests. */
+    default void adopt(Connection connection) {}
+
     /** Called before each batch of requests. */
     default void beginBatch() {}
 

@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /**
  * One direct buffer for the reads of a {@link Worker}, and one for writes that are flushed at once. Netty's pool hands
@@ -31,8 +32,12 @@ final class SocketBuffers {
                 : PooledByteBufAllocator.DEFAULT.ioBuffer(bytes);
     }
 
-    /** For a channel of this loop without TLS. The handler of TLS would keep the buffer. */
-    RecvByteBufAllocator forReads(int maxReadsInARow) {
+    /**
+     * For a channel without TLS. The handler of TLS would keep the buffer.
+     *
+     * @param ofLoop the buffers of the channel's present loop; Netty keeps the allocator when a channel moves
+     */
+    static RecvByteBufAllocator forReads(Supplier<SocketBuffers> ofLoop, int maxReadsInARow) {
         return new DefaultMaxMessagesRecvByteBufAllocator(maxReadsInARow) {
             @Override
             @SuppressWarnings("deprecation") // Netty's own interface returns this type
@@ -40,7 +45,7 @@ final class SocketBuffers {
                 return new MaxMessageHandle() {
                     @Override
                     public ByteBuf allocate(ByteBufAllocator unused) {
-                        return lend(input, BYTES);
+                        return lend(ofLoop.get().input, BYTES);
                     }
 
                     @Override

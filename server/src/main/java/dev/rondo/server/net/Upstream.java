@@ -160,7 +160,9 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .option(
                         ChannelOption.RECVBUF_ALLOCATOR,
-                        buffers == null || server.tls() != null ? null : buffers.forReads(READS_IN_A_ROW))
+                        buffers == null || server.tls() != null
+                                ? null
+                                : SocketBuffers.forReads(() -> buffers, READS_IN_A_ROW))
                 .handler(pipeline(server))
                 .connect(address);
         channel = opening.channel();

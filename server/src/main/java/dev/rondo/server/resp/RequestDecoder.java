@@ -32,7 +32,7 @@ public final class RequestDecoder {
     private static final int NONE = -1;
     private static final byte[] EMPTY = {};
 
-    private final SpareRequests spares;
+    private SpareRequests spares;
 
     private int maxBulkBytes = DEFAULT_MAX_BULK_BYTES;
     private long maxRequestBytes = DEFAULT_MAX_REQUEST_BYTES;
@@ -65,6 +65,11 @@ public final class RequestDecoder {
     /** Creates a decoder that overwrites spare requests. It needs a new array only where a length differs. */
     public RequestDecoder(SpareRequests spares) {
         this.spares = spares;
+    }
+
+    /** Takes spare requests from another source, because another thread uses the decoder from now on. */
+    public void spares(SpareRequests newSpares) {
+        spares = newSpares;
     }
 
     /** The size of a request as a RESP array of bulk strings, in bytes. */

@@ -2,6 +2,7 @@ package dev.rondo.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class ManyLoopsTest {
     private static final int LISTS = 50;
     private static final int ELEMENTS = 100;
-    private static final int INCREMENTS = 50_000;
+    private static final int INCREMENTS = 500;
+    private static final int COUNTERS = 100;
 
     private static String element(int index) {
         return index + "x".repeat(500);
@@ -27,22 +29,17 @@ class ManyLoopsTest {
     @Test
     void busyClientsKeepTheirStateWhenTheyMoveToAnotherLoop() {
         try (PlainNode node = new PlainNode()) {
-            List<WireClient> busy = new ArrayList<>();
             WireClient other = node.connect();
             other.call("SELECT", "3");
-            for (int i = 0; i < 4; i++) { // the two loops take connections in turns
-                WireClient client = node.connect();
-                client.call("SELECT", "3");
-                client.call("WATCH", "watched");
-                busy.add(client);
-                node.connect().call("PING");
-            }
+            List<WireClient> busy = onOneLoop(node);
+            busy.forEach(client -> client.call("SELECT", "3"));
+            busy.forEach(client -> client.call("WATCH", "watched"));
 
             await().atMost(Duration.ofSeconds(60)).until(() -> {
-                countTogether(busy);
-                return !String.valueOf(other.call("INFO", "stats")).contains("eventloop_connections_moved:0\r");
+                countTogether(busy, "");
+                return hasMoved(other);
             });
-            countTogether(busy);
+            countTogether(busy, "");
 
             other.call("SET", "watched", "changed");
             for (WireClient client : busy) {
@@ -56,17 +53,48 @@ class ManyLoopsTest {
         }
     }
 
-    /** All clients send a long pipeline at once. Each increments a key of its own, and checks the replies. */
-    private static void countTogether(List<WireClient> clients) {
+    @Test
+    void clientsOfOneBusySlotStayOnTheirLoop() {
+        try (PlainNode node = new PlainNode()) {
+            List<WireClient> busy = onOneLoop(node);
+
+            for (int i = 0; i < 3; i++) {
+                countTogether(busy, "{same}");
+            }
+
+            assertFalse(hasMoved(busy.get(0)));
+        }
+    }
+
+    /** The two loops take connections in turns. */
+    private static List<WireClient> onOneLoop(PlainNode node) {
+        List<WireClient> clients = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            clients.add(node.connect());
+            node.connect().call("PING");
+        }
+        return clients;
+    }
+
+    private static boolean hasMoved(WireClient client) {
+        return !String.valueOf(client.call("INFO", "stats")).contains("eventloop_connections_moved:0\r");
+    }
+
+    /** All clients send a long pipeline at once. Each increments keys of its own in turns, and checks the replies. */
+    private static void countTogether(List<WireClient> clients, String prefix) {
+        clients.get(0).call("FLUSHDB");
         for (int i = 0; i < clients.size(); i++) {
             WireClient client = clients.get(i);
-            byte[] pipeline = Ascii.bytes("DEL k" + i + "\r\n" + ("INCR k" + i + "\r\n").repeat(INCREMENTS));
+            StringBuilder round = new StringBuilder();
+            for (int counter = 0; counter < COUNTERS; counter++) {
+                round.append("INCR " + prefix + i + ":" + counter + "\r\n");
+            }
+            byte[] pipeline = Ascii.bytes(round.toString().repeat(INCREMENTS));
             new Thread(() -> client.sendRaw(pipeline)).start();
         }
         for (WireClient client : clients) {
-            client.read();
-            for (long count = 1; count <= INCREMENTS; count++) {
-                assertEquals(count, client.read());
+            for (long i = 0; i < COUNTERS * INCREMENTS; i++) {
+                assertEquals(1 + i / COUNTERS, client.read());
             }
         }
     }

@@ -190,8 +190,8 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     }
 
     @Override
-    public boolean letsConnectionsMove() {
-        return true;
+    public boolean couldUseHelp() {
+        return !prefetcher.isInOneSlot(); // two loops on one busy key are slower than one
     }
 
     @Override

@@ -212,6 +212,11 @@ public final class Prefetcher {
         return place + 1 < size && slots[place + 1] == slots[place];
     }
 
+    /** Whether there are keys, and they are probably all in one slot. Compares only the first and the last one. */
+    public boolean isInOneSlot() {
+        return size > 1 && slots[0] == slots[size - 1];
+    }
+
     /** {@link KeySlot#of} the key. */
     public int slotAt(int place) {
         return slots[place];

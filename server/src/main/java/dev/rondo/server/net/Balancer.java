@@ -63,7 +63,7 @@ final class Balancer {
         this.pausedAtNs = nowNs - PAUSE_NS;
     }
 
-    /** Counts requests of this round. */
+    /** Counts requests of this round that another loop could answer at the same time as others. */
     void willAnswer(Movable connection, int count) {
         requests += count;
         if (help != null) {

@@ -298,7 +298,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             while (goesOn && batch.fill(decoder, input, limit)) {
                 worker.handler.upcoming(this, batch.requests(), batch.size());
                 try {
-                    worker.balancer.willAnswer(movable, batch.size());
+                    if (worker.handler.couldUseHelp()) {
+                        worker.balancer.willAnswer(movable, batch.size());
+                    }
                     worker.flushes.willAnswer(batch.size());
                     goesOn = answer(batch, reply);
                 } finally {
@@ -675,7 +677,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** See {@link Balancer.Movable#tryMove}. A connection moves only while nothing on its loop refers to it. */
     boolean tryMove(EventLoop target, Runnable whenLeft) {
-        boolean mayMove = !usesTls && !wasSuspended && worker.handler.letsConnectionsMove();
+        boolean mayMove = !usesTls && !wasSuspended;
         boolean isAnswered = undeliveredReads == 0 && worker.flushes.isEmpty();
         boolean isSent = held.isEmpty() && !chunkUnderWay && output.isEmpty();
         return mayMove

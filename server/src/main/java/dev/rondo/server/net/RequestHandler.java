@@ -8,11 +8,6 @@ public interface RequestHandler {
     /** Called when a client has connected. The result is attached to the connection; see {@link Connection#session}. */
     Object opened(Connection connection);
 
-    /** Whether connections may move to the handler of another event loop. Those that were ever suspended never do. */
-    default boolean letsConnectionsMove() {
-        return false;
-    }
-
     /** Called when a connection has come from another event loop, between two of its requests. */
     default void adopt(Connection connection) {}
 
@@ -26,6 +21,14 @@ public interface RequestHandler {
      * @param requests only the first {@code count} elements are valid; the handler must not keep the array
      */
     default void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {}
+
+    /**
+     * Whether another event loop could help with requests like the {@linkplain #upcoming announced} ones. If so, their
+     * connection may move to that loop, unless it was ever suspended.
+     */
+    default boolean couldUseHelp() {
+        return false;
+    }
 
     /** Whether the event loop should collect the requests of several clients, and call {@link #upcomingKeys}. */
     default boolean wantsUpcomingKeys() {

@@ -41,7 +41,7 @@ class MovingConnectionsTest {
         }
 
         @Override
-        public boolean letsConnectionsMove() {
+        public boolean couldUseHelp() {
             return true;
         }
 

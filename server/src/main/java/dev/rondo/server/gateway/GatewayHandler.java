@@ -126,6 +126,17 @@ final class GatewayHandler implements RequestHandler {
     }
 
     @Override
+    public void upcomingEnded() {
+        local.upcomingEnded();
+    }
+
+    /** Only requests that have run here can be reclaimed. A forwarded one is kept, since it may be sent again. */
+    @Override
+    public boolean tryReclaim(byte[][] arguments) {
+        return local.tryReclaim(arguments);
+    }
+
+    @Override
     public @Nullable Hold hold(Connection connection, ReplyWriter reply) {
         Batch present = batch;
         if (present == null) {

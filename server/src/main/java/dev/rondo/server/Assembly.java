@@ -404,7 +404,7 @@ final class Assembly {
             RaftCluster made = new RaftCluster(
                     of,
                     databases,
-                    seams.effects().apply(replayer::apply),
+                    seams.effects().apply(new ReplayedEffects(replayer)),
                     new ConfiguredCommits(config),
                     time,
                     directory.path(),
@@ -432,7 +432,7 @@ final class Assembly {
                         .of(OutputLimits.ClientClass.REPLICA)
                         .hardBytes(),
                 command -> node.get().commands().keysOf(command),
-                seams.effects().apply(replayer::apply),
+                seams.effects().apply(new ReplayedEffects(replayer)),
                 new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
                 ReplicationSettings.DEFAULT.with(journal, eventLoops()),
                 this::stopRefused,

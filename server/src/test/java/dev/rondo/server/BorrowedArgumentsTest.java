@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.config.StartException;
 import dev.rondo.server.resp.Ascii;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,33 @@ class BorrowedArgumentsTest {
             client.call("SET", "o".repeat(keyBytes), "o".repeat(valueBytes));
 
             assertEquals(letter.repeat(valueBytes), client.call("GET", "k".repeat(keyBytes)));
+        }
+    }
+
+    @Test
+    void aReplicaKeepsTheValuesOfEffectsWhoseArraysItReuses() throws StartException {
+        try (LocalCluster cluster = LocalCluster.start(2)) {
+            RondoServer primary = cluster.primaryOf("{a}");
+            Map<String, String> written = new LinkedHashMap<>();
+            try (WireClient writer = WireClient.to(primary.port())) {
+                for (String letter : List.of("a", "b")) {
+                    for (int bytes : List.of(1, 251, 252, 500, 501)) {
+                        String text = letter.repeat(bytes);
+                        writer.call("SET", "{a}" + text, text);
+                        writer.call("RPUSH", "{a}list", text);
+                        written.put("{a}" + text, text);
+                    }
+                }
+                assertEquals(1L, writer.call("WAIT", "1", "0"));
+            }
+
+            cluster.kill(primary);
+            cluster.awaitWhole();
+
+            try (WireClient reader = WireClient.to(cluster.primaryOf("{a}").port())) {
+                written.forEach((key, value) -> assertEquals(value, reader.call("GET", key)));
+                assertEquals(List.copyOf(written.values()), reader.call("LRANGE", "{a}list", "0", "-1"));
+            }
         }
     }
 

@@ -16,7 +16,7 @@ final class MessageArrays {
     /** Room for a full message of a stream, with its kind. A longer message gets an array of its own. */
     static final int MAX_BYTES = 225 * 1024;
     /** Each size is half of the next one. So a message that waits holds at most twice the memory that it needs. */
-    private static final int SIZES = 6;
+    private static final int SIZES = 8;
     /** A shorter message gets an array of its own. */
     static final int MIN_BYTES = MAX_BYTES >> SIZES;
 

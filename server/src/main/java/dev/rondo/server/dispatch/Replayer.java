@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.CommitPath;
@@ -28,15 +29,23 @@ public final class Replayer {
         throw new IllegalStateException("a replayed effect had effects");
     };
 
-    private final Supplier<CommandTable> table;
-    private final ThreadLocal<Call> calls;
-    private final ThreadLocal<ReplyWriter> replies = ThreadLocal.withInitial(() -> new ReplyWriter(1024));
+    /** What each thread has for itself. */
+    private record Tools(Call call, CommandFinder commands, ReplyWriter reply) {}
+
+    private final ThreadLocal<Tools> tools;
 
     public Replayer(Databases databases, Supplier<CommandTable> table, CommandStats stats) {
         KeyspaceEvents noEvents = new KeyspaceEvents(new Broker(Relay.NONE));
-        this.table = table;
-        this.calls = ThreadLocal.withInitial(
-                () -> new Call(databases, NO_COMMIT, stats.borrowShard(), new SplittableRandom(), noEvents));
+        this.tools = ThreadLocal.withInitial(() -> new Tools(
+                new Call(databases, NO_COMMIT, stats.borrowShard(), new SplittableRandom(), noEvents),
+                new CommandFinder(table.get()),
+                new ReplyWriter(1024)));
+    }
+
+    /** Whether the command {@linkplain CommandSpec#borrowsArguments keeps nothing} of its arguments. */
+    public boolean borrowsArguments(byte[][] command) {
+        CommandSpec spec = tools.get().commands.named(command);
+        return spec != null && spec.isBorrowingArguments();
     }
 
     /**
@@ -47,14 +56,15 @@ public final class Replayer {
      * @return false if the command failed, for example because the copy does not have the key yet
      */
     public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
-        CommandSpec spec = table.get().named(command);
+        Tools own = tools.get();
+        CommandSpec spec = own.commands.named(command);
         if (spec == null) {
             throw new IllegalArgumentException("unknown effect " + Ascii.string(command[0]));
         }
-        ReplyWriter reply = replies.get();
+        ReplyWriter reply = own.reply;
         reply.reset();
         reply.clearError();
-        Call call = calls.get();
+        Call call = own.call;
         call.beginApplying(slot, version, reply, nowMs);
         call.command(spec, command);
         try {

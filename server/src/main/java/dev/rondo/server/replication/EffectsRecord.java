@@ -7,6 +7,7 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The form of {@link RecordKind#EFFECTS} records. Stateless. */
 final class EffectsRecord {
@@ -48,11 +49,12 @@ final class EffectsRecord {
             return;
         }
         prefetcher.clear();
+        byte[] key = null; // the prefetcher only hashes it, so one array serves all keys of its length
         try {
             for (int i = 0; i < records.size(); i++) {
                 SlotRecord record = records.get(i);
                 if (record.kind() == RecordKind.EFFECTS) {
-                    addFirstKey(record.slot(), record.fields().duplicate(), prefetcher);
+                    key = addFirstKey(record, key, prefetcher);
                 }
             }
         } catch (IllegalArgumentException e) {
@@ -62,16 +64,26 @@ final class EffectsRecord {
         prefetcher.fetch(states.keyspace());
     }
 
-    private static void addFirstKey(int slot, RecordReader record, Prefetcher prefetcher) {
-        for (int i = 0; i < NUMBERS_BEFORE_COMMAND; i++) {
-            record.number();
-        }
-        if (record.number() > 1) {
-            record.bytesUpTo(0); // the name of the command
-            byte[] key = record.bytesUpTo(Prefetcher.MAX_KEY_BYTES);
-            if (key != null) {
-                prefetcher.add(key, slot);
+    /** Leaves the record unread. Returns the array for the next key. */
+    private static byte @Nullable [] addFirstKey(SlotRecord record, byte @Nullable [] spare, Prefetcher prefetcher) {
+        RecordReader fields = record.fields();
+        int unread = fields.remaining();
+        try {
+            for (int i = 0; i < NUMBERS_BEFORE_COMMAND; i++) {
+                fields.number();
             }
+            if (fields.number() < 2) {
+                return spare;
+            }
+            fields.skipBytes(); // the name of the command
+            if (fields.peekLength() > Prefetcher.MAX_KEY_BYTES) {
+                return spare;
+            }
+            byte[] key = fields.bytesInto(spare);
+            prefetcher.add(key, record.slot());
+            return key;
+        } finally {
+            fields.rewindTo(unread);
         }
     }
 }

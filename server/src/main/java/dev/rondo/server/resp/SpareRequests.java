@@ -59,7 +59,7 @@ public final class SpareRequests {
     }
 
     /** Returns an array for {@code count} arguments. Its elements are null, or those of an answered request. */
-    byte[][] take(int count) {
+    public byte[][] take(int count) {
         if (count > MAX_ARGUMENTS || sizes[count] == 0) {
             return new byte[count][];
         }

@@ -1,5 +1,7 @@
 package dev.rondo.server.replication.stream;
 
+import static dev.rondo.server.replication.stream.RecordWriter.MAX_NUMBER_BYTES;
+
 import dev.rondo.server.persistence.RdbFormatException;
 import dev.rondo.server.persistence.RdbReader;
 import java.lang.invoke.MethodHandles;
@@ -37,16 +39,20 @@ public final class RecordReader {
         return position < end;
     }
 
+    /** Reads what {@link RecordWriter#number} wrote. */
     public long number() {
+        byte[] source = bytes; // the collector adds a check to each read of a field
+        int last = position + Math.min(MAX_NUMBER_BYTES, end - position);
         long value = 0;
-        for (int shift = 0; shift < 64; shift += 7) {
-            byte b = next();
+        for (int at = position, shift = 0; at < last; shift += 7) {
+            byte b = source[at++];
             value |= (long) (b & 0x7f) << shift;
             if (b >= 0) {
+                position = at;
                 return value;
             }
         }
-        throw new IllegalArgumentException("number too long");
+        throw new IllegalArgumentException(last == end ? "record ends early" : "number too long");
     }
 
     /** Reads a number that {@link RecordWriter#fixed} wrote. */
@@ -64,9 +70,9 @@ public final class RecordReader {
         return end - position;
     }
 
-    /** Another reader of the unread bytes, which does not move this one. */
-    public RecordReader duplicate() {
-        return new RecordReader(bytes, position, end);
+    /** Goes back to where {@link #remaining} had this value. */
+    public void rewindTo(int remaining) {
+        position = end - remaining;
     }
 
     /** Copies the unread bytes to a reader that stays valid when the message is gone. */
@@ -89,11 +95,38 @@ public final class RecordReader {
         return value;
     }
 
-    /** As {@link #bytes}, but skips a field of more than {@code maxLength} bytes and returns null. */
-    public byte @Nullable [] bytesUpTo(int maxLength) {
+    /** As {@link #bytes}, but overwrites {@code spare} and returns it if it has the right length. */
+    public byte[] bytesInto(byte @Nullable [] spare) {
         int length = length();
         position += length;
-        return length > maxLength ? null : Arrays.copyOfRange(bytes, position - length, position);
+        if (spare == null || spare.length != length) {
+            return Arrays.copyOfRange(bytes, position - length, position);
+        }
+        System.arraycopy(bytes, position - length, spare, 0, length);
+        return spare;
+    }
+
+    /** As {@link #bytes}, but returns {@code known} if it has the same contents. It is never changed. */
+    public byte[] bytesLike(byte[] known) {
+        int length = length();
+        position += length;
+        return Arrays.equals(bytes, position - length, position, known, 0, known.length)
+                ? known
+                : Arrays.copyOfRange(bytes, position - length, position);
+    }
+
+    /** The length of the next field of bytes, which stays unread. */
+    public int peekLength() {
+        int before = position;
+        int length = length();
+        position = before;
+        return length;
+    }
+
+    /** Skips a field of bytes. */
+    public void skipBytes() {
+        int length = length();
+        position += length;
     }
 
     private int length() {

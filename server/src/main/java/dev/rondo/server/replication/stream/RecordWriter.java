@@ -11,6 +11,8 @@ import java.util.Arrays;
  * length (7 bits per byte, lowest first), except where noted. Reusable. Confined to one thread.
  */
 public final class RecordWriter {
+    static final int MAX_NUMBER_BYTES = 10;
+
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int LENGTH_BYTES = 4;
     private static final int KEPT_BYTES = 256 * 1024;
@@ -52,13 +54,16 @@ public final class RecordWriter {
     }
 
     public RecordWriter number(long value) {
-        ensure(10);
+        ensure(MAX_NUMBER_BYTES);
+        byte[] target = bytes; // the collector adds a check to each read of a field
+        int at = size;
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
-            bytes[size++] = (byte) (rest | 0x80);
+            target[at++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        bytes[size++] = (byte) rest;
+        target[at] = (byte) rest;
+        size = at + 1;
         return this;
     }
 

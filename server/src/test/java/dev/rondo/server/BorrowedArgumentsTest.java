@@ -52,11 +52,15 @@ class BorrowedArgumentsTest {
             Map<String, String> written = new LinkedHashMap<>();
             try (WireClient writer = WireClient.to(primary.port())) {
                 for (String letter : List.of("a", "b")) {
-                    for (int bytes : List.of(1, 251, 252, 500, 501)) {
+                    for (int bytes : List.of(2, 500, 501)) {
                         String text = letter.repeat(bytes);
-                        writer.call("SET", "{a}" + text, text);
+                        String key = "{a}" + letter.repeat(251) + bytes % 10; // too long to be packed with a value
+                        writer.call("SET", key, text);
                         writer.call("RPUSH", "{a}list", text);
-                        written.put("{a}" + text, text);
+                        written.put(key, text);
+                        writer.call("SET", "{a}" + letter + bytes, text);
+                        writer.call("RPUSH", "{a}list", text);
+                        written.put("{a}" + letter + bytes, text);
                     }
                 }
                 assertEquals(1L, writer.call("WAIT", "1", "0"));

@@ -190,6 +190,9 @@ public final class Bench implements Callable<Integer> {
         for (Contender server : servers) {
             server.fill(rows.get(0).load());
             rows.forEach(row -> server.run(row.load())); // the JVM compiles
+            if (ProcessorTime.spin(server.processes())) {
+                System.out.printf("%s stays busy without load. That slows down all other servers.%n%n", server.name());
+            }
         }
         for (int round = 0; round < rounds; round++) {
             for (Comparison row : rows) {

@@ -39,6 +39,11 @@ final class ProcessorTime {
         becomesIdle(servers, BRIEF_PERIOD, Duration.ofSeconds(2));
     }
 
+    /** Whether the servers stay busy without load for longer than a JVM needs to compile and to collect garbage. */
+    static boolean spin(List<ServerProcess> servers) {
+        return !becomesIdle(servers, IDLE_PERIOD, Duration.ofSeconds(20));
+    }
+
     private static boolean becomesIdle(List<ServerProcess> servers, Duration period, Duration timeout) {
         for (long left = timeout.dividedBy(period); left > 0; left--) {
             double before = secondsOf(servers);

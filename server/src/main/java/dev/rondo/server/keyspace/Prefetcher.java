@@ -212,7 +212,7 @@ public final class Prefetcher {
         return place + 1 < size && slots[place + 1] == slots[place];
     }
 
-    /** Whether there are keys, and they are probably all in one slot. Compares only the first and the last one. */
+    /** Whether there are several keys, and the first and the last one are in the same slot. */
     public boolean isInOneSlot() {
         return size > 1 && slots[0] == slots[size - 1];
     }

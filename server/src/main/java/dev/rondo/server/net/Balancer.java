@@ -1,11 +1,10 @@
 package dev.rondo.server.net;
 
 import io.netty.channel.EventLoop;
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.concurrent.atomic.AtomicReference;
 import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Requests are counted and not timed. So a loop that is slow because it waits for the processor keeps its clients.
- * Confined to its event loop. Balancers talk by tasks, so a loop that hangs gets no connections.
+ * Confined to its event loop. A loop answers between its own rounds, so one that hangs gets no connections.
  */
 @Contended
 final class Balancer {
@@ -29,30 +28,33 @@ final class Balancer {
     /** After it has asked or agreed, a loop does neither for this time. The loads must show the last move first. */
     static final long PAUSE_NS = 5 * LoopLoad.WINDOW_NS;
 
+    /** After this time, the other loop may be busy itself. */
+    static final long MAX_OFFER_AGE_NS = 500_000_000;
+
     /** A connection that may be able to move. */
     interface Movable {
         /**
          * Begins to move to {@code loop}, or returns false. Must be called between two rounds.
          *
-         * @param whenLeft runs on the old loop, before which that loop must not handle any input
+         * @param whenLeft runs on the old loop. That loop must handle no input until then
          */
         boolean tryMove(EventLoop loop, Runnable whenLeft);
     }
 
     /** Another loop's offer to take this share of the requests. */
-    private record Help(EventLoop loop, double share) {}
+    private record Help(EventLoop loop, double share, long offeredAtNs) {}
 
     private final EventLoop loop;
     private final LoopLoad load;
     private final List<Balancer> all;
-    private final Queue<Balancer> askers = new ArrayDeque<>(); // each at most once
+    private final AtomicReference<@Nullable Balancer> asker = new AtomicReference<>(); // set by other loops
+    private final AtomicReference<@Nullable Help> offer = new AtomicReference<>(); // set by other loops
     private final Map<Movable, Integer> watched = new LinkedHashMap<>(); // requests in this round, if there is help
     private int requests; // in this round
     private int longRounds;
     private int lastAsked; // an index of all
     private long pausedAtNs;
-    private boolean awaitsAnswer;
-    private @Nullable Help help;
+    private @Nullable Help help; // the offer for which this round is watched
     private int leaving;
 
     /** {@code all} has the balancers of all loops, including this one, before the first round. */
@@ -63,7 +65,7 @@ final class Balancer {
         this.pausedAtNs = nowNs - PAUSE_NS;
     }
 
-    /** Counts requests of this round that another loop could answer at the same time as others. */
+    /** Counts requests that another loop could answer in parallel. */
     void willAnswer(Movable connection, int count) {
         requests += count;
         if (help != null) {
@@ -78,16 +80,18 @@ final class Balancer {
 
     /** Called between two rounds. */
     void roundEnded(long nowNs) {
-        while (!askers.isEmpty()) {
-            answer(askers.remove(), offer(nowNs));
+        if (asker.get() != null) {
+            answer(asker.getAndSet(null), nowNs);
         }
-        Help offered = help;
-        if (offered != null && !watched.isEmpty()) {
-            giveAway(offered, nowNs);
+        if (help != null) {
+            giveAway(help, nowNs);
+        }
+        if (offer.get() != null) {
+            help = offer.getAndSet(null);
         }
         longRounds = requests >= MIN_REQUESTS ? Math.min(MIN_ROUNDS, longRounds + 1) : 0;
         requests = 0;
-        if (longRounds == MIN_ROUNDS && !awaitsAnswer && !isPaused(nowNs) && all.size() > 1) {
+        if (longRounds == MIN_ROUNDS && help == null && !isPaused(nowNs) && all.size() > 1) {
             ask(nowNs);
         }
     }
@@ -101,32 +105,25 @@ final class Balancer {
             lastAsked = (lastAsked + 1) % all.size();
         } while (all.get(lastAsked) == this);
         Balancer other = all.get(lastAsked);
-        other.loop.execute(() -> other.askers.add(this));
-        awaitsAnswer = true;
         pausedAtNs = nowNs;
-    }
-
-    private @Nullable Help offer(long nowNs) {
-        double busy = load.share();
-        if (busy >= MAX_HELPER_LOAD || isPaused(nowNs)) {
-            return null;
+        if (other.asker.compareAndSet(null, this)) {
+            other.loop.execute(() -> {}); // wakes it, so that it ends a round
         }
-        pausedAtNs = nowNs;
-        return new Help(loop, (1 - busy) / 2);
     }
 
-    private static void answer(Balancer asker, @Nullable Help answer) {
-        asker.loop.execute(() -> {
-            asker.awaitsAnswer = false;
-            asker.help = answer;
-        });
+    private void answer(Balancer busy, long nowNs) {
+        if (load.share() < MAX_HELPER_LOAD && !isPaused(nowNs)) {
+            pausedAtNs = nowNs;
+            busy.offer.set(new Help(loop, (1 - load.share()) / 2, nowNs));
+        }
     }
 
     /** A connection with more requests than the share stays. So a single busy client does not go back and forth. */
     private void giveAway(Help offered, long nowNs) {
         help = null;
         pausedAtNs = nowNs;
-        int left = requests >= MIN_REQUESTS ? (int) (requests * offered.share) : 0;
+        boolean isStillDue = requests >= MIN_REQUESTS && nowNs - offered.offeredAtNs < MAX_OFFER_AGE_NS;
+        int left = isStillDue ? (int) (requests * offered.share) : 0;
         try {
             for (Map.Entry<Movable, Integer> each : watched.entrySet()) {
                 if (each.getValue() <= left && each.getKey().tryMove(offered.loop, () -> leaving--)) {

@@ -663,7 +663,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** The present event loop of this connection and of others. A connection that was suspended stays on it. */
+    /** The connection's present event loop. A connection that was suspended stays on it. */
     public ScheduledExecutorService loop() {
         return tasks.loop();
     }

@@ -31,7 +31,7 @@ final class Moderation {
 
     static final double STOP_LOAD = 0.45;
 
-    /** Fewer than one of so many reads may come from a fast client. */
+    /** There are no naps if one of so many reads, or more, come from fast clients. */
     private static final int READS_FOR_A_FAST_ONE = 16;
 
     private int reads; // may overflow

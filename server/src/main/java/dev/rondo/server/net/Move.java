@@ -73,10 +73,10 @@ final class Move {
             }
             return;
         }
-        // On the loop itself, this is done at once. After some failures it is never done, so nobody may wait for it.
-        ChannelFuture registered = loop.register(channel);
-        if (!registered.isSuccess()) {
-            close(new IllegalStateException("not registered", registered.cause()));
+        try {
+            register(loop);
+        } catch (RuntimeException | Error e) {
+            close(e);
             return;
         }
         tasks.arrive(loop);
@@ -85,9 +85,20 @@ final class Move {
         }
     }
 
+    /** Netty registers at once on the loop's own thread. Some failures never complete the future, so nobody waits. */
+    private void register(EventLoop loop) {
+        ChannelFuture registered = loop.register(channel);
+        if (!registered.isSuccess()) {
+            throw new IllegalStateException("not registered", registered.cause());
+        }
+    }
+
     private void close(Throwable cause) {
-        channel.close();
-        whenLost.run();
+        try {
+            channel.close();
+        } finally {
+            whenLost.run();
+        }
         Guard.tell(log, "Closing a connection that can't move to another event loop", cause);
     }
 }

@@ -23,7 +23,7 @@ final class Worker {
 
     /** {@code siblings} gives the worker of the same port on any event loop. */
     Worker(Supplier<RequestHandler> handlers, Rounds rounds, Function<EventLoop, Worker> siblings) {
-        this.handler = handlers.get(); // after the buffers, because a handler stays registered if those fail
+        this.handler = handlers.get(); // last, because a handler would leak if a buffer can't be allocated
         this.moderation = rounds.moderation;
         this.balancer = rounds.balancer;
         this.siblings = siblings;

@@ -5,8 +5,9 @@ import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arrays of answered requests, which are filled again with later ones. New arrays would cause cache misses, page
- * faults and garbage collections. Holds at most about 8 MB, and usually a few KB. Confined to one thread.
+ * The arrays of answered requests or applied effects, which are filled again with later ones. New arrays would cause
+ * cache misses, page faults and garbage collections. Holds at most about 8 MB, and usually a few KB. Confined to one
+ * thread.
  */
 @Contended
 public final class SpareRequests {

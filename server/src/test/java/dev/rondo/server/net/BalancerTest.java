@@ -110,11 +110,24 @@ class BalancerTest {
     }
 
     @Test
-    void aLoopThatHangsGetsNothing() {
-        List<Client> clients = clients(50);
+    void aLoopThatHangsIsPassedOver() {
+        List<Client> clients = clients(30);
         other.hangs = true;
+        Loop third = new Loop();
 
         rounds(20, clients, 100);
+
+        assertEquals(0, other.countOf(clients));
+        assertEquals(15, third.countOf(clients));
+    }
+
+    @Test
+    void anOldOfferIsNotUsed() {
+        List<Client> clients = clients(50);
+        rounds(ROUNDS_UNTIL_MOVE - 1, clients, 100);
+        nowNs += Balancer.MAX_OFFER_AGE_NS;
+
+        rounds(1, clients, 100);
 
         assertEquals(0, other.countOf(clients));
     }
@@ -122,11 +135,11 @@ class BalancerTest {
     @Test
     void aLoopThatComesOutOfALongCommandIsNotTakenForIdle() {
         List<Client> clients = clients(50);
-        rounds(Balancer.MIN_ROUNDS, clients, 100);
+        rounds(Balancer.MIN_ROUNDS - 1, clients, 100);
         nowNs += 10 * LoopLoad.WINDOW_NS;
         other.busyShare = 11; // its next round has lasted all these windows
 
-        rounds(2, clients, 100);
+        rounds(3, clients, 100);
 
         assertEquals(0, other.countOf(clients));
     }

@@ -41,7 +41,7 @@ public final class RecordReader {
 
     /** Reads what {@link RecordWriter#number} wrote. */
     public long number() {
-        byte[] source = bytes; // the collector adds a check to each read of a field
+        byte[] source = bytes; // avoids the garbage collector's read barrier in the loop
         int last = position + Math.min(MAX_NUMBER_BYTES, end - position);
         long value = 0;
         for (int at = position, shift = 0; at < last; shift += 7) {
@@ -106,7 +106,7 @@ public final class RecordReader {
         return spare;
     }
 
-    /** As {@link #bytes}, but returns {@code known} if it has the same contents. It is never changed. */
+    /** As {@link #bytes}, but returns {@code known} if it has the same contents. Never writes to {@code known}. */
     public byte[] bytesLike(byte[] known) {
         int length = length();
         position += length;

@@ -55,7 +55,7 @@ public final class RecordWriter {
 
     public RecordWriter number(long value) {
         ensure(MAX_NUMBER_BYTES);
-        byte[] target = bytes; // the collector adds a check to each read of a field
+        byte[] target = bytes; // avoids the garbage collector's read barrier in the loop
         int at = size;
         long rest = value;
         while ((rest & ~0x7fL) != 0) {

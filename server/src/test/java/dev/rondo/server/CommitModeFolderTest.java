@@ -69,13 +69,16 @@ class CommitModeFolderTest {
             assertEquals("OK", client.call("SET", "a", large));
             await().until(() -> !Files.exists(first)); // so the second one counts
         }
-        Path file = checkpoints().get(0);
-        byte[] whole = Files.readAllBytes(file);
-        Files.write(file, Arrays.copyOf(whole, whole.length / 2));
+        List<Path> files = checkpoints(); // a third one may be there that did not count yet, and is never read
+        for (Path file : files) {
+            byte[] whole = Files.readAllBytes(file);
+            Files.write(file, Arrays.copyOf(whole, whole.length / 2));
+        }
         StartException refusal = assertThrows(
                 StartException.class, () -> PlainNode.on(folder, raft()).close());
-        String sentence = file + " is damaged or missing; empty this node's folder, and start it with --join";
-        assertTrue(refusal.getMessage().endsWith(sentence), refusal::getMessage);
+        String sentence = " is damaged or missing; empty this node's folder, and start it with --join";
+        assertTrue(
+                files.stream().anyMatch(file -> refusal.getMessage().endsWith(file + sentence)), refusal::getMessage);
     }
 
     @Test

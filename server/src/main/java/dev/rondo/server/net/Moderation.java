@@ -10,7 +10,7 @@ import jdk.internal.vm.annotation.Contended;
  * <p>A nap delays requests, so all of these must be true:
  *
  * <ul>
- *   <li>The loop is busy for much of the time. Then requests often wait for one another anyway.
+ *   <li>The loop would be busy for most of the time without naps. Then requests often wait for one another.
  *   <li>Almost all requests come from clients that send only once in {@link #MIN_CYCLE_NS} or less often. A client that
  *       sends its next request at once would lose most of its throughput.
  *   <li>The last round was short. After a long one, enough requests are waiting.
@@ -26,10 +26,20 @@ final class Moderation {
     static final long MIN_CYCLE_NS = 300_000;
     static final long LONG_ROUND_NS = 100_000;
 
-    /** Naps begin at this busy share. They lower it, so they end only below {@link #STOP_LOAD}. */
-    static final double START_LOAD = 0.6;
+    /**
+     * Naps need this busy share, on average. Only windows without naps count. With naps, the share at the peak can be
+     * as low as at half of it.
+     */
+    private static final double MIN_AVERAGE_LOAD = 0.6;
 
-    static final double STOP_LOAD = 0.45;
+    /** The weight of the newest window in the average. So the backlog after a short pause does not start naps. */
+    private static final double WINDOW_WEIGHT = 0.125;
+
+    /** After so many windows with naps comes one without, which shows whether they are still needed. */
+    static final int MAX_WINDOWS_IN_A_ROW = 31;
+
+    /** A single window below this busy share ends the naps. */
+    private static final double MIN_LOAD = 0.4;
 
     /** There are no naps if one of so many reads, or more, come from fast clients. */
     private static final int READS_FOR_A_FAST_ONE = 16;
@@ -41,7 +51,8 @@ final class Moderation {
     /** How many reads the loop makes in {@link #MIN_CYCLE_NS}. Counting reads is cheaper than asking the clock. */
     private int readsInCycle = Integer.MAX_VALUE;
 
-    private boolean isOn;
+    private double averageLoad;
+    private int windowsInARow; // with naps, including the present one
 
     /**
      * Counts a read from a client.
@@ -59,7 +70,12 @@ final class Moderation {
     /** Decides for the next window. {@code load} is the loop's busy share in the window that has ended. */
     void windowEnded(long lengthNs, double load) {
         int count = reads - readsBeforeWindow;
-        isOn = load >= (isOn ? STOP_LOAD : START_LOAD) && (long) fastReads * READS_FOR_A_FAST_ONE < count;
+        if (windowsInARow == 0) {
+            averageLoad += WINDOW_WEIGHT * (load - averageLoad);
+        }
+        boolean isBusy = averageLoad >= MIN_AVERAGE_LOAD && load >= MIN_LOAD;
+        boolean areClientsSlow = (long) fastReads * READS_FOR_A_FAST_ONE < count;
+        windowsInARow = isBusy && areClientsSlow && windowsInARow < MAX_WINDOWS_IN_A_ROW ? windowsInARow + 1 : 0;
         readsInCycle = (int) (count * MIN_CYCLE_NS / lengthNs) + 1;
         readsBeforeWindow = reads;
         fastReads = 0;
@@ -69,6 +85,6 @@ final class Moderation {
     boolean roundEnded(long busyNs) {
         boolean hasRead = reads != readsBeforeRound;
         readsBeforeRound = reads;
-        return isOn && hasRead && busyNs < LONG_ROUND_NS;
+        return windowsInARow > 0 && hasRead && busyNs < LONG_ROUND_NS;
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,14 +18,22 @@ class ModerationTest {
         lastReads[client] = moderation.read(lastReads[client]);
     }
 
-    /** Two windows, because the first one only measures the rate. */
+    /** Lasts until the average is near the load. */
     private void clientsTakeTurns(int clients, double load) {
-        for (int window = 0; window < 2; window++) {
+        windowsWithNaps(clients, load, 25);
+    }
+
+    /** Runs some windows, and returns after how many of them the loop was ready to nap. */
+    private int windowsWithNaps(int clients, double load, int windows) {
+        int withNaps = 0;
+        for (int window = 0; window < windows; window++) {
             for (int i = 0; i < READS; i++) {
                 read(i % clients);
             }
             moderation.windowEnded(LoopLoad.WINDOW_NS, load);
+            withNaps += napsAfterRound(SHORT_ROUND_NS) ? 1 : 0;
         }
+        return withNaps;
     }
 
     private boolean napsAfterRound(long busyNs) {
@@ -60,15 +69,32 @@ class ModerationTest {
     }
 
     @Test
-    void napsBeginAtAHigherLoadThanTheyEnd() {
-        clientsTakeTurns(50, 0.5);
-        assertFalse(napsAfterRound(SHORT_ROUND_NS));
+    void aShortBacklogAtHalfOfThePeakStartsNoNaps() {
+        clientsTakeTurns(50, 0.45);
 
+        assertEquals(0, windowsWithNaps(50, 1, 2));
+    }
+
+    @Test
+    void atThePeakOnlySingleWindowsHaveNoNaps() {
         clientsTakeTurns(50, 0.7);
-        clientsTakeTurns(50, 0.5);
-        assertTrue(napsAfterRound(SHORT_ROUND_NS));
 
-        clientsTakeTurns(50, 0.4);
-        assertFalse(napsAfterRound(SHORT_ROUND_NS));
+        int cycle = Moderation.MAX_WINDOWS_IN_A_ROW + 1;
+        assertEquals(10 * (cycle - 1), windowsWithNaps(50, 0.7, 10 * cycle));
+    }
+
+    @Test
+    void napsEndSoonAfterTheLoadHasFallenToHalfOfThePeak() {
+        clientsTakeTurns(50, 0.7);
+
+        assertTrue(windowsWithNaps(50, 0.5, 100) > 0, "the naps may be the reason for the lower load");
+        assertEquals(0, windowsWithNaps(50, 0.5, 100));
+    }
+
+    @Test
+    void aQuietWindowEndsTheNapsAtOnce() {
+        clientsTakeTurns(50, 0.7);
+
+        assertEquals(0, windowsWithNaps(50, 0.1, 1));
     }
 }

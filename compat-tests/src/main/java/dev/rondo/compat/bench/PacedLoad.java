@@ -10,6 +10,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -82,15 +83,15 @@ final class PacedLoad implements AutoCloseable {
      * @throws IllegalStateException if a reply is not as expected
      */
     @SuppressWarnings("ThreadPriorityCheck") // a sleep is too inexact for requests that are microseconds apart
-    long[] run(int perSecond, int seconds) throws IOException {
-        timesNs = new long[perSecond * seconds];
+    long[] run(int perSecond, Duration time) throws IOException {
+        timesNs = new long[Math.toIntExact(perSecond * time.toMillis() / 1000)];
         answered = 0;
         for (int i = 0; i < CONNECTIONS; i++) {
             links.get(i).awaited = i;
         }
         Consumer<SelectionKey> receiver = key -> receive((Link) key.attachment());
         long beginNs = System.nanoTime();
-        long lastNs = beginNs + seconds * 1_000_000_000L + PATIENCE_NS;
+        long lastNs = beginNs + time.toNanos() + PATIENCE_NS;
         for (int sent = 0; answered < timesNs.length; selector.selectNow(receiver)) {
             long nowNs = System.nanoTime();
             long dueNs = beginNs + sent * 1_000_000_000L / perSecond;

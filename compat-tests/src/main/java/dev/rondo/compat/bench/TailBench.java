@@ -4,6 +4,7 @@ import dev.rondo.compat.process.RedisServers;
 import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.ServerProcess;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,9 @@ import picocli.CommandLine.Option;
  * {@code rondo bench tail}: the latencies of redis-server and of one Rondo node under the same {@link PacedLoad}. The
  * requests of all rounds count together, because a median of rounds would hide rare pauses. A short run may see no
  * garbage collection at all. So a further round begins with MEMORY PURGE, which causes two.
+ *
+ * <p>The servers take short turns, because the pauses of a shared machine come in bursts. The other server is frozen
+ * meanwhile, so the background threads of a server delay only its own requests.
  */
 @Command(
         name = "tail",
@@ -25,7 +29,9 @@ final class TailBench implements Callable<Integer> {
     private static final int DATA_BYTES = 100;
     private static final int CLIENTS = 50;
     private static final int PIPELINE = 1000;
-    private static final int WARM_UP_S = 20;
+    /** Much shorter than the lease of a node, so that a frozen node need not renew its membership. */
+    private static final Duration TURN = Duration.ofMillis(250);
+
     private static final List<Double> PERCENTILES = List.of(50.0, 99.0, 99.9, 100.0);
 
     @Option(names = "--rounds", description = "how often each measurement is repeated (default: ${DEFAULT-VALUE})")
@@ -33,6 +39,9 @@ final class TailBench implements Callable<Integer> {
 
     @Option(names = "--seconds", description = "of each measurement (default: ${DEFAULT-VALUE})")
     private int seconds = 6;
+
+    @Option(names = "--warm-up", description = "seconds of load for Rondo before that (default: ${DEFAULT-VALUE})")
+    private int warmUpSeconds = 20;
 
     @Option(names = "--keys", description = "stored keys, each with 100 bytes (default: ${DEFAULT-VALUE})")
     private int keys = 100_000;
@@ -69,17 +78,18 @@ final class TailBench implements Callable<Integer> {
         long[] collectingNs;
         try (PacedLoad toRedis = new PacedLoad(redis.port(), keys, DATA_BYTES);
                 PacedLoad toRondo = new PacedLoad(rondo.port(), keys, DATA_BYTES)) {
-            toRondo.run(perSecond, WARM_UP_S); // both JVMs compile
-            for (int round = 0; round < rounds; round++) {
-                ofRedis.add(toRedis.run(perSecond, seconds));
-                ofRondo.add(toRondo.run(perSecond, seconds));
+            toRondo.run(perSecond, Duration.ofSeconds(warmUpSeconds)); // both JVMs compile
+            long turns = Duration.ofSeconds(seconds).multipliedBy(rounds).dividedBy(TURN);
+            for (int turn = 0; turn < turns; turn++) {
+                ofRedis.add(turn(toRedis, perSecond, rondo));
+                ofRondo.add(turn(toRondo, perSecond, redis));
             }
             rondo.ask("MEMORY", "PURGE");
-            collectingNs = toRondo.run(perSecond, seconds);
+            collectingNs = toRondo.run(perSecond, Duration.ofSeconds(seconds));
         }
         System.out.printf(
                 Locale.ROOT,
-                "%,d keys; SET and GET in turns, %,d requests per second; %d rounds of %d s in turns%n%n",
+                "%,d keys; SET and GET in turns, %,d requests per second; %d rounds of %d s in short turns%n%n",
                 keys,
                 perSecond,
                 rounds,
@@ -100,11 +110,20 @@ final class TailBench implements Callable<Integer> {
         }
     }
 
+    private static long[] turn(PacedLoad load, int perSecond, ServerProcess other) throws IOException {
+        other.pause();
+        try {
+            return load.run(perSecond, TURN);
+        } finally {
+            other.resume();
+        }
+    }
+
     private static double millis(long[] sortedNs, double percent) {
         return sortedNs[(int) ((sortedNs.length - 1) * percent / 100)] / 1e6;
     }
 
-    private static long[] together(List<long[]> rounds) {
-        return rounds.stream().flatMapToLong(LongStream::of).sorted().toArray();
+    private static long[] together(List<long[]> turns) {
+        return turns.stream().flatMapToLong(LongStream::of).sorted().toArray();
     }
 }

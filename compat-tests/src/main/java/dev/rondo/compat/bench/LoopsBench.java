@@ -16,6 +16,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,6 +38,8 @@ import picocli.CommandLine.Option;
  *
  * <p>Only processor time counts, so the model does not see how long a loop sleeps at a lock. The measured throughput of
  * two loops shows that. With one key, the second and the third turn are the same.
+ *
+ * <p>Results differ from process to process. So the rounds of several new clusters count together.
  */
 @Command(
         name = "loops",
@@ -125,8 +128,13 @@ final class LoopsBench implements Callable<Integer> {
         }
     }
 
-    @Option(names = "--rounds", description = "rounds for each load, about seven a second (default: ${DEFAULT-VALUE})")
-    private int rounds = 200;
+    @Option(names = "--clusters", description = "new clusters for each load (default: ${DEFAULT-VALUE})")
+    private int clusters = 5;
+
+    @Option(
+            names = "--rounds",
+            description = "rounds in each cluster, about seven a second (default: ${DEFAULT-VALUE})")
+    private int rounds = 100;
 
     @Option(names = "--warm-up", description = "warm-up rounds, not counted (default: ${DEFAULT-VALUE})")
     private int warmUpRounds = 100;
@@ -148,29 +156,38 @@ final class LoopsBench implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         out.printf(
-                "%d cores, Java %s; %d keys, %d rounds, medians in ns for each request; serial and parallel times are"
-                        + " doubled for the model%n%n",
-                Runtime.getRuntime().availableProcessors(), System.getProperty("java.version"), KEYS, rounds);
-        out.println(
-                "| load | alone | serial | parallel | other thread | throughput of two loops | 16 loops | 64 loops |");
-        out.println("|---|---|---|---|---|---|---|---|");
+                "%d cores, Java %s; %d keys, %d clusters with %d rounds each, medians in ns for each request; serial and"
+                        + " parallel times are doubled for the model%n%n",
+                Runtime.getRuntime().availableProcessors(), System.getProperty("java.version"), KEYS, clusters, rounds);
+        out.println("| load | alone | serial | parallel | other thread | throughput of two loops | 16 loops | 64 loops"
+                + " | 16 loops in each cluster |");
+        out.println("|---|---|---|---|---|---|---|---|---|");
         for (Load load : loads) {
-            try (RondoCluster cluster = RondoCluster.startAsUsersDo(2, load.directives())) {
-                print(load, measure(cluster, load));
+            List<List<Round>> byCluster = new ArrayList<>();
+            for (int i = 0; i < clusters; i++) {
+                try (RondoCluster cluster = RondoCluster.startAsUsersDo(2, load.directives())) {
+                    byCluster.add(measure(cluster, load));
+                }
             }
+            print(load, byCluster);
         }
         return 0;
     }
 
-    private void print(Load load, List<Round> measured) {
-        ContentionModel model = new ContentionModel(
+    private static ContentionModel modelOf(List<Round> measured) {
+        return new ContentionModel(
                 Measurement.median(measured, Round::aloneNs),
                 SAFETY_FACTOR * Math.max(0, Measurement.median(measured, Round::serialNs)),
                 SAFETY_FACTOR * Math.max(0, Measurement.median(measured, Round::parallelNs)),
                 Measurement.median(measured, Round::threadNs));
+    }
+
+    private void print(Load load, List<List<Round>> byCluster) {
+        List<Round> measured = byCluster.stream().flatMap(List::stream).toList();
+        ContentionModel model = modelOf(measured);
         out.printf(
                 Locale.ROOT,
-                "| %s | %,.0f | %,.0f +/- %,.0f | %,.0f | %,.0f | %.2f | **%.1f** | %.1f |%n",
+                "| %s | %,.0f | %,.0f +/- %,.0f | %,.0f | %,.0f | %.2f | **%.1f** | %.1f | %s |%n",
                 load.title,
                 model.aloneNs(),
                 model.serialNs(),
@@ -179,7 +196,11 @@ final class LoopsBench implements Callable<Integer> {
                 model.threadNs(),
                 Measurement.median(measured, Round::throughput),
                 model.speedUp(16),
-                model.speedUp(64));
+                model.speedUp(64),
+                byCluster.stream()
+                        .map(own ->
+                                String.format(Locale.ROOT, "%.1f", modelOf(own).speedUp(16)))
+                        .collect(Collectors.joining(", ")));
     }
 
     /** Half the width of the 95 % confidence interval of the median serial time, from the order of the rounds. */

@@ -17,7 +17,9 @@ class LoopsBenchIT {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         LoopsBench bench = new LoopsBench(new PrintStream(output, true, StandardCharsets.UTF_8));
 
-        assertEquals(0, Options.of(bench).execute("--loads", "REPLICA", "--warm-up", "1", "--rounds", "3"));
+        assertEquals(
+                0,
+                Options.of(bench).execute("--loads", "REPLICA", "--clusters", "1", "--warm-up", "1", "--rounds", "3"));
 
         String text = output.toString(StandardCharsets.UTF_8);
         String[] cells = text.substring(text.indexOf("SET with a replica")).split(" \\| ", -1);

@@ -36,9 +36,10 @@ class AppendLogTest {
 
     private Path file(String ending) {
         try (Stream<Path> files = Files.list(folder.resolve("appendonlydir"))) {
-            return files.filter(file -> file.toString().endsWith(ending))
-                    .findAny()
-                    .orElseThrow();
+            List<Path> found =
+                    files.filter(file -> file.toString().endsWith(ending)).toList();
+            assertEquals(1, found.size(), found::toString); // the order of several depends on the file system
+            return found.get(0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -12,6 +12,8 @@ import dev.rondo.compat.process.ServerProcess;
 import dev.rondo.compat.wire.Reply;
 import dev.rondo.compat.wire.RespConnection;
 import dev.rondo.server.Rondo;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -79,13 +81,14 @@ class ImportIT {
     }
 
     @Test
-    void anAppendOnlyLogIsImportedToo() {
+    void anAppendOnlyLogIsImportedToo() throws IOException {
         try (ServerProcess source = RondoNodes.plain("--appendonly", "yes");
                 ServerProcess target = RondoNodes.plain()) {
             source.ask("SET", "a", "1");
             source.ask("APPEND", "a", "2");
             source.stop();
             Path log = source.folder().resolve("data").resolve("appendonlydir");
+            Files.writeString(log.resolve("temp-appendonly.aof.manifest"), "file appendon"); // left by a crash
             List<String> said =
                     JavaProgram.run(Rondo.class, "import", log.toString(), "--to", "127.0.0.1:" + target.port());
             assertTrue(said.get(said.size() - 1).startsWith("1 keys"), said::toString);

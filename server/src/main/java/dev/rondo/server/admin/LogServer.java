@@ -1,5 +1,6 @@
 package dev.rondo.server.admin;
 
+import dev.rondo.server.appendonly.LogDirectory;
 import dev.rondo.server.net.RespClient;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -34,18 +35,35 @@ final class LogServer implements AutoCloseable {
     private final Process process;
 
     /**
+     * Returns the {@code appendfilename} of the log in a folder. Ignores an unfinished manifest that a crash has left.
+     *
+     * @throws IOException if the folder has no log, or several
+     */
+    static String logName(Path log) throws IOException {
+        List<String> manifests;
+        try (Stream<Path> files = Files.list(log)) {
+            manifests = files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(MANIFEST) && !name.startsWith(LogDirectory.TEMPORARY))
+                    .sorted()
+                    .toList();
+        }
+        if (manifests.isEmpty()) {
+            throw new IOException("there is no " + MANIFEST + " file in " + log);
+        }
+        if (manifests.size() > 1) {
+            throw new IOException(log + " has several logs (" + String.join(", ", manifests)
+                    + "); copy the files of one of them to a folder of their own");
+        }
+        return manifests.get(0).substring(0, manifests.get(0).length() - MANIFEST.length());
+    }
+
+    /**
      * Starts a server.
      *
      * @param log a folder with a manifest, as {@code appenddirname} names it
      */
     LogServer(Path log) throws IOException {
-        String manifest;
-        try (Stream<Path> files = Files.list(log)) {
-            manifest = files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(MANIFEST))
-                    .findFirst()
-                    .orElseThrow(() -> new IOException("there is no " + MANIFEST + " file in " + log));
-        }
+        String logName = logName(log);
         this.folder = Files.createTempDirectory("rondo-import-"); // only this user can read it
         byte[] secret = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(secret);
@@ -67,7 +85,7 @@ final class LogServer implements AutoCloseable {
                             "save \"\"",
                             "appendonly yes",
                             "appenddirname log",
-                            "appendfilename " + manifest.substring(0, manifest.length() - MANIFEST.length())));
+                            "appendfilename " + logName));
             this.process = new ProcessBuilder(command(List.of(configuration.toString())))
                     .redirectErrorStream(true)
                     .redirectOutput(output().toFile())

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class LogDirectory {
     private static final Logger log = LoggerFactory.getLogger(LogDirectory.class);
     /** Begins the names of unfinished files, which the next start deletes. */
-    static final String TEMPORARY = "temp-";
+    public static final String TEMPORARY = "temp-";
 
     private final Path folder;
     private final String logName;

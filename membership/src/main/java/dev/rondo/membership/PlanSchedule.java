@@ -6,7 +6,8 @@ import java.util.function.Function;
 
 /**
  * Decides how closely plans follow each other while slots move. Reports then contain little but progress, and each
- * table makes every node walk through all slots. Confined to the membership thread.
+ * table makes every node walk through all slots. After other news, a plan may have to correct the one before it. So the
+ * time between plans is short at first, and then doubles with each plan. Confined to the membership thread.
  */
 public final class PlanSchedule {
 
@@ -15,14 +16,11 @@ public final class PlanSchedule {
 
     private static final long MAX_USUAL_NS = 500_000_000;
 
-    /** The time between two plans while the nodes have enough to do without a new table. */
+    /** The longest time between two plans, while the nodes have enough to do without a new table. */
     private static final long LONG_NS = 2_000_000_000L;
 
     /** So many moves are enough to do. */
     private static final int MANY_MOVES = 512;
-
-    /** For this time after other news than progress, a plan may have to correct the one before it. */
-    private static final long UNSETTLED_NS = 3_000_000_000L;
 
     private long newsNs;
 
@@ -37,8 +35,9 @@ public final class PlanSchedule {
      *
      * @param reported returns what a member has last reported; {@link Holdings#NONE} if nothing
      * @param members the size of the view
+     * @param plannedNs the time of the last plan
      */
-    public long periodNs(SlotTable newest, Function<Member, Holdings> reported, int members, long nowNs) {
+    public long periodNs(SlotTable newest, Function<Member, Holdings> reported, int members, long plannedNs) {
         int goingOn = 0;
         boolean hasFurtherReplicas = false; // after a handover, these get no writes until the next table
         for (int first = 0; first < SlotTable.SLOTS && goingOn < MANY_MOVES; first = newest.runEnd(first)) {
@@ -48,10 +47,11 @@ public final class PlanSchedule {
                 hasFurtherReplicas |= moves > 0 && newest.target(first).size() > 2;
             }
         }
-        if (goingOn >= MANY_MOVES && !hasFurtherReplicas && nowNs - newsNs >= UNSETTLED_NS) {
-            return LONG_NS;
+        long usualNs = Math.min(MAX_USUAL_NS, members * PER_MEMBER_NS);
+        if (goingOn >= MANY_MOVES && !hasFurtherReplicas) {
+            return Math.max(usualNs, Math.min(LONG_NS, plannedNs - newsNs));
         }
-        return goingOn == 0 ? 0 : Math.min(MAX_USUAL_NS, members * PER_MEMBER_NS);
+        return goingOn == 0 ? 0 : usualNs;
     }
 
     /**

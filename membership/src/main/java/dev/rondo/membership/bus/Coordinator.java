@@ -88,6 +88,7 @@ final class Coordinator {
     private long viewNs;
     private long lastAskNs;
     private long lastTellNs;
+    private boolean mustExplainWait;
     private boolean asked;
     private boolean planned;
     private long plannedNs;
@@ -147,12 +148,7 @@ final class Coordinator {
         answered.clear();
         refused.retainAll(view);
         reports.keySet().retainAll(view);
-        if (mayLackData()) {
-            LOG.warn(
-                    "No node named in join answers. These may have data on disk, so this node waits up to {} s"
-                            + " (restart-timeout) before it begins a new cluster",
-                    diskPatienceNs / NS_PER_S);
-        }
+        mustExplainWait = mayLackData();
     }
 
     /** Sets the number of nodes that are known to be starting and are not in the view yet. */
@@ -228,7 +224,7 @@ final class Coordinator {
         List<Identity> ask = toAsk(nowNs);
         long waitNs = waitNs(nowNs);
         if (waitNs > 0) {
-            return remind(ask, waitNs, nowNs);
+            return remind(ask, Math.min(waitNs, explainWait(nowNs)), nowNs);
         }
         Map<Identity, String> refuse = new LinkedHashMap<>();
         List<SlotReport> admitted = admit(refuse);
@@ -261,6 +257,19 @@ final class Coordinator {
         }
         Step step = remind(ask, idleNs(complete, nowNs), nowNs);
         return new Step(step.ask, step.remind, null, refuse, step.waitNs);
+    }
+
+    /** Logs why this node waits alone, but not while others may just be starting. Returns the time until it does. */
+    private long explainWait(long nowNs) {
+        long dueInNs = viewNs + Math.min(BIRTH_PATIENCE_NS, diskPatienceNs / 2) - nowNs;
+        if (mustExplainWait && dueInNs <= 0) {
+            mustExplainWait = false;
+            LOG.warn(
+                    "No node named in join answers. These may have data on disk, so this node waits up to {} s"
+                            + " (restart-timeout) before it begins a new cluster",
+                    diskPatienceNs / NS_PER_S);
+        }
+        return mustExplainWait ? dueInNs : Long.MAX_VALUE;
     }
 
     /**
@@ -317,7 +326,7 @@ final class Coordinator {
         if (!dirty) {
             return idleNs(complete, nowNs);
         }
-        long periodNs = schedule.periodNs(newest, this::reported, view.size(), nowNs);
+        long periodNs = schedule.periodNs(newest, this::reported, view.size(), plannedNs);
         return Math.max(0, Math.max(dirtySinceNs + DEBOUNCE_NS, plannedNs + periodNs) - nowNs);
     }
 

@@ -10,6 +10,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -101,6 +102,20 @@ class CoordinatorOfMovesTest extends CoordinatorFixture {
 
         handedOver(coordinator, handovers(coordinator.newest()).subList(0, 600), 12_001 * MS);
         published(coordinator.step(12_300 * MS));
+    }
+
+    @Test
+    void afterNewsTheTimeBetweenTablesDoubles() {
+        Coordinator coordinator = coordinatorOfManyMoves(0);
+        coordinator.lead(10, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 20_000 * MS);
+        List<Long> tablesMs = new ArrayList<>();
+        for (long ms = 0; ms < 7000; ms += 100) {
+            handedOver(coordinator, handovers(coordinator.newest()).subList(0, 1), (20_000 + ms - 50) * MS);
+            if (coordinator.step((20_000 + ms) * MS).publish() != null) {
+                tablesMs.add(ms);
+            }
+        }
+        assertEquals(List.of(0L, 300L, 600L, 1200L, 2400L, 4400L, 6400L), tablesMs);
     }
 
     @Test

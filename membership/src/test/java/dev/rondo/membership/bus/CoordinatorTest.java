@@ -233,6 +233,8 @@ class CoordinatorTest extends CoordinatorFixture {
         Coordinator coordinator = coordinator(config, SlotTable.NONE);
         coordinator.lead(1, List.of(Identity.of(a)), 0);
         answer(coordinator, a, SlotTable.NONE, 0);
+        assertEquals(5_000 * MS, coordinator.step(0).waitNs(), "it wakes up for its warning");
+        assertEquals(55_000 * MS, coordinator.step(5_000 * MS).waitNs());
         assertNull(coordinator.step(59_999 * MS).publish());
         assertNotEquals(0, published(coordinator.step(60_000 * MS)).clusterId());
     }

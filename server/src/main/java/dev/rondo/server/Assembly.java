@@ -12,6 +12,7 @@ import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.Reports;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Journal;
@@ -93,6 +94,7 @@ final class Assembly {
     private final CommandStats stats = new CommandStats(MAX_COMMANDS);
     private final AtomicReference<Node> node = new AtomicReference<>();
     private final Housekeeping housekeeping = new Housekeeping();
+    private final Reports reports = new Reports();
     private final HeapMeter heap;
     private final Watchdog watchdog = new Watchdog();
     private final PauseGate pauseGate = new PauseGate();
@@ -168,7 +170,17 @@ final class Assembly {
         this.health = new Health(databases, listener, housekeeping, watchdog, cluster, raft, this::isClosing);
         this.monitoring = config.get(Config.METRICS_PORT) == 0 ? null : newMonitoring(rollback);
         this.stopSequence = new StopSequence(
-                config, directory, node.get(), ports(), cluster, raft, departure, housekeeping, heap, watchdog);
+                config,
+                directory,
+                node.get(),
+                ports(),
+                cluster,
+                raft,
+                departure,
+                housekeeping,
+                reports,
+                heap,
+                watchdog);
         config.whenChanged(() -> MemoryFigures.measure(node.get())); // compares a new limit with the present use
         listener.protectWhile(() -> config.get(Config.PROTECTED_MODE)
                 && users.defaultAccount().user().needsNoPassword());
@@ -221,6 +233,7 @@ final class Assembly {
                 tls::outgoing,
                 broker,
                 housekeeping,
+                reports,
                 activeExpiry,
                 scripts,
                 () -> stopSequence.stop(),

@@ -2,6 +2,7 @@ package dev.rondo.server;
 
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.Departure;
+import dev.rondo.server.command.Reports;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.console.Console;
@@ -45,6 +46,7 @@ final class StopSequence {
     private final @Nullable RaftCluster raft; // null in the other commit modes
     private final @Nullable Departure departure; // null without slots to hand over
     private final Housekeeping housekeeping;
+    private final Reports reports;
     private final HeapMeter heap;
     private final Watchdog watchdog;
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -62,6 +64,7 @@ final class StopSequence {
             @Nullable RaftCluster raft,
             @Nullable Departure departure,
             Housekeeping housekeeping,
+            Reports reports,
             HeapMeter heap,
             Watchdog watchdog) {
         this.config = config;
@@ -75,6 +78,7 @@ final class StopSequence {
         this.raft = raft;
         this.departure = departure;
         this.housekeeping = housekeeping;
+        this.reports = reports;
         this.heap = heap;
         this.watchdog = watchdog;
     }
@@ -166,6 +170,7 @@ final class StopSequence {
             end(console::close);
         }
         end(listener::close); // no client gets an answer from here on
+        end(reports::close);
         end(this::endScripts);
         if (raft != null) {
             end(raft::close);

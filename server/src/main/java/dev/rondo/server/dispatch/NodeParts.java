@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.command.Reports;
 import dev.rondo.server.command.Timer;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.net.NetworkStats;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param outgoingTls how this node connects to other servers; returns null if it does so without TLS
  * @param broker pub/sub
  * @param timer runs delayed tasks
+ * @param reports writes long descriptions of the node
  * @param activeExpiry whether expired keys are removed in the background
  * @param scripts runs scripts
  * @param stop makes the node hand over its slots and stop, soon and on another thread
@@ -33,6 +35,7 @@ public record NodeParts(
         Supplier<@Nullable ClientTls> outgoingTls,
         Broker broker,
         Timer timer,
+        Reports reports,
         AtomicBoolean activeExpiry,
         ScriptLanes scripts,
         Runnable stop,

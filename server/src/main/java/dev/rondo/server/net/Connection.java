@@ -67,7 +67,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private boolean processing;
     private int processedBytes; // size of the input that is being processed
     private boolean suspended;
-    private boolean wasSuspended; // if so, objects of its event loop may still have tasks for it
+    private boolean mustStay; // it was suspended, and objects of its event loop may still have tasks for it
     private int lastRead; // for Moderation
     private boolean pushesWait;
     private volatile @Nullable Runnable whenGone; // cancels what the suspended request waits for
@@ -473,7 +473,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      */
     public void suspend() {
         suspended = true;
-        wasSuspended = true;
+        mustStay = true;
+    }
+
+    /**
+     * Like {@link #suspend()}, but the connection may move to another event loop after it was resumed. So no object of
+     * the present loop may refer to the request.
+     */
+    public void suspendMovable() {
+        suspended = true;
     }
 
     /** Holds back messages that are pushed from now on, until the suspended request has its reply. */
@@ -677,7 +685,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** See {@link Balancer.Movable#tryMove}. A connection moves only while nothing on its loop refers to it. */
     boolean tryMove(EventLoop target, Runnable whenLeft) {
-        boolean mayMove = !usesTls && !wasSuspended;
+        boolean mayMove = !usesTls && !suspended && !mustStay;
         boolean isAnswered = undeliveredReads == 0 && worker.flushes.isEmpty();
         boolean isSent = held.isEmpty() && !chunkUnderWay && output.isEmpty();
         return mayMove

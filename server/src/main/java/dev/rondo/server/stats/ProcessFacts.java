@@ -76,6 +76,6 @@ public final class ProcessFacts {
         } catch (IOException e) { // not Linux
             return new String[0];
         }
-        return text.trim().split("\\s+");
+        return text.trim().split(" ");
     }
 }

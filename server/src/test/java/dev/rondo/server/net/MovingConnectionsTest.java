@@ -68,6 +68,7 @@ class MovingConnectionsTest {
                 case "echo" -> reply.bulk(arguments[1]);
                 case "thread" -> reply.bulk(Ascii.bytes(thread.getName()));
                 case "large" -> reply.bulk(new byte[32 << 20]);
+                case "report" -> connection.suspendMovable();
                 default -> {
                     connection.suspend();
                     connection.resume(ReplyWriter::ok);
@@ -254,6 +255,18 @@ class MovingConnectionsTest {
         assertEquals("OK", connect().call("wait"));
 
         assertFalse(moveToSpare(onlyConnection()));
+    }
+
+    @Test
+    void aConnectionThatWaitsForAReportMovesOnlyAfterItsReply() {
+        WireClient client = connect();
+        client.send("report");
+        await().until(() -> listener.connections().stream().anyMatch(Connection::isSuspended));
+        assertFalse(moveToSpare(onlyConnection()));
+
+        onlyConnection().resume(ReplyWriter::ok);
+        assertEquals("OK", client.read());
+        assertTrue(moveToSpare(onlyConnection()));
     }
 
     @Test

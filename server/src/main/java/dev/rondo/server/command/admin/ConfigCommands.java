@@ -80,9 +80,13 @@ public final class ConfigCommands {
 
     /** As in Redis, an exact name is shown as the client wrote it, and patterns also match older names. */
     private void get(Call call) {
+        List<byte[]> patterns = Arrays.asList(call.arguments()).subList(2, call.count());
+        parts.reports().answer(call, reply -> show(patterns, reply));
+    }
+
+    private void show(List<byte[]> patterns, ReplyWriter reply) {
         Map<String, Directive<?>> shown = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        for (int i = 2; i < call.count(); i++) {
-            byte[] pattern = call.argument(i);
+        for (byte[] pattern : patterns) {
             String word = Ascii.string(pattern);
             if (word.chars().noneMatch(c -> "[*?".indexOf(c) >= 0)) {
                 Directive<?> exact = Config.find(word);
@@ -99,7 +103,6 @@ public final class ConfigCommands {
                 }
             }
         }
-        ReplyWriter reply = call.reply();
         reply.map(shown.size());
         shown.forEach((name, directive) -> {
             reply.bulk(name);

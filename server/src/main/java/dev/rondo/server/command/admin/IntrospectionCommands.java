@@ -48,7 +48,7 @@ public final class IntrospectionCommands {
                         help(),
                         sub("info", -2).tips("nondeterministic_output_order").runs(this::info),
                         sub("list", -2).tips("nondeterministic_output_order").runs(this::list))
-                .runs(call -> entries(call.reply())));
+                .runs(this::describeAll));
     }
 
     private static CommandSpec sub(String name, int arity) {
@@ -81,15 +81,17 @@ public final class IntrospectionCommands {
         return parts.node().get().commands();
     }
 
-    private void entries(ReplyWriter reply) {
-        reply.array(table().commands().size());
-        table().commands().forEach(spec -> CommandEntry.write(reply, spec));
+    private void describeAll(Call call) {
+        parts.reports().answer(call, reply -> {
+            reply.array(table().commands().size());
+            table().commands().forEach(spec -> CommandEntry.write(reply, spec));
+        });
     }
 
     private void info(Call call) {
         ReplyWriter reply = call.reply();
         if (call.count() == 2) {
-            entries(reply);
+            describeAll(call);
             return;
         }
         reply.array(call.count() - 2);
@@ -104,7 +106,6 @@ public final class IntrospectionCommands {
     }
 
     private void docs(Call call) {
-        ReplyWriter reply = call.reply();
         List<CommandSpec> documented = new ArrayList<>();
         if (call.count() == 2) {
             documented.addAll(table().commands());
@@ -115,14 +116,16 @@ public final class IntrospectionCommands {
                 documented.add(spec);
             }
         }
-        reply.map(documented.size());
-        for (CommandSpec spec : documented) {
-            reply.bulk(spec.fullName());
-            documentation().write(reply, spec);
-        }
+        parts.reports().answer(call, reply -> {
+            reply.map(documented.size());
+            for (CommandSpec spec : documented) {
+                reply.bulk(spec.fullName());
+                documentation().write(reply, spec);
+            }
+        });
     }
 
-    /** Loaded on first use. Event loops that need it at the same moment may load it twice. */
+    /** Loaded on first use. Threads that need it at the same moment may load it twice. */
     private CommandDocs documentation() {
         CommandDocs present = docs;
         if (present == null) {

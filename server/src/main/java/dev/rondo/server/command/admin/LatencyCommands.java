@@ -12,6 +12,7 @@ import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.stats.LatencyHistogram;
 import dev.rondo.server.stats.LatencyMonitor;
 import java.util.ArrayList;
@@ -158,16 +159,20 @@ public final class LatencyCommands {
                 asked.addAll(spec.subcommands().values());
             }
         }
-        int mark = call.reply().mark();
+        parts.reports().answer(call, reply -> writeAll(reply, asked, node.commandStats()));
+    }
+
+    private static void writeAll(ReplyWriter reply, List<CommandSpec> asked, CommandStats stats) {
+        int mark = reply.mark();
         int found = 0;
         for (CommandSpec spec : asked) {
-            LatencyHistogram histogram = node.commandStats().latency(spec.id());
+            LatencyHistogram histogram = stats.latency(spec.id());
             if (histogram != null) {
-                write(call.reply(), spec, histogram);
+                write(reply, spec, histogram);
                 found++;
             }
         }
-        call.reply().mapAt(mark, found);
+        reply.mapAt(mark, found);
     }
 
     private static void write(ReplyWriter reply, CommandSpec spec, LatencyHistogram histogram) {

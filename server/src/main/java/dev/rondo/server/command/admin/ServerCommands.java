@@ -12,6 +12,7 @@ import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.stats.Info;
 import dev.rondo.server.stats.Version;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -55,10 +56,12 @@ public final class ServerCommands {
         for (int i = 1; i < call.count(); i++) {
             sections.add(Ascii.string(call.argument(i)).toLowerCase(Locale.ROOT));
         }
-        String text = call.client().isAtReplicaPort()
-                ? parts.info().textAtReplicaPort(sections)
-                : parts.info().text(sections);
-        call.reply().verbatim("txt", Ascii.bytes(text));
+        boolean isAtReplicaPort = call.client().isAtReplicaPort();
+        Info info = parts.info();
+        parts.reports().answer(call, reply -> {
+            String text = isAtReplicaPort ? info.textAtReplicaPort(sections) : info.text(sections);
+            reply.verbatim("txt", Ascii.bytes(text));
+        });
     }
 
     private void time(Call call) {

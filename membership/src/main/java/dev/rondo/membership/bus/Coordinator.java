@@ -148,7 +148,7 @@ final class Coordinator {
         answered.clear();
         refused.retainAll(view);
         reports.keySet().retainAll(view);
-        mustExplainWait = mayLackData();
+        mustExplainWait = true;
     }
 
     /** Sets the number of nodes that are known to be starting and are not in the view yet. */
@@ -200,8 +200,8 @@ final class Coordinator {
             adopt(report.table());
         }
         epochs.saw(Math.max(report.epoch(), report.table().epoch()));
-        if (inRound == round) {
-            answered.add(from);
+        if (inRound == round && answered.add(from)) {
+            schedule.news(nowNs); // the last plan may have been made without this member
         }
         if (!dirty) {
             dirty = true;
@@ -262,6 +262,7 @@ final class Coordinator {
     /** Logs why this node waits alone, but not while others may just be starting. Returns the time until it does. */
     private long explainWait(long nowNs) {
         long dueInNs = viewNs + Math.min(BIRTH_PATIENCE_NS, diskPatienceNs / 2) - nowNs;
+        mustExplainWait &= mayLackData();
         if (mustExplainWait && dueInNs <= 0) {
             mustExplainWait = false;
             LOG.warn(

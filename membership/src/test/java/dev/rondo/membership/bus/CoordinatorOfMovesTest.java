@@ -110,12 +110,21 @@ class CoordinatorOfMovesTest extends CoordinatorFixture {
         coordinator.lead(10, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 20_000 * MS);
         List<Long> tablesMs = new ArrayList<>();
         for (long ms = 0; ms < 7000; ms += 100) {
-            handedOver(coordinator, handovers(coordinator.newest()).subList(0, 1), (20_000 + ms - 50) * MS);
+            handedOver(coordinator, handovers(coordinator.newest()).subList(0, 1), (20_000 + ms) * MS);
             if (coordinator.step((20_000 + ms) * MS).publish() != null) {
                 tablesMs.add(ms);
             }
         }
         assertEquals(List.of(0L, 300L, 600L, 1200L, 2400L, 4400L, 6400L), tablesMs);
+    }
+
+    @Test
+    void aMemberThatAnswersLateDoesNotWaitLongForATable() {
+        Coordinator coordinator = coordinatorOfManyMoves(0);
+        coordinator.lead(10, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 20_000 * MS);
+        coordinator.step(25_000 * MS); // plans without answers
+        handedOver(coordinator, handovers(coordinator.newest()).subList(0, 1), 25_001 * MS);
+        published(coordinator.step(25_300 * MS));
     }
 
     @Test

@@ -110,6 +110,19 @@ class TlsTest {
     }
 
     @Test
+    void aClientThatClosesItsSendingSideGetsLateReplies() {
+        try (WireClient client = connect()) {
+            assertEquals("PONG", client.call("PING"));
+            client.send("INFO", "all");
+            client.send("PING");
+            client.shutdownOutput();
+            assertTrue(String.valueOf(client.read()).startsWith("# Server"));
+            assertEquals("PONG", client.read());
+            assertTrue(client.isClosedByServer());
+        }
+    }
+
+    @Test
     void aClientThatLeavesIsForgotten() {
         WireClient client = connect();
         assertEquals("OK", client.call("CLIENT", "SETNAME", "leaving"));

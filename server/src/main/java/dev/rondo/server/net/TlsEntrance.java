@@ -71,7 +71,7 @@ final class TlsEntrance implements AutoCloseable {
      * @param letIn adds the handler that serves the client; called on the channel's event loop
      */
     void shakeHands(Channel channel, Consumer<Channel> letIn) {
-        // TLS has its own way to end one direction. A client that ends the whole connection is gone.
+        // A client that closes its sending side during the handshake is gone. Later, it may still wait for replies.
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         SslHandler handler = tls.newHandler(channel.alloc(), computing);
         handler.setHandshakeTimeoutMillis(HANDSHAKE_MS);
@@ -106,6 +106,7 @@ final class TlsEntrance implements AutoCloseable {
                 ctx.close();
                 return;
             }
+            ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             letIn.accept(ctx.channel());
             ctx.fireChannelActive();
             ctx.pipeline().remove(this);

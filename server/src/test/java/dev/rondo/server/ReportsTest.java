@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,13 +100,37 @@ class ReportsTest {
     }
 
     @Test
-    void clientsThatLeaveCanNotMakeTheQueueGrow() {
+    void aLongRequestDoesNotWaitInTheQueue() {
+        holdInfoOf("INFO\r\n");
+        assertInfo(client.call("INFO", "server", "x".repeat(5000)));
+    }
+
+    @Test
+    void theTimeOfAReportCountsForItsCommandButNotForTheEventLoop() {
+        WireClient asking = holdInfoOf("INFO\r\n");
+        assertTrue(asking.isSilentFor(300));
+        released.release();
+        assertInfo(asking.read());
+
+        String info = String.valueOf(client.call("INFO", "stats", "commandstats"));
+        long commandUs = numberAfter("cmdstat_info:calls=1,usec=", info);
+        assertTrue(commandUs >= 250_000, info);
+        assertTrue(numberAfter("eventloop_duration_cmd_sum:", info) <= commandUs - 250_000, info);
+    }
+
+    private static long numberAfter(String label, String info) {
+        Matcher found = Pattern.compile(label + "(\\d+)").matcher(info);
+        assertTrue(found.find(), info);
+        return Long.parseLong(found.group(1));
+    }
+
+    @Test
+    void whenTheQueueIsFullTheEventLoopWritesTheReport() {
         holdInfoOf("INFO\r\n");
         for (int i = 0; i < Reports.MAX_WAITING; i++) {
             WireClient each = node.connect();
             each.sendRaw(Ascii.bytes("PING\r\nINFO\r\n"));
             assertEquals("PONG", each.read());
-            each.reset();
         }
         assertInfo(client.call("INFO"));
     }

@@ -13,6 +13,7 @@ public final class DeferredCommand {
     private final CommandSpec spec;
     private final byte[][] arguments;
     private long tookNs;
+    private long elsewhereNs;
     private boolean refused;
 
     DeferredCommand(Client client, CommandSpec spec, byte[][] arguments) {
@@ -40,6 +41,17 @@ public final class DeferredCommand {
     /** Adds to the working time of the command. */
     public void took(long ns) {
         tookNs += ns;
+    }
+
+    /** Like {@link #took}, for work that has not held up the event loop. */
+    void tookElsewhere(long ns) {
+        took(ns);
+        elsewhereNs += ns;
+    }
+
+    /** The part of {@link #tookNs} that has not held up the event loop. */
+    public long elsewhereNs() {
+        return elsewhereNs;
     }
 
     /** Whether the client was not allowed to run the rest of the command. The command then counts as rejected. */

@@ -1,9 +1,9 @@
 package dev.rondo.server.command;
 
-import dev.rondo.server.net.Connection;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.Guard;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -18,6 +18,12 @@ import org.slf4j.LoggerFactory;
 public final class Reports implements AutoCloseable {
     /** With more requests waiting, the event loops write the replies. */
     public static final int MAX_WAITING = 1024;
+
+    /** A longer request must not wait here, because no limit of a client counts its memory. */
+    private static final int MAX_REQUEST_BYTES = 4096;
+
+    /** About what an argument takes besides its bytes. */
+    private static final int ARGUMENT_BYTES = 24;
 
     private static final Logger log = LoggerFactory.getLogger(Reports.class);
 
@@ -37,53 +43,82 @@ public final class Reports implements AutoCloseable {
     }
 
     /**
-     * Answers a command with a report. The client's next request waits for it. In a transaction or a script, the
-     * calling thread writes the report.
+     * Answers a command with a report. The client's next request waits for it.
      *
      * @param report writes exactly one reply. It may run on another thread after this method has returned, so it must
-     *     not use {@code call}. It must change nothing
+     *     not use {@code call}. Whatever it throws counts as a fault of the node, so the caller checks the arguments
      */
     public void answer(Call call, Consumer<ReplyWriter> report) {
-        if (!call.mayWait()) {
+        if (!call.mayWait() || isLong(call)) {
             report.accept(call.reply());
             return;
         }
-        DeferredCommand late = call.deferReply();
-        boolean isResp3 = call.reply().isResp3();
-        thread.execute(() -> write(late, isResp3, report));
-        call.client().connection().suspendMovable();
+        Job job = new Job(call.deferReply(), call.reply().isResp3(), report);
+        thread.execute(job);
+        call.client().connection().suspendMovable(job::cancel);
     }
 
-    private static void write(DeferredCommand late, boolean isResp3, Consumer<ReplyWriter> report) {
-        Connection connection = late.client().connection();
-        if (!connection.isOpen()) {
-            return;
+    private static boolean isLong(Call call) {
+        long requestBytes = 0;
+        for (byte[] argument : call.arguments()) {
+            requestBytes += ARGUMENT_BYTES + argument.length;
         }
-        long startNs = System.nanoTime();
-        Consumer<ReplyWriter> answer = written(isResp3, report);
-        long tookNs = System.nanoTime() - startNs;
-        connection.resume(reply -> {
-            late.took(tookNs);
-            late.answer(reply, answer);
-        });
+        return requestBytes > MAX_REQUEST_BYTES;
     }
 
-    /** Writes the report, and returns what is left to do for the event loop. */
-    private static Consumer<ReplyWriter> written(boolean isResp3, Consumer<ReplyWriter> report) {
-        try {
-            ReplyWriter own = new ReplyWriter();
-            own.resp3(isResp3);
-            report.accept(own);
-            return reply -> reply.raw(own.array(), 0, own.size());
-        } catch (RuntimeException | Error e) {
-            Guard.tell(log, "A report failed", e);
-            return reply -> reply.error("ERR internal error: " + e);
-        }
-    }
-
-    /** The reports that still wait are dropped. */
+    /** Drops the reports that still wait. */
     @Override
     public void close() {
         thread.shutdownNow();
+    }
+
+    private final class Job implements Runnable {
+        private final DeferredCommand late;
+        private final boolean isResp3;
+        private final Consumer<ReplyWriter> report;
+        private boolean isCancelled; // confined to the client's event loop
+
+        Job(DeferredCommand late, boolean isResp3, Consumer<ReplyWriter> report) {
+            this.late = late;
+            this.isResp3 = isResp3;
+            this.report = report;
+        }
+
+        void cancel() {
+            isCancelled = true;
+            thread.remove(this);
+        }
+
+        @Override
+        public void run() {
+            long startNs = System.nanoTime();
+            Consumer<ReplyWriter> answer = write();
+            long tookNs = System.nanoTime() - startNs;
+            try {
+                late.client().connection().execute(() -> deliver(answer, tookNs));
+            } catch (RejectedExecutionException e) {
+                log.debug("The node stops, and its clients are gone", e);
+            }
+        }
+
+        /** Writes the report, and returns what is left to do for the event loop. */
+        private Consumer<ReplyWriter> write() {
+            try {
+                ReplyWriter own = new ReplyWriter();
+                own.resp3(isResp3);
+                report.accept(own);
+                return reply -> reply.raw(own.array(), 0, own.size());
+            } catch (RuntimeException | Error e) {
+                Guard.tell(log, "A report failed", e);
+                return reply -> reply.error("ERR internal error: " + e);
+            }
+        }
+
+        private void deliver(Consumer<ReplyWriter> answer, long tookNs) {
+            if (!isCancelled) {
+                late.tookElsewhere(tookNs);
+                late.client().connection().resume(reply -> late.answer(reply, answer));
+            }
+        }
     }
 }

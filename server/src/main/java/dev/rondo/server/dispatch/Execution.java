@@ -187,6 +187,7 @@ final class Execution {
         } else {
             Client client = late.client();
             count(client, late.spec(), late.arguments(), late.tookNs(), reply);
+            stats.elsewhereNs += late.elsewhereNs();
             observers.served(
                     client,
                     databases.get(client.database()),

@@ -33,9 +33,11 @@ record KeyspaceFigures(long expires, long meanTtlMs) {
         return new KeyspaceFigures(expires, sampled == 0 ? 0 : ttlSumMs / sampled);
     }
 
-    /** The time to live of a random key of the slot; -1 if this key has no expiry. */
+    /** The time to live of a random key of the slot; -1 if this key has no expiry, or if the slot is locked. */
     private static long ttlMs(Slot slot, long nowMs) {
-        slot.lock();
+        if (!slot.tryLock()) {
+            return -1;
+        }
         try {
             Entry entry = slot.random(ThreadLocalRandom.current());
             return entry != null && entry.hasExpiry() ? Math.max(0, entry.expireAtMs() - nowMs) : -1;

@@ -264,9 +264,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (usesTls) { // Netty closes a TLS channel right after this call if the client has closed its side
-            finishRead();
-        } else if (undeliveredReads == 0) { // otherwise takeSmallInput does this
+        if (undeliveredReads == 0) { // otherwise takeSmallInput does this
             worker.flushes.add(finishRead, ctx.executor());
         }
     }
@@ -477,10 +475,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Like {@link #suspend()}, but the connection may move to another event loop after it was resumed. So no object of
-     * the present loop may refer to the request.
+     * Like {@link #suspend(Runnable)}, but the connection may move to another event loop after it was resumed. So no
+     * object of the present loop may refer to the request.
      */
-    public void suspendMovable() {
+    public void suspendMovable(Runnable newWhenGone) {
+        whenGone = newWhenGone;
         suspended = true;
     }
 
@@ -671,7 +670,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** The connection's present event loop. A connection that was suspended stays on it. */
+    /** The connection's present event loop. After {@link #suspend()}, the connection stays on it. */
     public ScheduledExecutorService loop() {
         return tasks.loop();
     }

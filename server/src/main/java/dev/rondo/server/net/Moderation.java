@@ -27,8 +27,8 @@ final class Moderation {
     static final long LONG_ROUND_NS = 100_000;
 
     /**
-     * Naps need this busy share, on average. Only windows without naps count. With naps, the share at the peak can be
-     * as low as at half of it.
+     * Naps need this busy share, on average. Only windows without naps count. Naps lower the share, so a window with
+     * naps can't tell full load from half load.
      */
     private static final double MIN_AVERAGE_LOAD = 0.6;
 

@@ -51,7 +51,7 @@ public final class CommandStats {
 
     /** The total time in which event loops ran commands. */
     public long eventLoopNs() {
-        return sum(shard -> shard.isEventLoop ? Arrays.stream(shard.nanoseconds).sum() : 0);
+        return sum(shard -> shard.isEventLoop ? Arrays.stream(shard.nanoseconds).sum() - shard.elsewhereNs : 0);
     }
 
     public long sum(ToLongFunction<Shard> counter) {
@@ -85,6 +85,9 @@ public final class CommandStats {
     public static final class Shard {
         public final long[] calls;
         public final long[] nanoseconds;
+        /** The part of all {@link #nanoseconds} in which another thread has worked. */
+        public long elsewhereNs;
+
         public final long[] rejected;
         public final long[] failed;
         public long processed;
@@ -123,6 +126,7 @@ public final class CommandStats {
             Arrays.fill(latency, null);
             Arrays.fill(calls, 0);
             Arrays.fill(nanoseconds, 0);
+            elsewhereNs = 0;
             Arrays.fill(rejected, 0);
             Arrays.fill(failed, 0);
             processed = 0;

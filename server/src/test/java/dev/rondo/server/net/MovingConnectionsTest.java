@@ -68,7 +68,7 @@ class MovingConnectionsTest {
                 case "echo" -> reply.bulk(arguments[1]);
                 case "thread" -> reply.bulk(Ascii.bytes(thread.getName()));
                 case "large" -> reply.bulk(new byte[32 << 20]);
-                case "report" -> connection.suspendMovable();
+                case "report" -> connection.suspendMovable(() -> {});
                 default -> {
                     connection.suspend();
                     connection.resume(ReplyWriter::ok);

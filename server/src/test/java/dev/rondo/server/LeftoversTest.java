@@ -35,7 +35,7 @@ class LeftoversTest {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     /** The threads of JGroups have the name of the cluster between commas. */
     private static final String NODE_THREADS =
-            "slot-sync|cluster-retry|stream-to.*|pulse|housekeeping|raft|.*,rondo,.*";
+            "slot-sync|cluster-retry|stream-to.*|pulse|housekeeping|reports|raft|.*,rondo,.*";
 
     /** How many objects, that somebody still refers to, are of a class whose name contains a word. */
     private static int living(String word) {
@@ -71,13 +71,15 @@ class LeftoversTest {
             WireClient waiting = node.connect();
             WireClient other = node.connect();
             String id = waiting.call("CLIENT", "ID").toString();
+            int before = living("ScheduledFutureTask");
             for (int i = 0; i < MANY; i++) {
                 waiting.send("WAIT", "1", "600000");
                 await().pollInterval(Duration.ofMillis(1))
                         .until(() -> other.call("CLIENT", "UNBLOCK", id).equals(1L));
                 assertEquals(0L, waiting.read());
             }
-            assertTrue(living("ScheduledFutureTask") < MANY / 3, () -> living("ScheduledFutureTask") + " timers");
+            int timers = living("ScheduledFutureTask") - before;
+            assertTrue(timers < MANY / 3, timers + " timers");
         }
     }
 
@@ -85,6 +87,7 @@ class LeftoversTest {
     void aPauseForgetsTheRequestsOfClientsThatAreGone() {
         try (PlainNode node = new PlainNode()) {
             WireClient other = node.connect();
+            int before = living(Connection.class.getName()); // other tests keep stopped nodes in static fields
             other.call("CLIENT", "PAUSE", "600000", "WRITE");
             List<WireClient> clients = Stream.generate(() -> WireClient.to(node.port()))
                     .limit(MANY)
@@ -93,7 +96,7 @@ class LeftoversTest {
             await().until(() -> paused(other) == MANY);
             clients.forEach(WireClient::close);
             await().until(() -> paused(other) == 0);
-            await().until(() -> living(Connection.class.getName()) < MANY / 3);
+            await().until(() -> living(Connection.class.getName()) - before < MANY / 3);
         }
     }
 

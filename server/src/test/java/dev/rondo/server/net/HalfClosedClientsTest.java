@@ -1,9 +1,11 @@
-package dev.rondo.server;
+package dev.rondo.server.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.PlainNode;
+import dev.rondo.server.WireClient;
 import dev.rondo.server.resp.Ascii;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,12 @@
 package dev.rondo.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.process.SeparateJvm;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,23 +21,7 @@ class OptionalLibrariesTest {
                 .toList();
         assertTrue(required.size() < all.size(), "the class path names each library");
 
-        Path output = folder.resolve("output");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Djava.net.preferIPv4Stack=true",
-                        "-cp",
-                        String.join(File.pathSeparator, required),
-                        Program.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertTrue(process.waitFor(2, TimeUnit.MINUTES), "it ends");
-            assertEquals(0, process.exitValue(), Files.readString(output));
-        } finally {
-            process.destroyForcibly();
-        }
+        SeparateJvm.assertSucceeds(Program.class, String.join(File.pathSeparator, required), folder);
     }
 
     static final class Program {

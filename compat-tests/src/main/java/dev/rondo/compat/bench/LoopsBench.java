@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -26,18 +28,13 @@ import picocli.CommandLine.Option;
  * result to a {@link ContentionModel}.
  *
  * <p>A cluster has two nodes with two loops each. Two loops are busy at any time, so the machine is equally busy. Each
- * round has three turns, in a changing order:
+ * round tries every kind of {@link Sharing}, in a changing order.
  *
- * <ol>
- *   <li>The loops belong to different nodes. They share nothing, unless these nodes replicate to each other.
- *   <li>They belong to one node, but use different slots. Any extra time comes from what the whole node shares, such
- *       as a lock or a counter. It counts as serial.
- *   <li>They use the same slots. The extra time comes from slots that move between the caches of the cores. There are
- *       thousands of slots, so many loops can spend this time at once.
- * </ol>
+ * <p>Each kind counts the time of both busy loops, and uses all four loops equally. Otherwise it would matter on which
+ * core a loop runs, and the two cores of a virtual machine can differ in speed by a factor of two.
  *
  * <p>Only processor time counts, so the model does not see how long a loop sleeps at a lock. The measured throughput of
- * two loops shows that. With one key, the second and the third turn are the same.
+ * two loops shows that. With one key, the two kinds within one node are the same.
  *
  * <p>Results differ from process to process. So the rounds of several new clusters count together.
  */
@@ -79,52 +76,81 @@ final class LoopsBench implements Callable<Integer> {
         }
     }
 
+    /** What the two busy loops have in common. */
+    private enum Sharing {
+        /** They belong to different nodes. They share nothing, unless these nodes replicate to each other. */
+        NOTHING,
+        /**
+         * They belong to one node, but use different slots. Any extra time comes from what the whole node shares, such
+         * as a lock or a counter. It counts as serial.
+         */
+        NODE,
+        /**
+         * They use the same slots. The extra time comes from slots that move between the caches of the cores. There are
+         * thousands of slots, so many loops can spend this time at once.
+         */
+        SLOTS
+    }
+
+    /** Two floods that run at the same time. */
+    private record Turn(Sharing sharing, Flood first, Flood second) {}
+
+    /**
+     * What some turns have taken together.
+     *
+     * @param loopsNs the processor time of the event loops of both nodes
+     * @param threadNs that of the busiest among {@link #SINGLE_THREADS}
+     */
+    private record Work(long requests, long wallNs, long loopsNs, long threadNs) {
+        Work plus(Work other) {
+            return new Work(
+                    requests + other.requests,
+                    wallNs + other.wallNs,
+                    loopsNs + other.loopsNs,
+                    threadNs + other.threadNs);
+        }
+
+        double requestsPerNs() {
+            return (double) requests / wallNs;
+        }
+
+        /** The time of a loop for one request. */
+        double loopNs() {
+            return (double) loopsNs / requests;
+        }
+
+        /** The share of the time in which a busy loop has run. */
+        double running() {
+            return loopsNs / 2.0 / wallNs;
+        }
+    }
+
     /**
      * One round. Times are for one request. The extra times are scaled up, as if the other loop always ran.
      *
-     * @param throughput that of the third turn, divided by that of the first
+     * @param throughput that of loops that share slots, divided by that of loops that share nothing
      */
     private record Round(double aloneNs, double serialNs, double parallelNs, double threadNs, double throughput) {
-        static Round of(Turn twoNodes, Turn ownSlots, Turn sameSlots) {
-            double aloneNs = (double) twoNodes.loopsNs().getSum() / twoNodes.firstRequests;
+        static Round of(Work twoNodes, Work ownSlots, Work sameSlots) {
             return new Round(
-                    aloneNs,
-                    (ownSlots.loopNs() - aloneNs) / ownSlots.running(),
+                    twoNodes.loopNs(),
+                    (ownSlots.loopNs() - twoNodes.loopNs()) / ownSlots.running(),
                     (sameSlots.loopNs() - ownSlots.loopNs()) / sameSlots.running(),
-                    sameSlots.busiestThreadNs(),
+                    (double) sameSlots.threadNs / sameSlots.requests,
                     sameSlots.requestsPerNs() / twoNodes.requestsPerNs());
         }
     }
 
-    /** The requests of two floods in one turn, and what the threads of both nodes have taken meanwhile. */
-    private record Turn(long firstRequests, long secondRequests, long wallNs, List<ThreadTimes> nodes) {
-        double requestsPerNs() {
-            return (double) (firstRequests + secondRequests) / wallNs;
-        }
-
-        LongSummaryStatistics loopsNs() {
-            return nodes.get(0).named(LOOPS).summaryStatistics();
-        }
-
-        /** The time of the first node's loops for one request, if both floods use that node. */
-        double loopNs() {
-            return (double) loopsNs().getSum() / (firstRequests + secondRequests);
-        }
-
-        /** The share of the turn in which a loop of the first node has run. */
-        double running() {
-            LongSummaryStatistics loopsNs = loopsNs();
-            if (loopsNs.getCount() != 2 || loopsNs.getMin() < loopsNs.getMax() / 100) {
-                throw new IllegalStateException("the connections do not use two event loops: " + loopsNs);
+    /**
+     * The connections to one node. The first two have the lower and the upper half of its slots, and the others have
+     * half of the keys of all its slots.
+     */
+    private record Floods(Flood low, Flood high, Flood first, Flood second) implements AutoCloseable {
+        @Override
+        public void close() throws IOException {
+            for (Flood flood : List.of(low, high, first, second)) {
+                flood.close();
             }
-            return loopsNs.getAverage() / wallNs;
-        }
-
-        double busiestThreadNs() {
-            long totalNs = SINGLE_THREADS.stream()
-                    .flatMap(name -> nodes.stream().map(node -> node.named(name).sum()))
-                    .reduce(0L, Math::max);
-            return (double) totalNs / (firstRequests + secondRequests);
         }
     }
 
@@ -133,11 +159,11 @@ final class LoopsBench implements Callable<Integer> {
 
     @Option(
             names = "--rounds",
-            description = "rounds in each cluster, about seven a second (default: ${DEFAULT-VALUE})")
-    private int rounds = 100;
+            description = "rounds in each cluster, about three a second (default: ${DEFAULT-VALUE})")
+    private int rounds = 50;
 
     @Option(names = "--warm-up", description = "warm-up rounds, not counted (default: ${DEFAULT-VALUE})")
-    private int warmUpRounds = 100;
+    private int warmUpRounds = 50;
 
     @Option(names = "--loads", split = ",", description = "among ${COMPLETION-CANDIDATES} (default: all)")
     private List<Load> loads = List.of(Load.values());
@@ -212,27 +238,36 @@ final class LoopsBench implements Callable<Integer> {
     }
 
     private List<Round> measure(RondoCluster cluster, Load load) throws IOException {
-        List<String> own = keysOf(cluster, 0, load);
-        List<String> others = keysOf(cluster, 1, load);
-        int port = cluster.node(0).port();
-        int otherPort = cluster.node(1).port();
-        fill(port, bySlot(own)); // so keys of the two halves are not neighbours in memory
-        fill(otherPort, bySlot(others));
-        boolean isSet = load != Load.GET;
-        // A node gives new connections to its loops in turns.
-        try (Flood low = new Flood(port, isSet, half(bySlot(own), 0));
-                Flood high = new Flood(port, isSet, half(bySlot(own), 1));
-                Flood first = new Flood(port, isSet, half(own, 0));
-                Flood second = new Flood(port, isSet, half(own, 1));
-                Flood elsewhere = new Flood(otherPort, isSet, half(bySlot(others), 0))) {
+        try (Floods one = connect(cluster, 0, load);
+                Floods other = connect(cluster, 1, load)) {
+            List<Turn> turns = new ArrayList<>(List.of(
+                    new Turn(Sharing.NOTHING, one.low, other.high),
+                    new Turn(Sharing.NOTHING, other.low, one.high),
+                    new Turn(Sharing.NODE, one.low, one.high),
+                    new Turn(Sharing.NODE, other.low, other.high),
+                    new Turn(Sharing.SLOTS, one.first, one.second),
+                    new Turn(Sharing.SLOTS, other.first, other.second)));
             List<Round> measured = new ArrayList<>();
             for (int i = 0; i < warmUpRounds + rounds; i++) {
-                Flood alone = i % 2 == 0 ? low : high; // so the caches favour neither half
-                measured.add(
-                        round(cluster, List.of(List.of(alone, elsewhere), List.of(low, high), List.of(first, second))));
+                Collections.shuffle(turns, random); // because a turn can leave work for the next
+                measured.add(round(cluster, turns));
             }
             return measured.subList(warmUpRounds, measured.size());
         }
+    }
+
+    private static Floods connect(RondoCluster cluster, int node, Load load) throws IOException {
+        List<String> keys = keysOf(cluster, node, load);
+        List<String> sorted = bySlot(keys);
+        int port = cluster.node(node).port();
+        fill(port, sorted); // so keys of the two halves are not neighbours in memory
+        boolean isSet = load != Load.GET;
+        // A node gives new connections to its loops in turns.
+        return new Floods(
+                new Flood(port, isSet, half(sorted, 0)),
+                new Flood(port, isSet, half(sorted, 1)),
+                new Flood(port, isSet, half(keys, 0)),
+                new Flood(port, isSet, half(keys, 1)));
     }
 
     private static List<String> keysOf(RondoCluster cluster, int node, Load load) {
@@ -265,28 +300,40 @@ final class LoopsBench implements Callable<Integer> {
         }
     }
 
-    /** Runs the pairs of floods of the three turns. The order is random, because a turn can leave work for the next. */
-    private Round round(RondoCluster cluster, List<List<Flood>> pairs) {
-        List<Integer> order = new ArrayList<>(List.of(0, 1, 2));
-        Collections.shuffle(order, random);
-        Turn[] turns = new Turn[order.size()];
-        for (int i : order) {
-            turns[i] = turn(cluster, pairs.get(i).get(0), pairs.get(i).get(1));
+    private static Round round(RondoCluster cluster, List<Turn> turns) {
+        Map<Sharing, Work> sums = new EnumMap<>(Sharing.class);
+        for (Turn turn : turns) {
+            sums.merge(turn.sharing, run(cluster, turn), Work::plus);
         }
-        return Round.of(turns[0], turns[1], turns[2]);
+        return Round.of(sums.get(Sharing.NOTHING), sums.get(Sharing.NODE), sums.get(Sharing.SLOTS));
     }
 
-    private static Turn turn(RondoCluster cluster, Flood first, Flood second) {
+    private static Work run(RondoCluster cluster, Turn turn) {
         List<ThreadTimes> before = cluster.nodes().stream().map(ThreadTimes::of).toList();
         long beginNs = System.nanoTime();
-        CompletableFuture<Long> ofSecond = CompletableFuture.supplyAsync(() -> second.run(TURN));
-        long ofFirst = first.run(TURN);
-        return new Turn(
-                ofFirst,
-                ofSecond.join(),
-                System.nanoTime() - beginNs,
-                IntStream.range(0, before.size())
-                        .mapToObj(i -> ThreadTimes.of(cluster.node(i)).since(before.get(i)))
-                        .toList());
+        CompletableFuture<Long> ofSecond = CompletableFuture.supplyAsync(() -> turn.second.run(TURN));
+        long requests = turn.first.run(TURN) + ofSecond.join();
+        long wallNs = System.nanoTime() - beginNs;
+        List<ThreadTimes> nodes = IntStream.range(0, before.size())
+                .mapToObj(i -> ThreadTimes.of(cluster.node(i)).since(before.get(i)))
+                .toList();
+        return new Work(requests, wallNs, loopsNs(nodes), busiestThreadNs(nodes));
+    }
+
+    private static long loopsNs(List<ThreadTimes> nodes) {
+        long[] times = nodes.stream()
+                .flatMapToLong(node -> node.named(LOOPS))
+                .sorted()
+                .toArray();
+        if (times.length != 4 || times[2] < times[3] / 100) {
+            throw new IllegalStateException("the connections do not use two event loops: " + Arrays.toString(times));
+        }
+        return Arrays.stream(times).sum();
+    }
+
+    private static long busiestThreadNs(List<ThreadTimes> nodes) {
+        return SINGLE_THREADS.stream()
+                .flatMap(name -> nodes.stream().map(node -> node.named(name).sum()))
+                .reduce(0L, Math::max);
     }
 }

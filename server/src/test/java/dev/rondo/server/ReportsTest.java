@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Reports;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
@@ -140,8 +141,7 @@ class ReportsTest {
         inNextInfo.set(() -> {
             throw new OutOfMemoryError("of a test");
         });
-        assertEquals(
-                new WireClient.Err("ERR internal error: java.lang.OutOfMemoryError: of a test"), client.call("INFO"));
+        assertEquals(new WireClient.Err(Errors.HEAP_EXHAUSTED), client.call("INFO"));
         String stats = String.valueOf(client.call("INFO", "commandstats"));
         assertTrue(stats.matches("(?s).*cmdstat_info:calls=1,[^\r]*failed_calls=1\r.*"), stats);
     }

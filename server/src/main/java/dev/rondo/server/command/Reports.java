@@ -1,7 +1,6 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.stats.Guard;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -92,7 +91,7 @@ public final class Reports implements AutoCloseable {
         @Override
         public void run() {
             long startNs = System.nanoTime();
-            Consumer<ReplyWriter> answer = write();
+            Consumer<ReplyWriter> answer = Faults.replyOf(late.arguments(), this::write);
             long tookNs = System.nanoTime() - startNs;
             try {
                 late.client().connection().execute(() -> deliver(answer, tookNs));
@@ -103,15 +102,10 @@ public final class Reports implements AutoCloseable {
 
         /** Writes the report, and returns what is left to do for the event loop. */
         private Consumer<ReplyWriter> write() {
-            try {
-                ReplyWriter own = new ReplyWriter();
-                own.resp3(isResp3);
-                report.accept(own);
-                return reply -> reply.raw(own.array(), 0, own.size());
-            } catch (RuntimeException | Error e) {
-                Guard.tell(log, "A report failed", e);
-                return reply -> reply.error("ERR internal error: " + e);
-            }
+            ReplyWriter own = new ReplyWriter();
+            own.resp3(isResp3);
+            report.accept(own);
+            return reply -> reply.raw(own.array(), 0, own.size());
         }
 
         private void deliver(Consumer<ReplyWriter> answer, long tookNs) {

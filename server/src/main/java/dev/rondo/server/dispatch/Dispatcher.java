@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotParkedException;
 import dev.rondo.server.commit.CommitLedger;

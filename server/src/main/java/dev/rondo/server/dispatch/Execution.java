@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RetryCommandException;
 import dev.rondo.server.keyspace.Databases;

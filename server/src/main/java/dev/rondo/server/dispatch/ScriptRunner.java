@@ -6,6 +6,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotUse;
 import dev.rondo.server.commit.CommitLedger;

@@ -216,7 +216,7 @@ final class LoopsBench implements Callable<Integer> {
                 "| %s | %,.0f | %,.0f +/- %,.0f | %,.0f | %,.0f | %.2f | **%.1f** | %.1f | %s |%n",
                 load.title,
                 model.aloneNs(),
-                model.serialNs(),
+                SAFETY_FACTOR * Measurement.median(measured, Round::serialNs), // can be negative, unlike the model's
                 SAFETY_FACTOR * uncertaintyNs(measured),
                 model.parallelNs(),
                 model.threadNs(),
@@ -321,10 +321,8 @@ final class LoopsBench implements Callable<Integer> {
     }
 
     private static long loopsNs(List<ThreadTimes> nodes) {
-        long[] times = nodes.stream()
-                .flatMapToLong(node -> node.named(LOOPS))
-                .sorted()
-                .toArray();
+        long[] times =
+                nodes.stream().flatMapToLong(node -> node.named(LOOPS)).sorted().toArray();
         if (times.length != 4 || times[2] < times[3] / 100) {
             throw new IllegalStateException("the connections do not use two event loops: " + Arrays.toString(times));
         }

@@ -51,7 +51,7 @@ final class LoopsBench implements Callable<Integer> {
     private static final String LOOPS = "client-";
     /** The threads through which all writes of a node pass. Those of JGroups take turns for the messages of a peer. */
     private static final List<String> SINGLE_THREADS =
-            List.of("append-only-log", "stream-to-", "NioServer", "jgroups-");
+            List.of("append-only-log", "stream-to-", "data-", "NioServer", "jgroups-");
 
     /** The kinds of load. */
     enum Load {

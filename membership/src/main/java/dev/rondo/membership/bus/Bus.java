@@ -2,6 +2,7 @@ package dev.rondo.membership.bus;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.bus.data.DataLinks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,12 +18,8 @@ import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
 import org.jgroups.View;
-import org.jgroups.protocols.FD_SOCK2;
 import org.jgroups.protocols.MERGE3;
-import org.jgroups.protocols.ReliableUnicast;
 import org.jgroups.protocols.TP;
-import org.jgroups.protocols.UNICAST4;
-import org.jgroups.protocols.UnicastHeader;
 import org.jgroups.stack.ProtocolStack;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adapts the JGroups channel for {@link Cluster}: reports the view, and exchanges bytes with nodes by their
- * {@link Identity}. Any thread. Callbacks run on JGroups threads and must return soon. Only
+ * {@link Identity}. Any thread. Callbacks run on threads of the bus and must return soon. Only
  * {@link Listener#application} may block, which holds up the sender of the message.
  */
 final class Bus implements AutoCloseable {
@@ -67,14 +64,12 @@ final class Bus implements AutoCloseable {
 
     private static final class Link {
         final long createTimeMs;
-        final SentMessages streamed;
         final LongAdder sentMessages = new LongAdder();
         final LongAdder sentBytes = new LongAdder();
         final LongAdder receivedMessages = new LongAdder();
         final LongAdder receivedBytes = new LongAdder();
 
-        Link(long createTimeMs, SentMessages streamed) {
-            this.streamed = streamed;
+        Link(long createTimeMs) {
             this.createTimeMs = createTimeMs;
         }
     }
@@ -83,9 +78,9 @@ final class Bus implements AutoCloseable {
     private final String clusterName; // the channel forgets it when it cannot connect
     private final JChannel channel;
     private final SeedDiscovery discovery;
+    private final SealedDetection detection;
     private final BrokenLinks brokenLinks;
-    private final MessageArrays arrays;
-    private final UNICAST4 unicast;
+    private final DataLinks dataLinks;
     private final Courier courier;
     private final Listener listener;
     private final Map<Identity, Link> links = new ConcurrentHashMap<>();
@@ -122,14 +117,14 @@ final class Bus implements AutoCloseable {
         }
         SealedTransport transport = (SealedTransport) channel.getProtocolStack().getTransport();
         brokenLinks = transport.brokenLinks();
-        arrays = transport.arrays();
-        unicast = channel.getProtocolStack().findProtocol(UNICAST4.class);
+        dataLinks = new DataLinks(self, node -> transport.dataConnectionTo(addresses.get(node)), this::receiveData);
+        transport.passDataConnectionsTo(dataLinks);
         courier = new Courier(channel::send, "rondo-bus-" + config.busPort());
         channel.setName(self.id().hex());
         channel.addAddressGenerator(() -> BusAddress.create(self));
         channel.setReceiver(new Inlet());
         discovery = channel.getProtocolStack().findProtocol(SeedDiscovery.class);
-        SealedDetection detection = channel.getProtocolStack().findProtocol(SealedDetection.class);
+        detection = channel.getProtocolStack().findProtocol(SealedDetection.class);
         detection.listener(new ClosedSockets());
         try {
             channel.connect(clusterName);
@@ -164,14 +159,13 @@ final class Bus implements AutoCloseable {
                     newAddresses.put(identity, address);
                     newIdentities.put(address, identity);
                     lastLives.put(identity.id(), identity);
-                    links.computeIfAbsent(
-                            identity,
-                            key -> new Link(System.currentTimeMillis(), new SentMessages(arrays, Bus.this::isKept)));
+                    links.computeIfAbsent(identity, key -> new Link(System.currentTimeMillis()));
                 }
             }
             addresses.forEach(Bus.this::rememberOutsider);
             addresses = newAddresses;
             identities = newIdentities;
+            dataLinks.viewChanged(newAddresses.keySet());
             outsiders.keySet().removeAll(newAddresses.keySet());
             chooseLives(inView, null);
             links.keySet().retainAll(newAddresses.keySet());
@@ -186,11 +180,8 @@ final class Bus implements AutoCloseable {
                 LOG.warn("ignored a bus message of an unknown form from {}", message.getSrc());
                 return;
             }
-            Link link = links.get(from);
-            if (link != null) {
-                link.receivedMessages.increment();
-                link.receivedBytes.add(message.getLength());
-            } else if (!message.getSrc().equals(outsiders.get(from))) { // a node that joins anew has another address
+            // A node that joins anew has another address.
+            if (!countReceived(from, message.getLength()) && !message.getSrc().equals(outsiders.get(from))) {
                 rememberOutsider(from, message.getSrc());
             }
             byte[] buffer = message.getArray();
@@ -198,7 +189,9 @@ final class Bus implements AutoCloseable {
             MailKind kind = MailKind.of(buffer[offset]);
             if (kind == MailKind.APPLICATION) {
                 listener.application(from, buffer, offset + 1, message.getLength() - 1);
-                MessageArrays.consumed(message);
+                if (message instanceof BorrowingMessage borrowing) {
+                    borrowing.consumed();
+                }
                 return;
             }
             try {
@@ -210,6 +203,21 @@ final class Bus implements AutoCloseable {
                 LOG.warn("ignored a damaged {} message from node {}: {}", kind, from.id(), e.getMessage());
             }
         }
+    }
+
+    private void receiveData(Identity from, byte[] buffer, int offset, int length) {
+        countReceived(from, length);
+        listener.application(from, buffer, offset, length);
+    }
+
+    /** Returns false if the sender is not in the view. */
+    private boolean countReceived(Identity from, int length) {
+        Link link = links.get(from);
+        if (link != null) {
+            link.receivedMessages.increment();
+            link.receivedBytes.add(length);
+        }
+        return link != null;
     }
 
     private final class ClosedSockets implements SealedDetection.Listener {
@@ -275,6 +283,16 @@ final class Bus implements AutoCloseable {
         }
     }
 
+    /** Sends an application message over the data connection to a member; see {@link DataLinks#send}. */
+    boolean sendData(NodeId to, byte[] buffer, int offset, int length) {
+        Identity identity = incarnations.get(to);
+        if (identity == null || !dataLinks.send(identity, buffer, offset, length)) {
+            return false;
+        }
+        count(identity, length);
+        return true;
+    }
+
     /** Sends an application message; returns false if the node is not in the view or the bus is closed. */
     boolean send(NodeId to, Delivery delivery, ByteBuffer... parts) {
         Identity identity = incarnations.get(to);
@@ -297,19 +315,14 @@ final class Bus implements AutoCloseable {
         for (ByteBuffer part : parts) {
             length += part.remaining();
         }
-        // A message to this node itself leaves the window of JGroups before the listener has read it.
-        boolean reuses = delivery == Delivery.STREAMED && MessageArrays.fits(1 + length) && !identity.equals(self);
-        Link link = reuses ? links.get(identity) : null;
-        Message message = link == null
-                ? new BytesMessage(address, new byte[1 + length])
-                : link.streamed.create(address, 1 + length);
-        byte[] bytes = message.getArray();
+        byte[] bytes = new byte[1 + length];
         bytes[0] = MailKind.APPLICATION.code();
         int at = 1;
         for (ByteBuffer part : parts) {
             part.get(part.position(), bytes, at, part.remaining());
             at += part.remaining();
         }
+        Message message = new BytesMessage(address, bytes);
         delivery.mark(message);
         try {
             channel.send(message);
@@ -317,21 +330,8 @@ final class Bus implements AutoCloseable {
             LOG.debug("could not send {} bytes to node {}", length, identity.id(), e);
             return false;
         }
-        if (link != null) {
-            link.streamed.add((SentMessages.Outgoing) message);
-        }
         count(identity, length);
         return true;
-    }
-
-    /** Whether a message that was sent is still in the window of those that the receiver has not acknowledged. */
-    private boolean isKept(Message message) {
-        UnicastHeader header = message.getHeader(unicast.getId());
-        if (header == null) {
-            return true; // it took another way, so nothing is known
-        }
-        ReliableUnicast.SenderEntry connection = unicast._getSenderEntry(message.getDest());
-        return connection != null && connection.buf().get(header.seqno()) == message;
     }
 
     private void count(Identity to, int length) {
@@ -349,6 +349,10 @@ final class Bus implements AutoCloseable {
 
     long refusedCalls() {
         return discovery.refusedCalls();
+    }
+
+    long brokenDataConnections() {
+        return dataLinks.brokenConnections();
     }
 
     Map<NodeId, LinkStats> links() {
@@ -381,6 +385,7 @@ final class Bus implements AutoCloseable {
      */
     void rejoin() throws IOException {
         try {
+            detection.beginLeaving();
             channel.disconnect();
             channel.connect(clusterName);
         } catch (Exception e) {
@@ -412,18 +417,20 @@ final class Bus implements AutoCloseable {
     /** Closes all sockets at once without notifying the other nodes, as a crash of the process would. */
     void crash() {
         courier.close();
+        dataLinks.viewChanged(Set.of());
         channel.setReceiver(null);
         ProtocolStack stack = channel.getProtocolStack();
-        FD_SOCK2 detection = stack.findProtocol(FD_SOCK2.class);
         stack.getTransport().stop();
         detection.stop();
         stack.stopStack(clusterName); // frees threads; no message gets out any more
         stack.destroy();
+        dataLinks.close();
     }
 
     @Override
     public void close() {
         courier.close();
         channel.close();
+        dataLinks.close();
     }
 }

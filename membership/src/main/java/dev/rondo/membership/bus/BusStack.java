@@ -1,5 +1,6 @@
 package dev.rondo.membership.bus;
 
+import dev.rondo.membership.bus.data.MessageArrays;
 import dev.rondo.membership.bus.protocol.HeartbeatDetection;
 import dev.rondo.membership.bus.protocol.SplitDetection;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.jgroups.stack.Protocol;
  *   <li>The sockets never block, so one frozen peer does not stall the other nodes, as it does with {@code TCP}.
  *   <li>{@code FD_SOCK2} detects a killed process by its closed socket, and {@code FD_ALL3} a hung one by its silence.
  *   <li>Encryption is not a protocol of the stack. It is below all protocols, see {@link SealedServer}.
+ *   <li>Replication does not use the stack, but {@linkplain DataSocket connections of its own}.
  * </ul>
  */
 final class BusStack implements ProtocolStackConfigurator {
@@ -80,7 +82,7 @@ final class BusStack implements ProtocolStackConfigurator {
     private static Map<String, String> unicast() {
         Map<String, String> unicast = new LinkedHashMap<>();
         unicast.put("capacity", "2048");
-        unicast.put("ack_threshold", "16"); // SentMessages reuses an array only after its acknowledgement
+        unicast.put("ack_threshold", "16");
         unicast.put("preview_warning", "false");
         unicast.put("conn_expiry_timeout", Integer.toString(CONNECTION_EXPIRY_MS));
         return unicast;

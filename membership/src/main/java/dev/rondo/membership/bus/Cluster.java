@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.bus.data.DataLinks;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -107,17 +108,23 @@ public final class Cluster implements AutoCloseable {
         return bus.refusedCalls();
     }
 
+    /** Number of connections of {@link #send} that have failed or stalled. */
+    public long brokenDataConnections() {
+        return bus.brokenDataConnections();
+    }
+
     // ---- actions ---------------------------------------------------------------------------------------------------
 
     /**
-     * Sends bytes to a member, reliably and in order with all other messages that this method sends to it. Blocks while
-     * too many messages to the member are unacknowledged, at most until failure detection removes the member. The
-     * buffer may be reused after the call.
+     * Sends bytes to another member, reliably and in order with all other messages that this method sends to it.
+     * Messages are lost only if one of the two nodes drops the other from its view. Blocks while the member takes no
+     * more, at most until failure detection removes it. The buffer may be reused after the call.
      *
      * @return true if the message is on its way; false if the member is not in the view or this node is closing
+     * @throws IllegalArgumentException unless the message has 1 to {@link DataLinks#MAX_MESSAGE_BYTES} bytes
      */
     public boolean send(NodeId to, byte[] buffer, int offset, int length) {
-        return !membership.isClosed() && bus.send(to, Delivery.STREAMED, ByteBuffer.wrap(buffer, offset, length));
+        return !membership.isClosed() && bus.sendData(to, buffer, offset, length);
     }
 
     /**

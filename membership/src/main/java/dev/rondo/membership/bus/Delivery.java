@@ -3,12 +3,10 @@ package dev.rondo.membership.bus;
 import dev.rondo.membership.bus.protocol.BusFlags;
 import org.jgroups.Message;
 
-/** How a message travels. */
+/** How a message travels through JGroups. */
 enum Delivery {
     /** In order, and again after a loss. The sender may have to wait for buffer space. */
     ORDERED,
-    /** Like {@link #ORDERED}, but the sender writes to the socket itself. For messages that are batches already. */
-    STREAMED,
     /** At most once, in any order. The sender never waits: it may be the thread that has to free buffer space. */
     UNORDERED,
     /**
@@ -21,17 +19,14 @@ enum Delivery {
         if (this == UNORDERED || this == EXPRESS) {
             message.setFlag(Message.Flag.OOB, Message.Flag.NO_RELIABILITY);
         }
-        if (this == STREAMED || this == EXPRESS) {
+        if (this == EXPRESS) {
             message.setFlag(BusFlags.DIRECT);
         }
     }
 
-    /** Whether the sender writes the message to the socket itself. */
-    static boolean skipsQueue(Message message) {
-        return message.isFlagSet(BusFlags.DIRECT) && message.getDest() != null;
-    }
-
     static boolean isExpress(Message message) {
-        return skipsQueue(message) && message.isFlagSet(Message.Flag.NO_RELIABILITY);
+        return message.isFlagSet(BusFlags.DIRECT)
+                && message.isFlagSet(Message.Flag.NO_RELIABILITY)
+                && message.getDest() != null;
     }
 }

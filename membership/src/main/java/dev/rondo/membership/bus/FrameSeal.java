@@ -42,6 +42,11 @@ final class FrameSeal {
         }
     }
 
+    /** Whether there is a key. Otherwise {@link #open} needs no room. */
+    boolean isEncrypting() {
+        return cipher != null;
+    }
+
     /**
      * Seals the next frame, which the caller must send. The result is valid until the next call, and while
      * {@code content} is.

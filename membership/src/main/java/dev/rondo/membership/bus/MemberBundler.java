@@ -66,10 +66,10 @@ public final class MemberBundler extends PerDestinationBundler {
         removeLeftMembers(List.copyOf(dests.keySet()));
     }
 
-    /** Some messages skip the queue if there is a connection. Sockets never block. */
+    /** Express messages skip the queue if there is a connection. Sockets never block. */
     @Override
     public void send(Message message) throws Exception {
-        if (Delivery.skipsQueue(message) && isConnectedTo(message.getDest())) {
+        if (Delivery.isExpress(message) && isConnectedTo(message.getDest())) {
             ByteArrayDataOutputStream buffer = DIRECT_BUFFER.get();
             buffer.position(0);
             sendSingleMessage(message.getDest(), message, buffer);

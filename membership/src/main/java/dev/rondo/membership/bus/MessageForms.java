@@ -167,8 +167,7 @@ final class MessageForms {
         int length = in.readInt();
         if (length >= 0) {
             checked(length, SealedServer.MAX_FRAME_BYTES);
-            byte[] bytes =
-                    message instanceof MessageArrays.Borrower borrower ? borrower.borrow(length) : new byte[length];
+            byte[] bytes = message instanceof BorrowingMessage borrower ? borrower.borrow(length) : new byte[length];
             in.readFully(bytes, 0, length);
             message.setArray(bytes, 0, length);
         }

@@ -3,6 +3,7 @@ package dev.rondo.membership.bus;
 import dev.rondo.membership.bus.Handshake.Answer;
 import dev.rondo.membership.bus.Handshake.Reply;
 import dev.rondo.membership.bus.Handshake.Seals;
+import dev.rondo.membership.bus.data.Opening;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -12,12 +13,14 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.NioConnection;
 import org.jgroups.stack.IpAddress;
+import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +40,9 @@ final class SealedConnection extends NioConnection {
         /** This node has answered the caller, which has sent no sealed frame yet. */
         ANSWERED,
         /** Both ends have proven that they know the secret. */
-        OPEN
+        OPEN,
+        /** The socket belongs to a {@link DataSocket} now. For JGroups, this connection is closed. */
+        HANDED_OVER
     }
 
     /** JGroups keeps the length of a frame and its content in separate buffers. */
@@ -78,6 +83,12 @@ final class SealedConnection extends NioConnection {
 
     boolean isProven() {
         return state == State.OPEN;
+    }
+
+    /** JGroups closes every connection whose key is cancelled, unless it is closed already. */
+    @Override
+    public boolean isClosed() {
+        return state == State.HANDED_OVER || super.isClosed();
     }
 
     /** Whether the other end has sent a valid greeting, which may be a recording. */
@@ -201,14 +212,35 @@ final class SealedConnection extends NioConnection {
         switch (state) {
             case CALLED -> answer(Arrays.copyOfRange(buffer, offset, offset + length));
             case CALLING -> answered(Arrays.copyOfRange(buffer, offset, offset + length));
-            case ANSWERED -> {
-                ByteBuffer content = open(buffer, offset, length);
-                peer_addr = caller;
-                begin();
-                home.proven(this);
-                deliver(content);
-            }
+            case ANSWERED -> proven(open(buffer, offset, length));
             case OPEN -> deliver(open(buffer, offset, length));
+            case HANDED_OVER -> throw new IllegalStateException("the socket is no longer read here");
+        }
+    }
+
+    /** Handles the caller's first sealed frame, which also tells what the connection is for. */
+    private void proven(ByteBuffer content) throws IOException {
+        Opening opening = Opening.of(content);
+        if (opening != null) {
+            handOver(opening);
+            return;
+        }
+        peer_addr = caller;
+        begin();
+        home.proven(this);
+        deliver(content);
+    }
+
+    /** No bytes are left behind here, because the caller sends no more until it has an answer. */
+    private void handOver(Opening opening) throws IOException {
+        Seals seals = new Seals(Objects.requireNonNull(outgoing), Objects.requireNonNull(incoming));
+        state = State.HANDED_OVER;
+        key.cancel();
+        try {
+            home.dataConnections().take(opening, Objects.requireNonNull(caller), channel, seals);
+        } catch (IOException | RuntimeException | Error e) {
+            Util.close(channel);
+            throw e;
         }
     }
 

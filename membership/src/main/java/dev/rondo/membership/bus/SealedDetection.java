@@ -39,6 +39,7 @@ public final class SealedDetection extends FD_SOCK2 {
     }
 
     private volatile @Nullable Listener listener;
+    private volatile boolean isLeaving;
     private @Nullable BusKey key;
 
     /** Called by JGroups. */
@@ -48,6 +49,20 @@ public final class SealedDetection extends FD_SOCK2 {
 
     void listener(Listener told) {
         listener = told;
+    }
+
+    /**
+     * Suspects nobody until the next start. The other nodes close their sockets to a node that leaves. It would suspect
+     * them, and could exclude them just after it has joined again.
+     */
+    void beginLeaving() {
+        isLeaving = true;
+    }
+
+    @Override
+    public void start() throws Exception {
+        isLeaving = false;
+        super.start();
     }
 
     /** Sets the key that the nodes of the cluster share. */
@@ -95,6 +110,9 @@ public final class SealedDetection extends FD_SOCK2 {
 
     @Override
     protected void suspect(@Nullable Collection<Address> members) {
+        if (isLeaving) {
+            return;
+        }
         super.suspect(members);
         Listener told = listener;
         if (told != null && members != null) {

@@ -2,8 +2,11 @@ package dev.rondo.membership.bus;
 
 import dev.rondo.membership.bus.Handshake.Refusal;
 import dev.rondo.membership.bus.Handshake.Reply;
+import dev.rondo.membership.bus.Handshake.Seals;
+import dev.rondo.membership.bus.data.Opening;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ProtocolException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Comparator;
@@ -78,9 +81,19 @@ final class SealedServer extends NioServer {
         void refused(IpAddress called, Refusal refusal);
     }
 
+    /** Takes over the connections that do not belong to JGroups. */
+    interface DataConnections {
+
+        /** Called on the reading thread, so it must not block. If it throws, the socket is closed. */
+        void take(Opening opening, IpAddress caller, SocketChannel socket, Seals seals) throws IOException;
+    }
+
     private final BusKey key;
     private final Strangers strangers;
     private final TimeScheduler timer;
+    private volatile DataConnections dataConnections = (opening, caller, socket, seals) -> {
+        throw new ProtocolException("a data connection to a port that takes none");
+    };
     private @Nullable Future<?> watch;
     private volatile int maxSilentLooks; // 0: stalled connections stay
     private final RareWarning distrusted =
@@ -117,6 +130,14 @@ final class SealedServer extends NioServer {
 
     IpAddress address() {
         return (IpAddress) localAddress();
+    }
+
+    void passDataConnectionsTo(DataConnections taker) {
+        dataConnections = taker;
+    }
+
+    DataConnections dataConnections() {
+        return dataConnections;
     }
 
     /** Number of connections that were closed because they did not follow the protocol of the bus. */

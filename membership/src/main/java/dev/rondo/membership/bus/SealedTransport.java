@@ -1,11 +1,18 @@
 package dev.rondo.membership.bus;
 
+import dev.rondo.membership.bus.data.DataConnection;
+import dev.rondo.membership.bus.data.DataLinks;
+import dev.rondo.membership.bus.data.MessageArrays;
 import java.io.DataInput;
+import java.io.IOException;
 import java.util.Collection;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.protocols.BasicTCP;
+import org.jgroups.stack.IpAddress;
 import org.jgroups.util.MessageBatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +32,9 @@ public final class SealedTransport extends BasicTCP {
     private final RareWarning unreadable = new RareWarning(LOG, "bus messages dropped that no protocol here sends");
     private @Nullable BusKey key;
     private int silenceMs;
+    private @Nullable DataLinks dataLinks;
+    private volatile @Nullable Future<?> dataWatch;
+    private volatile DataSocket.@Nullable Home home;
     private volatile @Nullable SealedServer server;
 
     /** Called by JGroups. */
@@ -42,8 +52,18 @@ public final class SealedTransport extends BasicTCP {
         silenceMs = ms;
     }
 
-    MessageArrays arrays() {
-        return arrays;
+    /** Sets who takes the data connections that other nodes make. Must be called before the start. */
+    void passDataConnectionsTo(DataLinks links) {
+        dataLinks = links;
+    }
+
+    /** Creates a data connection to a node, which is not connected yet. */
+    DataConnection dataConnectionTo(@Nullable Address node) throws IOException {
+        DataSocket.Home from = home;
+        if (from != null && node != null && getPhysicalAddressFromCache(node) instanceof IpAddress address) {
+            return DataSocket.to(address, from);
+        }
+        throw new IOException("the address is unknown");
     }
 
     BrokenLinks brokenLinks() {
@@ -77,6 +97,13 @@ public final class SealedTransport extends BasicTCP {
                 .tcpNodelay(tcp_nodelay)
                 .addConnectionListener(this);
         made.closeStalledAfter(silenceMs);
+        DataSocket.Home here = new DataSocket.Home(key, made.address(), broken, unreadable);
+        DataLinks links = dataLinks;
+        if (links != null) {
+            made.passDataConnectionsTo((opening, caller, socket, seals) ->
+                    links.accept(DataSocket.from(caller, here, socket, seals), opening));
+        }
+        home = here;
         server = made;
         super.start();
     }
@@ -93,6 +120,11 @@ public final class SealedTransport extends BasicTCP {
         if (made != null) {
             made.start();
         }
+        DataLinks links = dataLinks;
+        if (links != null) { // at each connect, because JGroups drops all tasks at a disconnect
+            dataWatch = timer.scheduleWithFixedDelay(
+                    links::look, DataLinks.LOOK_MS, DataLinks.LOOK_MS, TimeUnit.MILLISECONDS, false);
+        }
         connected = true;
         super.handleConnect();
     }
@@ -105,6 +137,10 @@ public final class SealedTransport extends BasicTCP {
     }
 
     private void stopServer() {
+        Future<?> watch = dataWatch;
+        if (watch != null) {
+            watch.cancel(false);
+        }
         SealedServer running = server;
         if (running != null) {
             running.stop();
@@ -172,7 +208,7 @@ public final class SealedTransport extends BasicTCP {
     @Override
     protected void handleSingleMessage(DataInput in, boolean multicast) {
         try {
-            Message message = MessageForms.message(in, arrays::newMessage);
+            Message message = MessageForms.message(in, () -> new BorrowingMessage(arrays));
             if (multicast || !unicastDestMismatch(message.getDest())) {
                 if (Delivery.isExpress(message)) {
                     passMessageUp(message, true, multicast, true);

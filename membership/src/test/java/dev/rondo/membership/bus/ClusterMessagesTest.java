@@ -4,6 +4,7 @@ import static dev.rondo.membership.bus.LocalCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.LocalCluster.FakeServer;
+import dev.rondo.membership.bus.data.MessageArrays;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -58,10 +59,10 @@ class ClusterMessagesTest {
         eventually(() -> cluster.isSettled(servers, 1));
 
         List<String> texts = new ArrayList<>();
-        for (int i = 0; i < 3 * SentMessages.MAX_MESSAGES; i++) {
-            if (i == SentMessages.MAX_MESSAGES) {
+        for (int i = 0; i < 100; i++) {
+            if (i == 30) {
                 one.cluster().breakLink(two.node.member, LinkCut.BOTH);
-            } else if (i == 2 * SentMessages.MAX_MESSAGES + 10) {
+            } else if (i == 70) {
                 one.cluster().healLink(two.id());
             }
             texts.add((1000 + i + ",").repeat(MessageArrays.MIN_BYTES / 4));

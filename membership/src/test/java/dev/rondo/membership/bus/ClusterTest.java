@@ -14,6 +14,7 @@ import dev.rondo.membership.bus.LocalCluster.FakeServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -268,7 +269,7 @@ class ClusterTest {
         List<FakeServer> servers = cluster.startNodes(2);
         eventually(() -> cluster.isSettled(servers, 1));
         byte[] big = "0123456789abcdef".repeat(100_000).getBytes(StandardCharsets.UTF_8);
-        assertTrue(servers.get(0).cluster().send(servers.get(1).id(), big, 0, big.length));
+        assertTrue(servers.get(0).cluster().sendAnywhere(servers.get(1).id(), true, ByteBuffer.wrap(big)));
         eventually(() -> servers.get(1).messages.size() == 1);
         assertTrue(String.valueOf(servers.get(1).messages.peek()).endsWith(new String(big, StandardCharsets.UTF_8)));
     }

@@ -34,11 +34,11 @@ class HeartbeatDetectionTest {
     void everyMessageToAMemberIsAHeartbeat(Delivery delivery) {
         stack.install(1, sender, receiver);
         delivery.mark(message);
-        boolean skipsQueue = Delivery.skipsQueue(message);
+        boolean isExpress = Delivery.isExpress(message);
 
         assertTrue(isHeartbeat(false));
         assertTrue(isHeartbeat(true));
-        assertEquals(skipsQueue, Delivery.skipsQueue(message));
+        assertEquals(isExpress, Delivery.isExpress(message));
     }
 
     @Test

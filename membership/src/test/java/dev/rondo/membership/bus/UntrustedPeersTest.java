@@ -3,17 +3,22 @@ package dev.rondo.membership.bus;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.rondo.membership.Identity;
+import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.bus.Bus.ViewOfBus;
+import dev.rondo.membership.bus.data.DataLinks;
+import dev.rondo.membership.bus.data.Opening;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -25,6 +30,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jgroups.Address;
@@ -41,6 +47,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What somebody can do who reaches the ports of a running bus, and knows all of it but the secret. */
 @Timeout(120)
@@ -61,6 +70,7 @@ class UntrustedPeersTest {
         final Queue<String> heard = new ConcurrentLinkedQueue<>();
         final Queue<Identity> closed = new ConcurrentLinkedQueue<>();
         final Set<NodeId> everSeen = ConcurrentHashMap.newKeySet();
+        volatile CompletableFuture<Void> thaw = CompletableFuture.completedFuture(null);
         volatile List<Identity> members = List.of();
         final Bus bus;
 
@@ -89,6 +99,7 @@ class UntrustedPeersTest {
         @Override
         public void application(Identity from, byte[] buffer, int offset, int length) {
             heard.add(new String(buffer, offset, length, StandardCharsets.UTF_8));
+            thaw.join();
         }
     }
 
@@ -163,6 +174,95 @@ class UntrustedPeersTest {
         Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8)));
         requestWithTheSecret(node, join, () -> node.everSeen.contains(ghost(8).id()));
         assertFalse(node.everSeen.contains(ghost(7).id()));
+    }
+
+    /** Continues after the opening of a data connection, and sends a message. */
+    private static void sendData(Intruder intruder, Node to, String text) throws IOException {
+        intruder.frame();
+        intruder.say(new byte[Long.BYTES]);
+        intruder.say(text.getBytes(StandardCharsets.UTF_8));
+        eventually(() -> to.heard.contains(text));
+    }
+
+    @Test
+    void aDataConnectionNeedsTheSecretAndEndsAtAForgedOrHugeFrame() throws Exception {
+        Node node = start(SECRET);
+        byte[] opening = new Opening(ghost(7), node.identity, 1).bytes();
+        try (Intruder intruder = intruder(node, "guess")) {
+            intruder.say(opening);
+            assertThrows(IOException.class, intruder::frame);
+        }
+        for (int length : List.of(20, HUNDRED_MEGABYTES, -5)) {
+            try (Intruder member = intruder(node, SECRET)) {
+                member.say(opening);
+                sendData(member, node, "before " + length);
+                member.raw(ByteBuffer.allocate(24).putInt(length).array());
+                member.awaitHangup();
+            }
+        }
+        assertEquals(3, node.heard.size());
+    }
+
+    @Test
+    void aNodeThatJoinsAnewSuspectsNobody() throws Exception {
+        Node other = start(null);
+        Node node = start(null, other);
+
+        for (int i = 0; i < 20; i++) {
+            node.bus.rejoin();
+            eventually(() -> node.members.size() == 2 && other.members.size() == 2);
+        }
+
+        assertEquals(List.of(), List.copyOf(node.closed));
+    }
+
+    @Test
+    void aStalledDataConnectionIsReplacedAfterARejoinToo() throws Exception {
+        Node other = start(SECRET);
+        Node node = start(SECRET, other);
+        node.bus.rejoin();
+        eventually(() -> node.members.size() == 2);
+        other.thaw = new CompletableFuture<>();
+        assertTrue(node.bus.sendData(other.identity.id(), new byte[] {'a'}, 0, 1));
+        eventually(() -> other.heard.size() == 1);
+
+        eventually(() -> node.bus.brokenDataConnections() == 1);
+
+        other.thaw.complete(null);
+        assertTrue(node.bus.sendData(other.identity.id(), new byte[] {'b'}, 0, 1));
+        eventually(() -> other.heard.size() >= 2);
+        assertEquals(List.of("a", "b"), List.copyOf(other.heard));
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = SECRET)
+    void dataOfAllSizesArrivesAcrossABrokenLink(@Nullable String secret) throws Exception {
+        Node node = start(secret);
+        Node other = start(secret, node);
+        eventually(() -> node.members.size() == 2);
+        Member sender = LocalCluster.member(1, node.port);
+        List<String> texts = new ArrayList<>();
+        for (int bytes = DataLinks.MAX_MESSAGE_BYTES; bytes > 0; bytes = bytes * 3 / 4) {
+            texts.add(0, Character.toString('a' + texts.size() % 26).repeat(bytes));
+        }
+        texts.addAll(List.copyOf(texts));
+
+        for (int i = 0; i < texts.size(); i++) {
+            if (i == texts.size() / 2) {
+                eventually(() -> other.heard.size() == texts.size() / 2);
+                other.bus.brokenLinks().cut(sender, new IpAddress("127.0.0.1", node.port), LinkCut.BOTH);
+            }
+            byte[] bytes = texts.get(i).getBytes(StandardCharsets.UTF_8);
+            assertTrue(node.bus.sendData(other.identity.id(), bytes, 0, bytes.length));
+            if (i == texts.size() - 2) {
+                assertEquals(texts.size() / 2, other.heard.size());
+                other.bus.brokenLinks().heal(sender.id());
+            }
+        }
+
+        eventually(() -> other.heard.size() >= texts.size());
+        assertEquals(texts, List.copyOf(other.heard));
     }
 
     @Test

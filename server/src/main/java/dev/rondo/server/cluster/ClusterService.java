@@ -345,6 +345,12 @@ public final class ClusterService implements AutoCloseable {
         return bus == null ? 0 : bus.refusedCalls();
     }
 
+    /** See {@link Cluster#brokenDataConnections}; 0 before {@link #join}. */
+    long brokenDataConnections() {
+        Cluster bus = cluster.getNow(null);
+        return bus == null ? 0 : bus.brokenDataConnections();
+    }
+
     /** The bus, once {@link #join} has started it. */
     public Cluster bus() {
         return cluster.join();

@@ -32,10 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -70,8 +66,7 @@ public final class ClusterService implements AutoCloseable {
     private final CompletableFuture<Cluster> cluster = new CompletableFuture<>();
     private final DirectMessages directMessages = new DirectMessages(() -> cluster.getNow(null));
     private final Acceptance acceptance;
-    private final ScheduledExecutorService retries =
-            Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "cluster-retry"));
+    private final ClusterTasks tasks = new ClusterTasks();
     private volatile SlotTable table = SlotTable.NONE;
     private volatile List<Member> reachable;
     private @Nullable SlotAuthority authority; // null if the slot tables decide
@@ -139,12 +134,6 @@ public final class ClusterService implements AutoCloseable {
         this.copiesElsewhere = new CopiesElsewhere(self, this::table, () -> reachable, replication);
     }
 
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
-    }
-
     /**
      * Joins the cluster, or founds one. Returns when this node has its place in a slot table, however long this takes.
      *
@@ -161,11 +150,11 @@ public final class ClusterService implements AutoCloseable {
         acceptance.await(bus);
         keepFirstTable.run();
         if (authority == null) {
-            repeat(roles::requestMissing, RETRY_MS);
+            tasks.repeat(roles::requestMissing, RETRY_MS);
         }
-        repeat(clientRouting::lookWhoIsGone, RETRY_MS);
-        repeat(this::forgetDeletions, FORGET_PERIOD_MS);
-        repeat(this::announceMoves, NOTICES_PERIOD_MS);
+        tasks.repeat(clientRouting::lookWhoIsGone, RETRY_MS);
+        tasks.repeat(this::forgetDeletions, FORGET_PERIOD_MS);
+        tasks.repeat(this::announceMoves, NOTICES_PERIOD_MS);
     }
 
     /**
@@ -235,28 +224,15 @@ public final class ClusterService implements AutoCloseable {
             // the node would not wait for other nodes. So both are on disk, in this order, before clients are served.
             disk.flush();
             keep.run();
-            keepLaterTable = () -> runSoon(keep);
-            runSoon(keep); // a table may have come meanwhile
-            repeat(keep, RETRY_MS); // after an error, or when the log is switched on
+            keepLaterTable = () -> tasks.after(0, keep);
+            tasks.after(0, keep); // a table may have come meanwhile
+            tasks.repeat(keep, RETRY_MS); // after an error, or when the log is switched on
         };
     }
 
-    /**
-     * Runs a task regularly. The task may wait for slot locks. It also runs again after a failure, which the executor
-     * alone would prevent.
-     */
-    void repeat(Runnable task, long periodMs) {
-        Runnable guarded = () -> Guard.run(log, "A regular task of the cluster failed", task);
-        retries.scheduleWithFixedDelay(guarded, periodMs, periodMs, TimeUnit.MILLISECONDS);
-    }
-
-    /** Runs a task once, on the thread of {@link #repeat}. */
-    private void runSoon(Runnable task) {
-        try {
-            retries.execute(() -> Guard.run(log, "A task of the cluster failed", task));
-        } catch (RejectedExecutionException e) {
-            log.debug("The node stops", e);
-        }
+    /** The thread for background tasks. */
+    ClusterTasks tasks() {
+        return tasks;
     }
 
     /**
@@ -265,7 +241,7 @@ public final class ClusterService implements AutoCloseable {
     public void watch(Watchdog watchdog) {
         watchdog.watch("membership", bus()::execute);
         watchdog.watch("slot-sync", replication::execute);
-        watchdog.watch("cluster-retry", retries);
+        tasks.watchBy(watchdog);
     }
 
     /** Forgets old deletions, unless this node may have been away without knowing it. */
@@ -416,7 +392,7 @@ public final class ClusterService implements AutoCloseable {
      * are leaving. The action may wait for the disk.
      */
     public void reportPeers(BiConsumer<List<String>, List<String>> action) {
-        repeat(() -> action.accept(busAddresses(false), busAddresses(true)), RETRY_MS);
+        tasks.repeat(() -> action.accept(busAddresses(false), busAddresses(true)), RETRY_MS);
     }
 
     private List<String> busAddresses(boolean leaving) {
@@ -455,7 +431,7 @@ public final class ClusterService implements AutoCloseable {
     }
 
     private void stop(Consumer<Cluster> leave) {
-        retries.shutdownNow();
+        tasks.close();
         leaseRenewal.thenAccept(LeaseRenewal::close);
         if (cluster.isDone()) {
             leave.accept(cluster.join());

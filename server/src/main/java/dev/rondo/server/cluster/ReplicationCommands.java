@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,7 @@ public final class ReplicationCommands {
     private final @Nullable ClusterService cluster;
     private final LocalLog log;
     private final Map<Client, Waiter> waiters = new ConcurrentHashMap<>();
+    private final AtomicBoolean isLookScheduled = new AtomicBoolean();
 
     /** Creates the commands. On a plain server, {@code cluster} is null, and there are no replicas. */
     public ReplicationCommands(@Nullable ClusterService cluster, LocalLog log) {
@@ -135,7 +137,6 @@ public final class ReplicationCommands {
         log.whenChanged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
         if (cluster != null) {
             cluster.replication().whenAcknowledged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
-            cluster.repeat(() -> waiters.values().forEach(Waiter::lookAnew), LOOK_MS);
         }
     }
 
@@ -255,5 +256,19 @@ public final class ReplicationCommands {
         }
         waiters.put(client, waiter);
         waiter.finishIfSatisfied(); // an acknowledgement may have come before the waiter was added
+        scheduleLook();
+    }
+
+    /** Makes the waiters check regularly which replicas follow their slots, for as long as there are waiters. */
+    private void scheduleLook() {
+        if (cluster != null && !waiters.isEmpty() && !isLookScheduled.get() && !isLookScheduled.getAndSet(true)) {
+            cluster.tasks().after(LOOK_MS, this::look);
+        }
+    }
+
+    private void look() {
+        isLookScheduled.set(false);
+        scheduleLook();
+        waiters.values().forEach(Waiter::lookAnew);
     }
 }

@@ -4,8 +4,8 @@ import dev.rondo.membership.bus.data.MessageArrays;
 import org.jgroups.BytesMessage;
 
 /**
- * A received message whose array is used again if the message is {@link Delivery#EXPRESS}. If the message is lost, the
- * garbage collector takes the array. Used by one thread at a time.
+ * A received message. An {@link Delivery#EXPRESS} message borrows its array, and gives it back after it was read. If
+ * the message is lost, the garbage collector takes the array. Used by one thread at a time.
  */
 final class BorrowingMessage extends BytesMessage {
     private final MessageArrays arrays;

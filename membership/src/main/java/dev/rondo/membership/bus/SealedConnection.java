@@ -85,7 +85,7 @@ final class SealedConnection extends NioConnection {
         return state == State.OPEN;
     }
 
-    /** JGroups closes every connection whose key is cancelled, unless it is closed already. */
+    /** A connection counts as closed after its handover. Otherwise JGroups would close the socket. */
     @Override
     public boolean isClosed() {
         return state == State.HANDED_OVER || super.isClosed();

@@ -27,7 +27,7 @@ import org.jgroups.stack.Protocol;
  *   <li>The sockets never block, so one frozen peer does not stall the other nodes, as it does with {@code TCP}.
  *   <li>{@code FD_SOCK2} detects a killed process by its closed socket, and {@code FD_ALL3} a hung one by its silence.
  *   <li>Encryption is not a protocol of the stack. It is below all protocols, see {@link SealedServer}.
- *   <li>Replication does not use the stack, but {@linkplain DataSocket connections of its own}.
+ *   <li>The streams of replication use {@linkplain DataSocket connections of their own}, and not the stack.
  * </ul>
  */
 final class BusStack implements ProtocolStackConfigurator {

@@ -293,6 +293,16 @@ final class Bus implements AutoCloseable {
         return true;
     }
 
+    /** Sends an application message back on the member's data connection if possible, and otherwise unordered. */
+    boolean answer(NodeId to, byte[] buffer, int offset, int length) {
+        Identity identity = incarnations.get(to);
+        if (identity == null || !dataLinks.answer(identity, buffer, offset, length)) {
+            return send(to, Delivery.UNORDERED, ByteBuffer.wrap(buffer, offset, length));
+        }
+        count(identity, length);
+        return true;
+    }
+
     /** Sends an application message; returns false if the node is not in the view or the bus is closed. */
     boolean send(NodeId to, Delivery delivery, ByteBuffer... parts) {
         Identity identity = incarnations.get(to);

@@ -128,11 +128,19 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Like {@link #send}, but unordered, without waiting for acknowledgements, and lost if the link breaks. Made for
-     * acknowledgements that later ones repeat.
+     * Like {@link #send}, but unordered, without waiting for acknowledgements, and lost if the link breaks.
      */
     public boolean sendUnordered(NodeId to, byte[] buffer, int offset, int length) {
         return !membership.isClosed() && bus.send(to, Delivery.UNORDERED, ByteBuffer.wrap(buffer, offset, length));
+    }
+
+    /**
+     * Like {@link #sendUnordered}, for a message that covers all earlier ones of this method, and may arrive twice. If
+     * it is short, and the listener calls this while it handles a message of {@link #send} from that node, it goes back
+     * on the same connection. That wakes one thread instead of four.
+     */
+    public boolean answer(NodeId to, byte[] buffer, int offset, int length) {
+        return !membership.isClosed() && bus.answer(to, buffer, offset, length);
     }
 
     /**

@@ -49,7 +49,7 @@ public interface ClusterListener {
     void suspected(Set<Identity> members);
 
     /**
-     * Called when a message from {@link Cluster#send} or {@link Cluster#sendUnordered} arrives.
+     * Called when a message from {@link Cluster#send}, {@link Cluster#sendUnordered} or {@link Cluster#answer} arrives.
      *
      * <ul>
      *   <li>Messages that one sender sends with {@code send} arrive in order, one at a time.

@@ -18,8 +18,8 @@ import org.jgroups.util.Util;
  * A data connection over a blocking socket. It goes to the bus port, and has the {@link Handshake} and the sealed
  * frames of all connections there.
  *
- * <p>A link that is {@linkplain BrokenLinks broken on purpose} closes the connection, but only if it is broken in the
- * direction of the messages.
+ * <p>A link that is {@linkplain BrokenLinks broken on purpose} closes the connection if it is broken in the direction of
+ * the messages. In the other direction, it drops the answers.
  */
 final class DataSocket implements DataConnection {
     private static final int MAX_FRAME_BYTES = DataLinks.MAX_MESSAGE_BYTES + FrameSeal.TAG_BYTES;
@@ -152,6 +152,11 @@ final class DataSocket implements DataConnection {
         if (isCaller ? home.brokenLinks.dropsTo(peer) : home.brokenLinks.dropsFrom(peer)) {
             throw new IOException("the link is broken on purpose");
         }
+    }
+
+    @Override
+    public boolean dropsAnswers() {
+        return isCaller ? home.brokenLinks.dropsFrom(peer) : home.brokenLinks.dropsTo(peer);
     }
 
     @Override

@@ -43,7 +43,7 @@ final class Handshake {
     /** Maximum size of a greeting in bytes. A peer that has proven nothing gets no more memory than that. */
     static final int MAX_BYTES = 1000;
 
-    private static final int MAGIC = 0x726e6432; // "rnd2"; another format needs another number
+    private static final int MAGIC = 0x726e6433; // "rnd3"; another format needs another number
     private static final byte HELLO = 1;
     private static final byte WELCOME = 2;
     private static final byte REFUSAL = 3;

@@ -131,7 +131,7 @@ final class LocalCluster implements AutoCloseable {
             messages.add(from.hex().substring(0, 4) + "/" + fromIncarnation + ":"
                     + new String(buffer, offset, length, StandardCharsets.UTF_8));
             if (answering && length > 0 && buffer[offset] == '?') {
-                cluster().sendUnordered(from, new byte[] {'!'}, 0, 1);
+                cluster().answer(from, new byte[] {'!'}, 0, 1);
             }
         }
 

@@ -598,5 +598,10 @@ public final class ClusterService implements AutoCloseable {
         public boolean sendUnordered(NodeId to, byte[] message, int length) {
             return cluster.join().sendUnordered(to, message, 0, length);
         }
+
+        @Override
+        public boolean answer(NodeId to, byte[] message, int length) {
+            return cluster.join().answer(to, message, 0, length);
+        }
     }
 }

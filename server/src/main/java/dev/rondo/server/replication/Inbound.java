@@ -107,7 +107,7 @@ final class Inbound implements AutoCloseable {
             takeovers.send(from, delivery.answers);
         }
         if (message[offset] == Messages.STREAM) {
-            send(from, reader.acknowledgement());
+            acknowledge(from, reader);
         }
     }
 
@@ -181,8 +181,13 @@ final class Inbound implements AutoCloseable {
     private void acknowledge(NodeId sender) {
         StreamReader reader = readers.get(sender);
         if (reader != null) {
-            send(sender, reader.acknowledgement());
+            acknowledge(sender, reader);
         }
+    }
+
+    private void acknowledge(NodeId sender, StreamReader reader) {
+        byte[] acknowledgement = reader.acknowledgement();
+        bus.answer(sender, acknowledgement, acknowledgement.length);
     }
 
     /** Called on several threads at once, for different slots. */

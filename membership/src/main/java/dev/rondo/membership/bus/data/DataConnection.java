@@ -17,6 +17,9 @@ public interface DataConnection extends Closeable {
     /** Returns the next frame, in a buffer with an array. It is valid until the next call. */
     ByteBuffer read() throws IOException;
 
+    /** Whether the link from the called side to the calling one is broken on purpose, so that answers are dropped. */
+    boolean dropsAnswers();
+
     /** Makes all running and later calls fail. Never blocks. Any thread. */
     @Override
     void close();

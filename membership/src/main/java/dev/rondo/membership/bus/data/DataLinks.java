@@ -2,7 +2,6 @@ package dev.rondo.membership.bus.data;
 
 import dev.rondo.membership.Identity;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +15,9 @@ public final class DataLinks implements AutoCloseable {
 
     /** Maximum size of a message. */
     public static final int MAX_MESSAGE_BYTES = MessageArrays.MAX_BYTES;
+
+    /** Maximum size of an answer. It is small, so that answers don't fill a socket while the other node is writing. */
+    static final int MAX_ANSWER_BYTES = 256;
 
     /** The time between two calls of {@link #look}. */
     public static final int LOOK_MS = 500;
@@ -38,8 +40,8 @@ public final class DataLinks implements AutoCloseable {
     /** Takes the messages that arrive. */
     public interface Listener {
         /**
-         * Called for the messages of one sender in order, one at a time. Blocking holds up only that sender. The bytes
-         * are valid until this returns.
+         * Called for the messages of one sender in order, one at a time. Another thread calls it for the answers of
+         * that node. Blocking holds up only that node. The bytes are valid until this returns.
          */
         void received(Identity from, byte[] bytes, int offset, int length);
     }
@@ -52,7 +54,9 @@ public final class DataLinks implements AutoCloseable {
     /** Has an entry for each other member. Changed under this object's lock. */
     private final Map<Identity, DataSender> senders = new ConcurrentHashMap<>();
 
-    private final Map<Identity, DataReceiver> receivers = new HashMap<>(); // guarded by this
+    /** Changed under this object's lock. */
+    private final Map<Identity, DataReceiver> receivers = new ConcurrentHashMap<>();
+
     private boolean isClosed; // guarded by this
 
     /** Starts without members. */
@@ -88,6 +92,19 @@ public final class DataLinks implements AutoCloseable {
         }
     }
 
+    /**
+     * Answers the message that the listener is handling on this thread. The answer goes back on the same connection
+     * when the listener has returned. It must cover all earlier answers, because only the last one is sent again after
+     * a broken connection. So it can also arrive twice. Never blocks.
+     *
+     * @return false if nothing will be sent: the answer is empty or too long, or this thread handles no message of
+     *     that node
+     */
+    public boolean answer(Identity to, byte[] bytes, int offset, int length) {
+        DataReceiver receiver = receivers.get(to);
+        return receiver != null && length > 0 && length <= MAX_ANSWER_BYTES && receiver.answer(bytes, offset, length);
+    }
+
     /** Begins sessions with new members, and closes the connections with all nodes outside the view. */
     public synchronized void viewChanged(Set<Identity> members) {
         senders.forEach((node, sender) -> {
@@ -110,7 +127,7 @@ public final class DataLinks implements AutoCloseable {
 
     private DataSender newSender(Identity to) {
         Opening opening = new Opening(self, to, ThreadLocalRandom.current().nextLong());
-        return new DataSender(opening, network, arrays, brokenConnections);
+        return new DataSender(opening, network, listener, arrays, brokenConnections);
     }
 
     /** Takes over a connection that another node has made, after its first frame was read. Never blocks. */

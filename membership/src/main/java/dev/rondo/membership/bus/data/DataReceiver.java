@@ -27,9 +27,15 @@ final class DataReceiver {
     private @Nullable Call newest;
     private boolean isReading;
 
+    /** The thread that is calling the listener; null between the calls. */
+    private volatile @Nullable Thread listening;
+
     // Confined to the thread that reads.
     private long session;
     private long received = UNKNOWN_SESSION;
+    private final ByteBuffer lastAnswer =
+            ByteBuffer.allocate(DataLinks.MAX_ANSWER_BYTES).limit(0);
+    private boolean isAnswerNew;
 
     DataReceiver(Identity sender, DataLinks.Listener listener) {
         this.sender = sender;
@@ -66,6 +72,16 @@ final class DataReceiver {
         }
     }
 
+    /** See {@link DataLinks#answer}. */
+    boolean answer(byte[] bytes, int offset, int length) {
+        if (!Thread.currentThread().equals(listening)) {
+            return false;
+        }
+        lastAnswer.clear().put(bytes, offset, length).flip();
+        isAnswerNew = true;
+        return true;
+    }
+
     private void readAll() {
         for (Call call = callAfter(null); call != null; call = callAfter(call)) {
             try (DataConnection connection = call.connection) {
@@ -92,7 +108,11 @@ final class DataReceiver {
     private void read(DataConnection connection, long itsSession) throws IOException {
         connection.writeNumber(itsSession == session ? received : UNKNOWN_SESSION);
         received = connection.readNumber(); // only now, because a call that the sender has given up must change nothing
+        if (session != itsSession) {
+            lastAnswer.limit(0);
+        }
         session = itsSession;
+        isAnswerNew = lastAnswer.hasRemaining(); // it may have been lost with the previous connection
         while (true) {
             takeFrame(connection);
         }
@@ -100,11 +120,25 @@ final class DataReceiver {
 
     private void takeFrame(DataConnection connection) throws IOException {
         ByteBuffer frame = connection.read();
-        if (frame.hasRemaining()) {
-            received++;
-            listener.received(sender, frame.array(), frame.arrayOffset() + frame.position(), frame.remaining());
-        } else {
+        boolean isQuestion = !frame.hasRemaining();
+        if (!isQuestion) {
+            deliver(frame);
+        }
+        if (isAnswerNew && !connection.dropsAnswers()) {
+            new Receipt(received, lastAnswer).writeTo(connection);
+        } else if (isQuestion) {
             connection.writeNumber(received);
+        }
+        isAnswerNew = false;
+    }
+
+    private void deliver(ByteBuffer message) {
+        received++;
+        listening = Thread.currentThread();
+        try {
+            listener.received(sender, message.array(), message.arrayOffset() + message.position(), message.remaining());
+        } finally {
+            listening = null;
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.rondo.membership.bus.data;
 
 import dev.rondo.membership.bus.data.Backlog.Message;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The sending end of one session. The caller of {@link #send} writes to the connection itself, so a message needs no
- * change of threads. A thread of the session connects, reads acknowledgements, and connects again after a failure.
- * Thread-safe. No lock is held while a connection blocks.
+ * change of threads. A thread of the session connects, reads receipts, passes their answers on, and connects again
+ * after a failure. Thread-safe. No lock is held while a connection blocks.
  */
 final class DataSender {
     private static final Logger LOG = LoggerFactory.getLogger(DataSender.class);
@@ -43,6 +44,7 @@ final class DataSender {
 
     private final Opening opening;
     private final DataLinks.Network network;
+    private final DataLinks.Listener listener;
     private final LongAdder brokenConnections;
     private volatile String lastFailure = "no answer";
 
@@ -59,9 +61,15 @@ final class DataSender {
     private int patienceLooks = MIN_PATIENCE_LOOKS;
 
     /** @param brokenConnections counts the connections that fail or stall after they were open */
-    DataSender(Opening opening, DataLinks.Network network, MessageArrays arrays, LongAdder brokenConnections) {
+    DataSender(
+            Opening opening,
+            DataLinks.Network network,
+            DataLinks.Listener listener,
+            MessageArrays arrays,
+            LongAdder brokenConnections) {
         this.opening = opening;
         this.network = network;
+        this.listener = listener;
         this.brokenConnections = brokenConnections;
         this.backlog = new Backlog(arrays);
     }
@@ -126,10 +134,14 @@ final class DataSender {
         if (backlog.position() - asked < ASK_MESSAGES && unaskedBytes < ASK_BYTES && nowNs - askedNs < ASK_NS) {
             return false;
         }
-        asked = backlog.position();
+        noteAsked(backlog.position(), nowNs);
+        return true;
+    }
+
+    private void noteAsked(long count, long nowNs) {
+        asked = count;
         askedNs = nowNs;
         unaskedBytes = 0;
-        return true;
     }
 
     // ---- the session's thread ----
@@ -156,14 +168,24 @@ final class DataSender {
             made.write(first, first.length);
             made.writeNumber(resumeAfter(made.readNumber()));
             made.write(QUESTION, 0);
-            made.readNumber(); // the receiver knows the session now, so it can tell later which messages it has
+            takeReceipt(made); // the receiver knows the session now, so it can tell later which messages it has
             opened();
             writeBacklog();
             while (true) {
-                acknowledged(made.readNumber());
+                takeReceipt(made);
             }
         } finally {
             disconnect(made);
+        }
+    }
+
+    private void takeReceipt(DataConnection made) throws IOException {
+        Receipt receipt = Receipt.readFrom(made);
+        acknowledged(receipt.received());
+        ByteBuffer answer = receipt.answer();
+        if (answer.hasRemaining() && !made.dropsAnswers()) {
+            listener.received(
+                    opening.receiver(), answer.array(), answer.arrayOffset() + answer.position(), answer.remaining());
         }
     }
 
@@ -198,10 +220,19 @@ final class DataSender {
 
     private synchronized void acknowledged(long count) throws IOException {
         backlog.acknowledge(count);
+        if (count > asked) { // an answer has saved a question
+            noteAsked(count, System.nanoTime());
+        }
+        if (state == State.OPEN) {
+            adjustPatience();
+        }
+        notifyAll();
+    }
+
+    private void adjustPatience() {
         int neededLooks = Math.min(2 * silentLooks, MAX_PATIENCE_LOOKS);
         patienceLooks = Math.max(Math.max(MIN_PATIENCE_LOOKS, neededLooks), patienceLooks - 1);
         silentLooks = 0;
-        notifyAll();
     }
 
     /** Pauses, and returns whether the session goes on. */

@@ -15,6 +15,7 @@
  *                                          &lt;-   the number of messages received
  * messages, now and then an empty frame    -&gt;
  *                                          &lt;-   the same, for each empty frame
+ *                                          &lt;-   the same and an answer, if the listener gives one
  * </pre>
  *
  * <p>No message arrives twice. Messages are lost only if one node has dropped the other from its view.

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -44,9 +45,11 @@ final class DataLinksTest {
     private volatile CompletableFuture<Void> thaw = CompletableFuture.completedFuture(null);
     private volatile boolean isUnreachable;
     private volatile Consumer<Pipe> onFirstPipe = pipe -> {};
+    private final ConcurrentLinkedDeque<Integer> answers = new ConcurrentLinkedDeque<>();
+    private volatile IntConsumer onMessage = number -> {};
 
     private final DataLinks receiver = new DataLinks(TO, this::connect, this::hear);
-    private final DataLinks sender = new DataLinks(FROM, this::connect, this::hear);
+    private final DataLinks sender = new DataLinks(FROM, this::connect, this::hearAnswer);
 
     private static Identity node(int number, long incarnation) {
         return new Identity(new NodeId("%040x".formatted(number)), incarnation);
@@ -71,8 +74,27 @@ final class DataLinksTest {
         ByteBuffer message = ByteBuffer.wrap(bytes);
         int number = message.getInt(offset);
         boolean isIntact = number == message.getInt(offset + length - Integer.BYTES);
+        onMessage.accept(number);
         heard.add(isAlone && isIntact && from.equals(FROM) ? number : DAMAGED);
         listening.decrementAndGet();
+    }
+
+    private void hearAnswer(Identity from, byte[] bytes, int offset, int length) {
+        answers.add(from.equals(TO) ? ByteBuffer.wrap(bytes, offset, length).getInt() : DAMAGED);
+    }
+
+    private boolean answerSized(int number, int bytes) {
+        byte[] answer = ByteBuffer.allocate(1 + bytes).putInt(1, number).array();
+        return receiver.answer(FROM, answer, 1, bytes);
+    }
+
+    private void answer(int number) {
+        assertTrue(answerSized(number, DataLinks.MAX_ANSWER_BYTES));
+    }
+
+    private void expectAnswers(Integer... numbers) {
+        eventually(() -> answers.contains(numbers[numbers.length - 1]));
+        assertEquals(List.of(numbers), List.copyOf(answers));
     }
 
     private boolean sendSized(int number, int bytes) {
@@ -165,6 +187,86 @@ final class DataLinksTest {
         send(1, 2, 3);
 
         expect(1, 2, 3);
+    }
+
+    @Test
+    void theLastAnswerToEachMessageGoesBack() {
+        onMessage = number -> {
+            if (number != 2) {
+                answer(-number - 10);
+                answer(number);
+            }
+        };
+
+        send(1, 2, 3);
+
+        expectAnswers(1, 3);
+    }
+
+    @Test
+    void onlyTheListenerCanAnswerAndOnlyBriefly() {
+        List<Boolean> taken = new ArrayList<>();
+        onMessage = number -> {
+            taken.add(answerSized(number, DataLinks.MAX_ANSWER_BYTES + 1));
+            taken.add(
+                    CompletableFuture.supplyAsync(() -> answerSized(number, 4)).join());
+            taken.add(receiver.answer(node(3, 1), new byte[4], 0, 4));
+        };
+        send(1);
+        expect(1);
+
+        assertEquals(List.of(false, false, false), taken);
+        assertFalse(answerSized(1, 4));
+    }
+
+    @Test
+    void anAnswerThatABrokenConnectionHasLostIsSentAgain() {
+        onMessage = number -> {
+            answer(number);
+            pipes.getLast().reset();
+        };
+
+        send(1);
+
+        expectAnswers(1);
+    }
+
+    @Test
+    void aNewSessionGetsNoAnswerOfTheOldOne() {
+        onMessage = this::answer;
+        send(1);
+        expectAnswers(1);
+
+        sender.viewChanged(Set.of(FROM));
+        sender.viewChanged(BOTH);
+        send(2);
+
+        expectAnswers(1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWayBackThatIsBrokenOnPurposeDropsOnlyAnswers(boolean atCaller) {
+        onFirstPipe = pipe -> (atCaller ? pipe.caller : pipe.called).dropsAnswers = true;
+        onMessage = this::answer;
+        int count = fillBacklog();
+
+        assertTrue(sendSized(count, 100)); // needs a receipt
+
+        expect(IntStream.rangeClosed(0, count).toArray());
+        assertEquals(List.of(), List.copyOf(answers));
+    }
+
+    @Test
+    void aReceiptThatIsTooShortEndsOnlyTheConnection() throws IOException {
+        send(1);
+        expect(1);
+
+        pipes.getLast().called.write(new byte[7], 7);
+        eventually(() -> sender.brokenConnections() == 1);
+        send(2);
+
+        expect(1, 2);
     }
 
     @Test

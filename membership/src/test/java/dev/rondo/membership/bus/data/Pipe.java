@@ -55,6 +55,7 @@ final class Pipe {
     final class End implements DataConnection {
         private final Queue<byte[]> arriving = new ArrayDeque<>();
         private volatile boolean isClosed;
+        volatile boolean dropsAnswers;
 
         boolean isClosed() {
             return isClosed;
@@ -94,6 +95,11 @@ final class Pipe {
                 }
                 return ByteBuffer.wrap(arriving.remove());
             }
+        }
+
+        @Override
+        public boolean dropsAnswers() {
+            return dropsAnswers;
         }
 
         /** Returns true, or throws. */

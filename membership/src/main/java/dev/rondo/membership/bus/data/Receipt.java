@@ -1,0 +1,31 @@
+package dev.rondo.membership.bus.data;
+
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.nio.ByteBuffer;
+
+/**
+ * The frame that the receiver of a session sends back.
+ *
+ * @param received the number of messages that the receiver has
+ * @param answer its remaining bytes are those of {@link DataLinks#answer}; none if there is no answer
+ */
+record Receipt(long received, ByteBuffer answer) {
+
+    void writeTo(DataConnection connection) throws IOException {
+        byte[] frame = ByteBuffer.allocate(Long.BYTES + answer.remaining())
+                .putLong(received)
+                .put(answer.duplicate())
+                .array();
+        connection.write(frame, frame.length);
+    }
+
+    /** Reads the next frame. The answer is valid until the connection is read again. */
+    static Receipt readFrom(DataConnection connection) throws IOException {
+        ByteBuffer frame = connection.read();
+        if (frame.remaining() < Long.BYTES) {
+            throw new ProtocolException("a frame of " + frame.remaining() + " bytes in place of a receipt");
+        }
+        return new Receipt(frame.getLong(), frame);
+    }
+}

@@ -135,9 +135,11 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Like {@link #sendUnordered}, for a message that covers all earlier ones of this method, and may arrive twice. If
-     * it is short, and the listener calls this while it handles a message of {@link #send} from that node, it goes back
-     * on the same connection. That wakes one thread instead of four.
+     * Sends a message that replaces all earlier answers to this node. The answer can arrive twice, or get lost.
+     *
+     * <p>The listener should call this method while it handles a message that the node has sent with {@link #send}.
+     * Then an answer of up to 256 bytes goes back on the same connection, and wakes one thread instead of four. Other
+     * answers travel as with {@link #sendUnordered}.
      */
     public boolean answer(NodeId to, byte[] buffer, int offset, int length) {
         return !membership.isClosed() && bus.answer(to, buffer, offset, length);

@@ -18,8 +18,9 @@ import org.jgroups.util.Util;
  * A data connection over a blocking socket. It goes to the bus port, and has the {@link Handshake} and the sealed
  * frames of all connections there.
  *
- * <p>A link that is {@linkplain BrokenLinks broken on purpose} closes the connection if it is broken in the direction of
- * the messages. In the other direction, it drops the answers.
+ * <p>A link that is {@linkplain BrokenLinks broken on purpose} closes the connection if it is broken in the direction
+ * of the messages. In the other direction, it drops the answers. Receipts still pass, so that a cut in one direction
+ * does not stop the messages of the other one.
  */
 final class DataSocket implements DataConnection {
     private static final int MAX_FRAME_BYTES = DataLinks.MAX_MESSAGE_BYTES + FrameSeal.TAG_BYTES;

@@ -1,6 +1,7 @@
 package dev.rondo.membership.bus;
 
 import static dev.rondo.membership.bus.LocalCluster.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.LocalCluster.FakeServer;
@@ -12,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages that wait for a link, listeners that fail, and what is kept for former members. */
 @Timeout(180)
@@ -46,9 +49,40 @@ class ClusterMessagesTest {
         one.cluster().healLink(two.id());
 
         for (FakeServer server : servers) {
-            eventually(() ->
-                    server.messages.stream().filter(text -> text.endsWith("?")).count() == count);
+            eventually(() -> count(server, "?") == count && count(server, "!") >= count);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void answersArriveUnlessTheWayBackIsCut(boolean isCutByCaller) throws IOException {
+        List<FakeServer> servers = cluster.startNodes(2, NEVER_MS);
+        FakeServer caller = servers.get(0);
+        FakeServer called = servers.get(1);
+        eventually(() -> cluster.isSettled(servers, 1));
+        called.answering = true;
+        byte[] question = {'?'};
+        assertTrue(called.cluster().answer(caller.id(), new byte[] {'a'}, 0, 1)); // not from the listener
+        assertTrue(caller.cluster().send(called.id(), question, 0, 1));
+        eventually(() -> count(caller, "a") == 1 && count(caller, "!") == 1);
+
+        if (isCutByCaller) {
+            caller.cluster().breakLink(called.node.member, LinkCut.INCOMING);
+        } else {
+            called.cluster().breakLink(caller.node.member, LinkCut.OUTGOING);
+        }
+        int questions = 100; // more than fit in the backlog, so receipts must pass
+        byte[] large = "?".repeat(MessageArrays.MAX_BYTES).getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < questions; i++) {
+            assertTrue(caller.cluster().send(called.id(), large, 0, large.length));
+        }
+
+        eventually(() -> count(called, "?") == 1 + questions);
+        assertEquals(1, count(caller, "!"));
+    }
+
+    private static long count(FakeServer server, String ending) {
+        return server.messages.stream().filter(text -> text.endsWith(ending)).count();
     }
 
     @Test

@@ -132,6 +132,7 @@ final class LocalCluster implements AutoCloseable {
                     + new String(buffer, offset, length, StandardCharsets.UTF_8));
             if (answering && length > 0 && buffer[offset] == '?') {
                 cluster().answer(from, new byte[] {'!'}, 0, 1);
+                cluster().sendUnordered(from, new byte[] {'.'}, 0, 1);
             }
         }
 

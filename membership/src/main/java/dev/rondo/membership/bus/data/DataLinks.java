@@ -16,7 +16,7 @@ public final class DataLinks implements AutoCloseable {
     /** Maximum size of a message. */
     public static final int MAX_MESSAGE_BYTES = MessageArrays.MAX_BYTES;
 
-    /** Maximum size of an answer. It is small, so that answers don't fill a socket while the other node is writing. */
+    /** Maximum size of an answer. */
     static final int MAX_ANSWER_BYTES = 256;
 
     /** The time between two calls of {@link #look}. */
@@ -41,7 +41,8 @@ public final class DataLinks implements AutoCloseable {
     public interface Listener {
         /**
          * Called for the messages of one sender in order, one at a time. Another thread calls it for the answers of
-         * that node. Blocking holds up only that node. The bytes are valid until this returns.
+         * that node. Blocking holds up only the messages from that node, or for an answer those to it. The bytes are
+         * valid until this returns.
          */
         void received(Identity from, byte[] bytes, int offset, int length);
     }
@@ -94,8 +95,8 @@ public final class DataLinks implements AutoCloseable {
 
     /**
      * Answers the message that the listener is handling on this thread. The answer goes back on the same connection
-     * when the listener has returned. It must cover all earlier answers, because only the last one is sent again after
-     * a broken connection. So it can also arrive twice. Never blocks.
+     * when the listener has returned. It must replace all earlier answers, because only the last one is sent again
+     * after a broken connection. So it can also arrive twice. Never blocks.
      *
      * @return false if nothing will be sent: the answer is empty or too long, or this thread handles no message of
      *     that node
@@ -170,7 +171,10 @@ public final class DataLinks implements AutoCloseable {
         return brokenConnections.sum();
     }
 
-    /** Closes all connections, and waits up to 3 s until the listener has finished its calls. */
+    /**
+     * Closes all connections, and waits up to 3 s until the listener has handled its last message. Answers are not
+     * waited for.
+     */
     @Override
     public void close() {
         List<DataReceiver> ending;

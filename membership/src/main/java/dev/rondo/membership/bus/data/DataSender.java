@@ -17,12 +17,12 @@ import org.slf4j.LoggerFactory;
 final class DataSender {
     private static final Logger LOG = LoggerFactory.getLogger(DataSender.class);
 
-    /** A connection is replaced if the receiver owes an answer for more than this number of looks. */
+    /** A connection is replaced if the receiver owes a receipt for more than this number of looks. */
     static final int MIN_PATIENCE_LOOKS = 4;
-    /** Each stall doubles the patience up to this, for slow links and receivers. Prompt answers lower it again. */
+    /** Each stall doubles the patience up to this, for slow links and receivers. Prompt receipts lower it again. */
     private static final int MAX_PATIENCE_LOOKS = 64;
 
-    /** The sender asks for an acknowledgement after this many messages, bytes or nanoseconds. */
+    /** The sender asks for a receipt after this many messages, bytes or nanoseconds. */
     private static final int ASK_MESSAGES = 16;
 
     private static final int ASK_BYTES = 1 << 20;
@@ -46,14 +46,14 @@ final class DataSender {
     private final DataLinks.Network network;
     private final DataLinks.Listener listener;
     private final LongAdder brokenConnections;
-    private volatile String lastFailure = "no answer";
+    private volatile String lastFailure = "no reply";
 
     // Guarded by this.
     private final Backlog backlog;
     private State state = State.UNUSED;
     private @Nullable DataConnection connection;
     private boolean isWriting;
-    private long asked; // the receiver owes the acknowledgement of this number of messages
+    private long asked; // the receiver owes a receipt for this number of messages
     private long askedNs;
     private long unaskedBytes;
     private int silentLooks;
@@ -170,7 +170,8 @@ final class DataSender {
             made.write(QUESTION, 0);
             takeReceipt(made); // the receiver knows the session now, so it can tell later which messages it has
             opened();
-            writeBacklog();
+            // This thread must go on reading. Otherwise both ends could wait for room in the socket.
+            DataLinks.startThread("data-to-", opening.receiver(), this::writeBacklog);
             while (true) {
                 takeReceipt(made);
             }
@@ -220,7 +221,7 @@ final class DataSender {
 
     private synchronized void acknowledged(long count) throws IOException {
         backlog.acknowledge(count);
-        if (count > asked) { // an answer has saved a question
+        if (count > asked) { // this receipt came with an answer, so the next question can wait
             noteAsked(count, System.nanoTime());
         }
         if (state == State.OPEN) {

@@ -5,10 +5,11 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 
 /**
- * The frame that the receiver of a session sends back.
+ * The frame that the receiver of a session sends back. Without an answer, it is the frame of
+ * {@link DataConnection#writeNumber}.
  *
  * @param received the number of messages that the receiver has
- * @param answer its remaining bytes are those of {@link DataLinks#answer}; none if there is no answer
+ * @param answer the bytes that were given to {@link DataLinks#answer}; empty if there are none
  */
 record Receipt(long received, ByteBuffer answer) {
 

@@ -19,6 +19,9 @@
  * </pre>
  *
  * <p>No message arrives twice. Messages are lost only if one node has dropped the other from its view.
+ *
+ * <p>The frames that go back are <i>receipts</i>. An <i>answer</i> is a short message of the receiver's listener inside
+ * a receipt. Answers can be lost. The first receipt of a new connection repeats the last answer of the session.
  */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.membership.bus.data;

@@ -204,6 +204,17 @@ final class DataLinksTest {
     }
 
     @Test
+    void answersAreReadWhileALongBacklogIsWritten() {
+        onMessage = this::answer;
+        isUnreachable = true;
+        send(IntStream.range(0, 200).toArray());
+
+        isUnreachable = false;
+
+        expectAnswers(IntStream.range(0, 200).boxed().toArray(Integer[]::new));
+    }
+
+    @Test
     void onlyTheListenerCanAnswerAndOnlyBriefly() {
         List<Boolean> taken = new ArrayList<>();
         onMessage = number -> {

@@ -70,7 +70,7 @@ final class Pipe {
             synchronized (Pipe.this) {
                 if (isAccepted) {
                     Queue<byte[]> way = (this == caller ? called : caller).arriving;
-                    while (isWorking() && this == caller && way.size() >= CAPACITY) {
+                    while (isWorking() && way.size() >= CAPACITY) {
                         await();
                     }
                     way.add(frame);

@@ -1,8 +1,8 @@
 package dev.rondo.server.replication.stream;
 
 /**
- * Decides which messages of a stream ask for an acknowledgement. An acknowledgement wakes four threads, which costs
- * more than a small message. So a stream asks only once in an interval, unless somebody waits or much has been sent. If
+ * Decides which messages of a stream ask for an acknowledgement. An acknowledgement costs about as much as
+ * a small message. So a stream asks only once in an interval, unless somebody waits or much has been sent. If
  * no message follows, an empty one asks at the end of the interval. Confined to the stream's sender.
  */
 final class AnswerPolicy {

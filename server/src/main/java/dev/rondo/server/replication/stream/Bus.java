@@ -16,8 +16,8 @@ public interface Bus {
     boolean sendUnordered(NodeId to, byte[] message, int length);
 
     /**
-     * Like {@link #sendUnordered}, for a message that covers all earlier ones of this method, and may arrive twice. A
-     * bus may have a cheaper way for it.
+     * Like {@link #sendUnordered}, for a message that replaces all earlier answers to this node, and can arrive twice.
+     * A bus may have a cheaper way for it.
      */
     default boolean answer(NodeId to, byte[] message, int length) {
         return sendUnordered(to, message, length);

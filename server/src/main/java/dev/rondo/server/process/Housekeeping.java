@@ -30,10 +30,12 @@ public final class Housekeeping implements Timer, AutoCloseable {
         executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // drops tasks after close()
     }
 
-    /** Runs {@code task} periodically. The task must not block. */
+    /** Runs {@code task} periodically. Runs that were missed during a pause are left out. The task must not block. */
     public void every(long periodMs, Runnable task) {
-        long periodNs = TimeUnit.MILLISECONDS.toNanos(periodMs);
-        executor.scheduleAtFixedRate(() -> run(task), nsUntilMultipleOf(periodNs), periodNs, TimeUnit.NANOSECONDS);
+        atNextPeriod(periodMs, () -> {
+            run(task);
+            every(periodMs, task);
+        });
     }
 
     /** Runs {@code task} once, at the next multiple of the period. A task with a changing period uses this. */

@@ -62,7 +62,15 @@ public final class HashTable<N extends HashTable.Node<N>> {
     /** Maximum number of buckets that are allocated in advance. The expected nodes may never come. */
     private static final int MAX_EXPECTED = 8192;
 
-    private static final int BUCKETS_MOVED_PER_STEP = 4;
+    /** A table shrinks to half when it has more than this many buckets for each node. */
+    private static final int SHRINK_RATIO = 8;
+
+    private static final int GROWING_BUCKETS_PER_STEP = 4;
+    /**
+     * A step moves about as many nodes as during growth. With fewer buckets, the nodes could run out before the move
+     * ends. The table would then stay huge, and {@link #random} would search it for a long time.
+     */
+    private static final int SHRINKING_BUCKETS_PER_STEP = GROWING_BUCKETS_PER_STEP * SHRINK_RATIO;
     /**
      * A table of up to this many buckets is resized at once. Otherwise it could keep two arrays for ever, and search
      * both.
@@ -210,7 +218,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
             size--;
             if (size == 0) {
                 clear();
-            } else if (old.length == 0 && buckets.length > FIRST_BUCKETS && size < buckets.length / 8) {
+            } else if (old.length == 0 && buckets.length > FIRST_BUCKETS && size < buckets.length / SHRINK_RATIO) {
                 startResize(buckets.length / 2);
             }
         }
@@ -263,7 +271,8 @@ public final class HashTable<N extends HashTable.Node<N>> {
      * time. Must not be called during a visit.
      */
     public void moveSome() {
-        int end = Math.min(old.length, oldNext + BUCKETS_MOVED_PER_STEP);
+        int step = old.length > buckets.length ? SHRINKING_BUCKETS_PER_STEP : GROWING_BUCKETS_PER_STEP;
+        int end = Math.min(old.length, oldNext + step);
         for (; oldNext < end; oldNext++) {
             N node = old[oldNext];
             old[oldNext] = null;

@@ -87,11 +87,16 @@ public final class StringValue {
     }
 
     /**
-     * A string with room to grow: the bytes {@code [0..length)} of an array that doubles. The bytes after them are
-     * zero.
+     * A string with room to grow: the bytes {@code [0..length)} of a larger array. The bytes after them are zero.
      */
     public static final class RawString {
-        private static final int MAX_SPARE_BYTES = 1024 * 1024;
+        /** The array doubles up to this size, as in Redis. */
+        private static final int USUAL_SPARE_BYTES = 1024 * 1024;
+        /**
+         * A large array grows by at least its length divided by this number. Unlike Redis, a JVM must copy the array
+         * each time, so steps of a fixed size would take quadratic time.
+         */
+        private static final int GROWTH_DIVISOR = 8;
         /** JVMs refuse arrays that are a few elements longer. */
         private static final int LONGEST_ARRAY = Integer.MAX_VALUE - 16;
 
@@ -162,7 +167,9 @@ public final class StringValue {
         /** Appends zero bytes until the string has at least {@code minLength} bytes. */
         public void growTo(int minLength) {
             if (minLength > bytes.length) {
-                long roomy = Math.min((long) minLength + MAX_SPARE_BYTES, 2L * minLength);
+                long roomy = Math.max(
+                        (long) minLength + Math.min(minLength, USUAL_SPARE_BYTES),
+                        (long) bytes.length + bytes.length / GROWTH_DIVISOR);
                 bytes = Arrays.copyOf(bytes, (int) Math.min(roomy, Math.max(minLength, LONGEST_ARRAY)));
             }
             length = Math.max(length, minLength);

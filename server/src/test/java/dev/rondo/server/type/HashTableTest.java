@@ -123,6 +123,24 @@ class HashTableTest {
     }
 
     @Test
+    void aTableShrinksAsFastAsItsNodesGo() {
+        int nodes = 100_000;
+        for (int i = 0; i < nodes; i++) {
+            add(i);
+        }
+        for (int left = nodes - 1; left > 0; left--) {
+            remove(left);
+            if (Integer.bitCount(left) == 1) {
+                int steps = 1;
+                for (long at = table.scan(0, entry -> {}); at != 0; at = table.scan(at, entry -> {})) {
+                    steps++;
+                }
+                assertTrue(steps <= 16 * left, steps + " buckets for " + left + " nodes");
+            }
+        }
+    }
+
+    @Test
     void anyCursorIsTaken() {
         for (int i = 0; i < 100; i++) {
             add(i);

@@ -61,6 +61,20 @@ class StringValueTest {
     }
 
     @Test
+    void appendingCopiesEachByteOnlyAFewTimes() {
+        RawString string = StringValue.growing(new byte[0]);
+        byte[] part = new byte[1 << 16];
+        long copiedBytes = 0;
+        while (string.length() < 40 << 20) {
+            int capacity = string.array().length;
+            string.append(part);
+            copiedBytes += string.array().length == capacity ? 0 : capacity;
+        }
+        assertTrue(copiedBytes < 10L * string.length(), copiedBytes + " bytes were copied");
+        assertTrue(string.array().length <= string.length() * 9L / 8);
+    }
+
+    @Test
     void growingNeverChangesTheBytesItStartedFrom() {
         byte[] original = Ascii.bytes("abc");
         RawString growing = StringValue.growing(original);

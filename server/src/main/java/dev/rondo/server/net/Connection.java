@@ -32,8 +32,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connection of one client. It decodes requests, passes them to the {@link RequestHandler} one after the other and
- * sends the replies in order, when {@link Flushes} decides. It stops reading while a request is
- * suspended, and while the client does not take its replies. So memory stays bounded on both sides.
+ * sends the replies in order, when {@link Flushes} decides. It processes no requests while one is suspended, and while
+ * the client does not take its replies. So the memory for replies stays bounded.
+ *
+ * <p>Many clients write a whole pipeline before they read. Both sides would wait for ever if the connection did not
+ * read then. So it reads ahead while its socket is full, up to {@code client-query-buffer-limit}.
  *
  * <p>Confined to its event loop, apart from {@link #resume}, {@link #push}, {@link #close} and the getters, which any
  * thread may call.
@@ -63,7 +66,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private ConnectionTasks tasks;
     private SocketOutput output;
     private Object session;
-    private byte[] leftover = NOTHING;
+    private byte[] leftover = NOTHING; // the rest of the input that was processed last
+    private final WaitingInput waiting = new WaitingInput(); // what comes after that
+    private boolean isTurnDue; // whether a task will go on with the waiting input
     private boolean processing;
     private int processedBytes; // size of the input that is being processed
     private boolean suspended;
@@ -160,7 +165,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Bytes of received requests that have no reply yet. A batch counts in full until all of it is answered. */
     public long pendingInputBytes() {
-        return processedBytes + leftover.length + decoder.pendingBytes();
+        return processedBytes + leftover.length + waiting.bytes() + decoder.pendingBytes();
     }
 
     /** Creates a connection to another server, which belongs to the same event loop. */
@@ -193,6 +198,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (session != null) {
             closing = true;
             leftover = NOTHING;
+            waiting.clear();
             pushes.clear();
             held.clear();
             output.dropShortReply();
@@ -241,19 +247,40 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (closing) { // input after the last request that gets a reply
             return;
         }
-        boolean mustWait = suspended || !context.channel().isWritable();
-        if (leftover.length == 0 && !mustWait) {
+        if (mustWait() || !waiting.isEmpty()) {
+            keepWaiting(input, from, to);
+        } else if (leftover.length == 0) {
             process(input, from, to);
-            return;
-        }
-        int kept = leftover.length;
-        leftover = Arrays.copyOf(leftover, kept + to - from);
-        System.arraycopy(input, from, leftover, kept, to - from);
-        if (mustWait) {
-            updateReading();
         } else {
+            int kept = leftover.length;
+            leftover = Arrays.copyOf(leftover, kept + to - from);
+            System.arraycopy(input, from, leftover, kept, to - from);
             processLeftover();
         }
+    }
+
+    private boolean mustWait() {
+        return suspended || !context.channel().isWritable();
+    }
+
+    private void keepWaiting(byte[] input, int from, int to) {
+        waiting.add(input, from, to);
+        if (readsAhead() && waiting.bytes() > listener.settings().maxQueryBytes()) {
+            listener.stats().queryLimitDisconnections.increment();
+            log.warn(
+                    "Closing {}: it sent {} bytes of requests without reading replies", remoteAddress, waiting.bytes());
+            waiting.clear();
+            close();
+        }
+        updateReading();
+    }
+
+    /**
+     * Whether replies wait because the client does not read. Replies that wait for replicas or the disk don't count.
+     */
+    private boolean readsAhead() {
+        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
+        return buffer != null && !buffer.isWritable() && !buffer.isEmpty() && decoder.isAuthenticated();
     }
 
     private void processLeftover() {
@@ -394,10 +421,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             ChannelFuture sent = output.writeAndFlush(chunk);
             if (!sent.isDone() || chunks == CHUNKS_AT_ONCE) {
                 chunkUnderWay = true;
-                sent.addListener(done -> execute(this::chunkSent));
+                sent.addListener(done -> executeAfterOthers(this::chunkSent));
             }
         }
         held.limit(context.channel());
+        if (readsAhead()) {
+            updateReading();
+        }
         enforceOutputLimit();
         if (closing && !processing && held.isEmpty()) {
             closeWhenSent();
@@ -410,7 +440,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void updateReading() {
-        boolean read = !suspended && !closing && context.channel().isWritable();
+        boolean read = !closing && (mustWait() ? readsAhead() : waiting.isEmpty());
         if (context.channel().config().isAutoRead() != read) {
             context.channel().config().setAutoRead(read);
         }
@@ -422,8 +452,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!suspended) {
-            if (leftover.length > 0 && context.channel().isWritable()) {
+            if (leftover.length > 0 && !mustWait()) {
                 processLeftover();
+            }
+            if (canTakeTurn() && !isTurnDue) {
+                takeTurn();
             }
             flush();
         }
@@ -433,13 +466,27 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         updateReading();
     }
 
+    private boolean canTakeTurn() {
+        return !waiting.isEmpty() && !mustWait() && !closing;
+    }
+
+    /** Processes a part of the waiting input. The next part comes after the requests of other clients. */
+    private void takeTurn() {
+        leftover = waiting.takeBehind(leftover);
+        processLeftover();
+        if (!waiting.isEmpty()) {
+            isTurnDue = true;
+            executeAfterOthers(() -> {
+                isTurnDue = false;
+                continueReading();
+            });
+        }
+    }
+
     /**
      * Handles a client that has closed its side of the connection. As in Redis, the requests that it sent before are
      * answered, except those from the first one that blocks. A request that waits for something that Redis doesn't wait
      * for, such as a script, still runs. The connection then stays open until the last reply is sent.
-     *
-     * <p>With more than about a megabyte of unread replies, Netty 4.2.18's epoll transport may close the channel too
-     * early, since it modifies a registration that it has deleted. Redis drops such replies too.
      */
     private void endHalfClosed() {
         if (suspended) {
@@ -447,7 +494,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
                 giveUpRequest();
                 closeAfterReply(); // earlier replies may still wait for replicas
             }
-        } else if (context.channel().isWritable()) {
+        } else if (!mustWait() && waiting.isEmpty()) {
             closeAfterReply();
         }
     }
@@ -661,13 +708,19 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Runs a task on the connection's event loop. If it fails, the connection closes, since replies may be missing. */
     public void execute(Runnable task) {
-        tasks.execute(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException | Error e) {
-                exceptionCaught(context, e);
-            }
-        });
+        tasks.execute(() -> runOrClose(task));
+    }
+
+    private void executeAfterOthers(Runnable task) {
+        tasks.executeAfterOthers(() -> runOrClose(task));
+    }
+
+    private void runOrClose(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            exceptionCaught(context, e);
+        }
     }
 
     /** The connection's present event loop. After {@link #suspend()}, the connection stays on it. */
@@ -685,7 +738,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** See {@link Balancer.Movable#tryMove}. A connection moves only while nothing on its loop refers to it. */
     boolean tryMove(EventLoop target, Runnable whenLeft) {
         boolean mayMove = !usesTls && !suspended && !mustStay;
-        boolean isAnswered = undeliveredReads == 0 && worker.flushes.isEmpty();
+        boolean isAnswered = undeliveredReads == 0 && waiting.isEmpty() && worker.flushes.isEmpty();
         boolean isSent = held.isEmpty() && !chunkUnderWay && output.isEmpty();
         return mayMove
                 && isAnswered

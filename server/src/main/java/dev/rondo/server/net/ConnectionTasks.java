@@ -3,6 +3,7 @@ package dev.rondo.server.net;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +27,7 @@ final class ConnectionTasks {
 
     /** Throws {@link java.util.concurrent.RejectedExecutionException} if the loop has stopped. */
     void execute(Runnable task) {
-        Runnable counted = () -> {
-            try {
-                task.run();
-            } finally {
-                finished();
-            }
-        };
+        Runnable counted = () -> runCounted(task);
         ScheduledExecutorService present;
         synchronized (this) {
             unfinished++;
@@ -43,6 +38,23 @@ final class ConnectionTasks {
             present = loop;
         }
         present.execute(counted);
+    }
+
+    /**
+     * Runs a task after the loop has looked at its sockets. Long work must go on in this way: Netty runs tasks that add
+     * further tasks for a whole second before it serves other clients. Must be called on the loop.
+     */
+    synchronized void executeAfterOthers(Runnable task) {
+        loop.schedule(() -> runCounted(task), 0, TimeUnit.NANOSECONDS);
+        unfinished++;
+    }
+
+    private void runCounted(Runnable task) {
+        try {
+            task.run();
+        } finally {
+            finished();
+        }
     }
 
     private synchronized void finished() {

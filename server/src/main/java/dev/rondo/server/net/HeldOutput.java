@@ -137,7 +137,7 @@ final class HeldOutput {
         }
     }
 
-    /** Marks the channel as unwritable while it holds too much output, so that no more requests are read. */
+    /** Marks the channel as unwritable while it holds too much output, so that no more requests are processed. */
     void limit(Channel channel) {
         WriteBufferWaterMark mark = channel.config().getWriteBufferWaterMark();
         boolean nowTooMuch = heldBytes > (tooMuch ? mark.low() : mark.high());

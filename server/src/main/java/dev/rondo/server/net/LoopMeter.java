@@ -70,7 +70,7 @@ final class LoopMeter implements IoHandler, IoHandlerContext {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        return io.register(handle);
+        return new LastingRegistration(io.register(handle));
     }
 
     @Override

@@ -32,6 +32,19 @@ class ConnectionTasksTest {
     }
 
     @Test
+    void longWorkGoesOnAfterTheOtherTasks() {
+        tasks.execute(() -> {
+            tasks.executeAfterOthers(() -> done.add("long work"));
+            first.execute(() -> done.add("other, may leave: " + tasks.tryLeave()));
+        });
+
+        first.runNow();
+        first.runNow();
+
+        assertEquals(List.of("other, may leave: false", "long work"), done);
+    }
+
+    @Test
     void tasksDuringAMoveRunInOrderOnTheNewLoop() {
         assertTrue(tasks.tryLeave());
         tasks.execute(() -> done.add("a"));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * from an origin that stays in place when elements are added or removed at the head.
  *
  * <p>So both ends are reached at once, and any element by binary search. A change in the middle renumbers the nodes
- * after it.
+ * between it and the nearer end. Only the differences between the numbers matter, so either side will do.
  */
 final class ListNodes {
     private static final int OBJECT_BYTES = 40;
@@ -90,18 +90,27 @@ final class ListNodes {
         count++;
     }
 
-    /** Inserts a node before the one at {@code index}. */
+    /** Inserts a node before the one at {@code index}. It may have been split off the node that precedes it. */
     void insert(int index, Listpack node) {
-        if (index == 0) {
-            addFirst(node);
-            return;
-        }
-        addLast(node);
-        for (int i = count - 1; i > index; i--) {
-            nodes[place(i)] = nodes[place(i - 1)];
+        ensureRoom();
+        count++;
+        if (isNearerToHead(index, index + 1)) {
+            head = place(-1);
+            for (int i = 0; i < index; i++) {
+                nodes[place(i)] = nodes[place(i + 1)];
+            }
+        } else {
+            for (int i = count - 1; i > index; i--) {
+                nodes[place(i)] = nodes[place(i - 1)];
+            }
         }
         nodes[place(index)] = node;
-        renumber(index);
+        renumber(index, index + 1);
+    }
+
+    /** Whether there are fewer nodes before {@code [from..to)} than after it. */
+    private boolean isNearerToHead(int from, int to) {
+        return from < count - to;
     }
 
     void removeFirst() {
@@ -126,34 +135,59 @@ final class ListNodes {
     }
 
     /**
-     * Renumbers the nodes from index {@code from} on. Must be called after nodes were inserted, or the size of an
-     * earlier node changed.
+     * Must be called after the sizes of the nodes {@code [from..to)} changed. Renumbers them and all nodes up to the
+     * nearer end. The old numbers of these nodes are not used, so nodes on that side may move without their numbers.
      */
-    void renumber(int from) {
-        for (int i = Math.max(1, from); i < count; i++) {
-            firsts[place(i)] = first(i - 1) + get(i - 1).count();
+    void renumber(int from, int to) {
+        if (isNearerToHead(from, to)) {
+            for (int i = to - 1; i >= 0; i--) {
+                firsts[place(i)] = first(i + 1) - get(i).count();
+            }
+        } else {
+            for (int i = Math.max(1, from); i < count; i++) {
+                firsts[place(i)] = first(i - 1) + get(i - 1).count();
+            }
         }
     }
 
-    /** Removes empty nodes, and joins neighbours that may be joined. */
-    void compact(BiPredicate<Listpack, Listpack> mayJoin) {
-        int kept = 0;
-        for (int i = 0; i < count; i++) {
+    /** Removes the empty nodes of {@code [from..to)}, joins those that may be joined, and renumbers. */
+    void compact(int from, int to, BiPredicate<Listpack, Listpack> mayJoin) {
+        int kept = from;
+        for (int i = from; i < to; i++) {
             Listpack node = get(i);
             if (node.count() == 0) {
                 continue;
             }
-            if (kept > 0 && mayJoin.test(nodes[place(kept - 1)], node)) {
+            if (kept > from && mayJoin.test(nodes[place(kept - 1)], node)) {
                 nodes[place(kept - 1)].appendAll(node);
             } else {
                 nodes[place(kept++)] = node;
             }
         }
-        for (int i = kept; i < count; i++) {
-            nodes[place(i)] = null;
+        if (kept < to) {
+            closeGap(kept, to, isNearerToHead(from, to));
         }
-        count = kept;
-        renumber(1);
+        renumber(from, kept);
+    }
+
+    /** Drops the places {@code [from..to)} by moving the nodes on one side of them. */
+    private void closeGap(int from, int to, boolean movesHead) {
+        int gap = to - from;
+        if (movesHead) {
+            for (int i = from - 1; i >= 0; i--) {
+                nodes[place(i + gap)] = nodes[place(i)];
+            }
+            for (int i = 0; i < gap; i++) {
+                removeFirst();
+            }
+        } else {
+            for (int i = to; i < count; i++) {
+                nodes[place(i - gap)] = nodes[place(i)];
+            }
+            for (int i = 0; i < gap; i++) {
+                removeLast();
+            }
+        }
     }
 
     private void ensureRoom() {

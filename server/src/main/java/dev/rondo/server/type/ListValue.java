@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Elements are added and removed at both ends in constant time.
  *   <li>An index is found by binary search among the nodes and a walk within one node.
- *   <li>A change in the middle moves the bytes of one node.
+ *   <li>A change in the middle moves the bytes of a few nodes, and renumbers the nodes up to the nearer end.
  *   <li>An element takes about two bytes besides its data.
  * </ul>
  *
@@ -254,7 +254,7 @@ public final class ListValue extends Value {
             node.replace(at, element);
         } else {
             node.remove(at, 1);
-            nodes.renumber(place + 1);
+            nodes.renumber(place, place + 1);
             insertInto(place, within, element, limits);
         }
         shrank(limits);
@@ -275,13 +275,14 @@ public final class ListValue extends Value {
 
     /**
      * Inserts an element at an index within a node. If the node is full, it is split there. The element then joins the
-     * node before it or the node after it, or gets its own node if both are full.
+     * node before it or the node after it, or gets its own node if both are full. The halves join their neighbours if
+     * they fit. Otherwise, repeated insertions at one place would split off a tiny node each time.
      */
     private void insertInto(int place, int within, byte[] element, Limits limits) {
         Listpack node = nodes.get(place);
         if (within > 0 && within < node.count() && takes(limits, node, element)) {
             node.insertBefore(node.seek(within), element);
-            nodes.renumber(place + 1);
+            nodes.renumber(place, place + 1);
             return;
         }
         int behind = place; // the element goes before this node
@@ -298,7 +299,7 @@ public final class ListValue extends Value {
         } else {
             nodes.insert(behind, nodeOf(element));
         }
-        nodes.renumber(behind);
+        compactAround(place, behind + 1, limits); // the second half may follow a new node at "behind"
     }
 
     /**
@@ -310,16 +311,30 @@ public final class ListValue extends Value {
     public long remove(byte[] element, long count, Limits limits) {
         long most = count == 0 ? Long.MAX_VALUE : count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
         long removed = 0;
+        int firstChanged = nodes.count();
+        int lastChanged = -1;
         for (int i = 0; i < nodes.count() && removed < most; i++) {
-            Listpack node = nodes.get(count < 0 ? nodes.count() - 1 - i : i);
-            removed += node.removeAll(element, most - removed, count < 0);
+            int place = count < 0 ? nodes.count() - 1 - i : i;
+            int ofNode = nodes.get(place).removeAll(element, most - removed, count < 0);
+            if (ofNode > 0) {
+                removed += ofNode;
+                firstChanged = Math.min(firstChanged, place);
+                lastChanged = Math.max(lastChanged, place);
+            }
         }
         if (removed > 0) {
-            nodeCountAtEstimate = 0;
-            nodes.compact((left, right) -> mayJoin(left, right, limits));
+            compactAround(firstChanged, lastChanged, limits);
             shrank(limits);
         }
         return removed;
+    }
+
+    /** Compacts and renumbers the nodes {@code [first..last]} together with one neighbour on each side. */
+    private void compactAround(int first, int last, Limits limits) {
+        nodeCountAtEstimate = 0;
+        int from = Math.max(0, first - 1);
+        int to = Math.min(nodes.count(), last + 2);
+        nodes.compact(from, to, (left, right) -> mayJoin(left, right, limits));
     }
 
     private static boolean mayJoin(Listpack left, Listpack right, Limits limits) {
@@ -391,7 +406,7 @@ public final class ListValue extends Value {
 
     @Override
     public void fit(Limits limits) {
-        nodes.compact((left, right) -> false);
+        nodes.compact(0, nodes.count(), (left, right) -> false);
         quicklist = nodes.count() > 1
                 || nodes.count() == 1
                         && ListNodeLimit.isExceeded(

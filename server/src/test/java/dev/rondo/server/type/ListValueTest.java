@@ -289,7 +289,7 @@ class ListValueTest {
         assertTrue(trimmed <= list.nodes() * 4L, trimmed + " nodes for half of the list");
     }
 
-    /** Inserting renumbers the nodes behind, which costs an addition each, but moves the bytes of one or two only. */
+    /** Inserting renumbers the nodes on one side, which costs an addition each, but moves the bytes of a few only. */
     @Example
     void insertingEverywhereKeepsNodesHalfFullAtLeast() {
         ListValue list = longList();
@@ -302,6 +302,62 @@ class ListValueTest {
         }
         assertTrue(list.nodes() <= 2 * nodes + 2, list.nodes() + " nodes out of " + nodes);
         assertEquals(MANY + 2000, list.size());
+    }
+
+    @Example
+    void removingNearAnEndLeavesTheOtherNodesAlone() {
+        ListValue list = longList();
+        for (byte[] job : List.of(bytes("job"), new byte[9000])) { // the large one empties a node
+            list.addFirst(job, EIGHT_KB);
+            list.addLast(job, EIGHT_KB);
+            assertVisitsFewNodes(list, () -> assertEquals(1, list.remove(job, 1, EIGHT_KB)));
+            assertVisitsFewNodes(list, () -> assertEquals(1, list.remove(job, -1, EIGHT_KB)));
+        }
+        assertEquals(MANY, list.size());
+        assertEquals("element-500000", Ascii.string(list.get(500_000)));
+    }
+
+    @Example
+    void insertingAndReplacingNearAnEndLeaveTheOtherNodesAlone() {
+        ListValue list = longList();
+        for (byte[] element : List.of(bytes("small"), bytes("small"), new byte[9000])) {
+            assertVisitsFewNodes(list, () -> list.insert(1, element, EIGHT_KB));
+            assertVisitsFewNodes(list, () -> list.insert(list.size() - 1, element, EIGHT_KB));
+        }
+        assertVisitsFewNodes(list, () -> list.set(100, new byte[9000], EIGHT_KB));
+        assertVisitsFewNodes(list, () -> list.set(list.size() - 100, new byte[9000], EIGHT_KB));
+        assertEquals(MANY + 6, list.size());
+        assertEquals("element-500000", Ascii.string(list.get(500_003)));
+    }
+
+    private static void assertVisitsFewNodes(ListValue list, Runnable work) {
+        long looked = nodesVisited(list, work);
+        assertTrue(looked <= 100, looked + " looks at " + list.nodes() + " nodes");
+    }
+
+    @Example
+    void insertingAgainAndAgainAtOnePlaceFillsTheNodes() {
+        for (int index = 1; index < 160; index++) {
+            ListValue list = new ListValue();
+            for (int i = 0; i < 160; i++) {
+                list.addLast(new byte[100], EIGHT_KB); // 79 fill a node
+            }
+            for (int i = 0; i < 630; i++) {
+                list.insert(index, new byte[100], EIGHT_KB);
+            }
+            assertTrue(list.nodes() <= 20, list.nodes() + " nodes instead of 10 after insertions at " + index);
+        }
+    }
+
+    @Example
+    void aCopyKeepsItsElementsWhenTheOriginalJoinsNodes() {
+        ListValue list = new ListValue();
+        IntStream.range(0, 100).forEach(i -> list.addLast(bytes("e" + i % 3), limits(5)));
+        List<String> before = content(list);
+        ListValue copy = list.copy();
+        IntStream.range(0, 20).forEach(i -> list.insert(7 * i % 100, bytes("new"), limits(5)));
+        list.remove(bytes("e1"), -20, limits(5));
+        assertEquals(before, content(copy));
     }
 
     @Example

@@ -68,17 +68,27 @@ final class StreamNodes {
         count--;
     }
 
+    /** Closes the gap from the nearer end. If that side wraps around the array, it moves in three parts. */
     void remove(int index) {
+        int gap = place(index);
+        int last = nodes.length - 1;
         if (index < count / 2) {
-            for (int i = index; i > 0; i--) {
-                nodes[place(i)] = nodes[place(i - 1)];
+            if (gap < head) {
+                System.arraycopy(nodes, 0, nodes, 1, gap);
+                nodes[0] = nodes[last];
+                gap = last;
             }
+            System.arraycopy(nodes, head, nodes, head + 1, gap - head);
             removeFirst();
         } else {
-            for (int i = index; i < count - 1; i++) {
-                nodes[place(i)] = nodes[place(i + 1)];
+            int tail = place(--count);
+            if (gap > tail) {
+                System.arraycopy(nodes, gap + 1, nodes, gap, last - gap);
+                nodes[last] = nodes[0];
+                gap = 0;
             }
-            nodes[place(--count)] = null;
+            System.arraycopy(nodes, gap + 1, nodes, gap, tail - gap);
+            nodes[tail] = null;
         }
     }
 

@@ -5,8 +5,11 @@ import dev.rondo.server.security.CommandFacts;
 import dev.rondo.server.security.KeyAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +21,8 @@ public final class KeyAccesses {
     private static final KeyAccess[] NONE = {};
     private static final byte[][] NO_KEYS = {};
     private static final Set<String> WRITES = Set.of("insert", "update", "delete");
+    /** Up to this number of arguments, a search for each key is cheaper than a table of all arguments. */
+    private static final int FEW_ARGUMENTS = 64;
 
     private KeyAccesses() {}
 
@@ -47,6 +52,7 @@ public final class KeyAccesses {
     }
 
     private static KeyAccess[] find(CommandSpec spec, byte[][] arguments) {
+        ToIntFunction<byte[]> indexes = indexes(arguments);
         List<KeyAccess> found = new ArrayList<>();
         List<String> flags = List.of();
         for (KeySpec each : spec.keySpecs()) {
@@ -57,31 +63,62 @@ public final class KeyAccesses {
                 break;
             }
             for (byte[] key : keys) {
-                found.add(access(indexOf(key, arguments), flags));
+                found.add(access(indexes.applyAsInt(key), flags));
             }
         }
-        List<Integer> real = Arrays.stream(spec.furtherKeys(arguments))
-                .map(key -> indexOf(key, arguments))
-                .toList();
-        if (!real.isEmpty() && spec.keySpecs().stream().anyMatch(KeySpec::isIncomplete)) {
-            found.removeIf(access -> !real.contains(access.at())); // such as the empty key before KEYS in MIGRATE
+        byte[][] real = spec.furtherKeys(arguments);
+        if (real.length == 0) {
+            return found.toArray(NONE);
         }
-        for (int at : real) {
-            if (found.stream().noneMatch(access -> access.at() == at)) {
+        if (spec.keySpecs().stream().anyMatch(KeySpec::isIncomplete)) {
+            BitSet isReal = new BitSet();
+            for (byte[] key : real) {
+                isReal.set(indexes.applyAsInt(key));
+            }
+            found.removeIf(access -> !isReal.get(access.at())); // such as the empty key before KEYS in MIGRATE
+        }
+        BitSet isFound = new BitSet();
+        found.forEach(access -> isFound.set(access.at()));
+        for (byte[] key : real) {
+            int at = indexes.applyAsInt(key);
+            if (!isFound.get(at)) {
+                isFound.set(at);
                 found.add(access(at, flags)); // the last spec describes keys that no spec can find
             }
         }
         return found.toArray(NONE);
     }
 
-    /** The index of this array instance. An equal array is not enough. */
+    /** Returns {@link #indexOf} for these arguments, in a form that takes constant time for each key. */
+    private static ToIntFunction<byte[]> indexes(byte[][] arguments) {
+        if (arguments.length <= FEW_ARGUMENTS) {
+            return key -> indexOf(key, arguments);
+        }
+        IdentityHashMap<byte[], Integer> indexes = new IdentityHashMap<>(arguments.length);
+        for (int i = 0; i < arguments.length; i++) {
+            indexes.putIfAbsent(arguments[i], i);
+        }
+        return key -> {
+            Integer at = indexes.get(key);
+            if (at == null) {
+                throw notAnArgument();
+            }
+            return at;
+        };
+    }
+
+    /** The first index of this array instance. An equal array is not enough. */
     private static int indexOf(byte[] key, byte[][] arguments) {
         for (int i = 0; i < arguments.length; i++) {
             if (arguments[i] == key) {
                 return i;
             }
         }
-        throw new IllegalArgumentException("a key is not among the arguments");
+        throw notAnArgument();
+    }
+
+    private static IllegalArgumentException notAnArgument() {
+        return new IllegalArgumentException("a key is not among the arguments");
     }
 
     private static KeyAccess access(int at, List<String> flags) {

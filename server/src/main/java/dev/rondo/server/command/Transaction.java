@@ -29,10 +29,10 @@ public final class Transaction implements KeyWatcher {
 
     private final List<Queued> queue = new ArrayList<>();
     /** The watched keys. The value tells whether the key had already expired when the watch began. */
-    private final Map<Watched, Boolean> watched = new LinkedHashMap<>();
+    private Map<Watched, Boolean> watched = new LinkedHashMap<>();
 
     /** Watched keys of several slots, with their versions at that time; 0 for a key that did not exist. */
-    private final Map<Key, Long> versions = new LinkedHashMap<>();
+    private Map<Key, Long> versions = new LinkedHashMap<>();
 
     private long watchedBytes;
     private boolean open;
@@ -166,8 +166,10 @@ public final class Transaction implements KeyWatcher {
                 watch.slot.unlock();
             }
         }
-        watched.clear();
-        versions.clear();
+        if (isWatching()) { // a map never shrinks, and clear() would take as long as the largest WATCH needed
+            watched = new LinkedHashMap<>();
+            versions = new LinkedHashMap<>();
+        }
         watchedBytes = 0;
         touched = false;
     }

@@ -15,7 +15,7 @@ import jdk.internal.vm.annotation.Contended;
 public final class Changes {
     private final boolean cluster;
     private final Effects first = new Effects();
-    private final Map<Slot, Effects> others = new LinkedHashMap<>(); // rarely used: most commands change one slot
+    private Map<Slot, Effects> others = new LinkedHashMap<>(); // rarely used: most commands change one slot
 
     public Changes(boolean cluster) {
         this.cluster = cluster;
@@ -86,7 +86,9 @@ public final class Changes {
     public void clear() {
         if (!isEmpty()) {
             first.clear();
-            others.clear();
+            if (!others.isEmpty()) {
+                others = new LinkedHashMap<>(); // a map never shrinks, so clear() would stay slow after a flush
+            }
         }
     }
 }

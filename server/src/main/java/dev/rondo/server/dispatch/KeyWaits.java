@@ -13,6 +13,7 @@ import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeyWaiter;
 import dev.rondo.server.keyspace.Occupant;
+import dev.rondo.server.keyspace.ServingOrder;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.ReplyWriter;
@@ -195,8 +196,9 @@ final class KeyWaits {
     private void serveAll(List<Slot> locked, long nowMs) {
         List<Slot> borrowed = new ArrayList<>(0);
         List<Runnable> postponed = new ArrayList<>(0);
+        ServingOrder order = new ServingOrder(locked, borrowed);
         try {
-            for (Slot slot = next(locked, borrowed); slot != null; slot = next(locked, borrowed)) {
+            for (Slot slot = order.next(); slot != null; slot = order.next()) {
                 byte[] key = slot.pollTouchedQueue();
                 if (key != null && !serve(slot, key, borrowed, nowMs)) {
                     Slot home = slot;
@@ -207,17 +209,6 @@ final class KeyWaits {
             postponed.forEach(Runnable::run);
             borrowed.forEach(Slot::unlock);
         }
-    }
-
-    private static @Nullable Slot next(List<Slot> locked, List<Slot> borrowed) {
-        Slot next = null;
-        for (List<Slot> some : List.of(locked, borrowed)) {
-            for (Slot slot : some) {
-                boolean ready = slot.hasTouchedQueues();
-                next = ready && (next == null || slot.firstTouchedAtNs() - next.firstTouchedAtNs() < 0) ? slot : next;
-            }
-        }
-        return next;
     }
 
     /** Serves the queue of one key while the key has data. Returns false if a target key's slot is not available. */

@@ -6,7 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The clients that watch keys of a slot. Exists only while a key is watched. Guarded by the slot's lock. */
+/**
+ * The clients that watch keys of a slot. Exists only while a key is watched. Guarded by the slot's lock.
+ *
+ * <p>The first change of a key ends its watches. Further changes mean nothing to these clients, and idle ones would
+ * slow down every write.
+ */
 final class KeyWatchers {
     private final Map<Key, List<KeyWatcher>> byKey = new HashMap<>();
 
@@ -28,15 +33,14 @@ final class KeyWatchers {
 
     /** Notifies the clients that watch the key. */
     void touched(byte[] key) {
-        byKey.getOrDefault(new Key(key), List.of()).forEach(KeyWatcher::keyTouched);
+        List<KeyWatcher> those = byKey.remove(new Key(key));
+        if (those != null) {
+            those.forEach(KeyWatcher::keyTouched);
+        }
     }
 
     /** Notifies the clients that watch any of the chosen keys. */
     void touched(Predicate<byte[]> chosen) {
-        byKey.forEach((key, those) -> {
-            if (chosen.test(key.bytes())) {
-                those.forEach(KeyWatcher::keyTouched);
-            }
-        });
+        byKey.keySet().stream().map(Key::bytes).filter(chosen).toList().forEach(this::touched);
     }
 }

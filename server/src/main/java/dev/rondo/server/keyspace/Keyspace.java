@@ -62,6 +62,11 @@ public final class Keyspace {
         return contents.expiries.next(from, this::slot, slot -> slot.expiry().mayExpire());
     }
 
+    /** The first slot from {@code from} on of which clients cache keys; null if there is none. */
+    @Nullable Slot nextWithTracked(int from) {
+        return contents.tracked.next(from, this::slot, Slot::hasTracked);
+    }
+
     private @Nullable Slot nextWithDeletions(int from) {
         return contents.deletions.next(from, this::slot, Slot::mayRememberDeletions);
     }

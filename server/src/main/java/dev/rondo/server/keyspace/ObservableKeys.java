@@ -40,9 +40,6 @@ public abstract sealed class ObservableKeys permits Slot {
     /** The entry of {@code key}, expired or not. */
     public abstract @Nullable Entry find(byte[] key);
 
-    /** The entries in an array, so that the slot can change while they are visited. */
-    public abstract Entry[] snapshot();
-
     /** Reads the first field of this object, for {@link Prefetcher}. Requires no lock. */
     int loadFirstField() {
         return tracking == null ? 1 : 0;
@@ -96,6 +93,7 @@ public abstract sealed class ObservableKeys permits Slot {
         touchedQuietly(key);
         if (watchers != null) {
             watchers.touched(key);
+            watchers = watchers.isEmpty() ? null : watchers;
         }
         if (queues != null) {
             queues.touched(key, find(key) != null);
@@ -113,11 +111,7 @@ public abstract sealed class ObservableKeys permits Slot {
     /** Must be called before all keys are removed. The caller takes care of the clients that cache keys. */
     void clearing() {
         doubt();
-        if (watchers != null) {
-            for (Entry entry : snapshot()) {
-                touched(entry.key());
-            }
-        }
+        tellWatchers(key -> find(key) != null);
         if (queues != null) {
             queues.cleared();
         }
@@ -143,6 +137,7 @@ public abstract sealed class ObservableKeys permits Slot {
 
     // ---- clients that watch ----
 
+    /** Notifies the watcher of the next change of the key, unless {@link #unwatch} comes first. */
     public void watch(byte[] key, KeyWatcher watcher) {
         assert isLockedByMe();
         if (watchers == null) {
@@ -163,6 +158,7 @@ public abstract sealed class ObservableKeys permits Slot {
     void tellWatchers(Predicate<byte[]> chosen) {
         if (watchers != null) {
             watchers.touched(chosen);
+            watchers = watchers.isEmpty() ? null : watchers;
         }
     }
 

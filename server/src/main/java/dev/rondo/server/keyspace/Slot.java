@@ -540,11 +540,11 @@ public final class Slot extends ObservableKeys {
     public void setExpiry(Entry entry, long atMs) {
         keepInImages(entry);
         countExpiring((atMs == Entry.NO_EXPIRY ? 0 : 1) - (entry.hasExpiry() ? 1 : 0));
-        entry.expireAtMs = atMs;
         if (atMs != Entry.NO_EXPIRY) {
-            expiry.note(atMs);
+            expiry.noteKey(entry, atMs);
             contents.expiries.add(index);
         }
+        entry.expireAtMs = atMs;
     }
 
     /**
@@ -653,6 +653,12 @@ public final class Slot extends ObservableKeys {
         other.wakeWaiting();
         lastVersion = Math.max(lastVersion, other.lastVersion);
         other.lastVersion = lastVersion;
+    }
+
+    @Override
+    public void track(byte[] key, KeyTracker tracker) {
+        contents.tracked.add(index);
+        super.track(key, tracker);
     }
 
     private void noteContents() {
@@ -792,7 +798,7 @@ public final class Slot extends ObservableKeys {
         entries.forEach(visitor);
     }
 
-    @Override
+    /** The entries in an array, so that the slot can change while they are visited. */
     public Entry[] snapshot() {
         if (entries.size() == 0) {
             return NO_ENTRIES;

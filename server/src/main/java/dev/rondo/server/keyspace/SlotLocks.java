@@ -17,11 +17,13 @@ public final class SlotLocks {
     private static final int FEW = 16;
 
     private final List<Slot> slots = new ArrayList<>();
-    private final Set<Slot> seen = new HashSet<>();
+    private Set<Slot> seen = new HashSet<>();
 
     public void clear() {
         slots.clear();
-        seen.clear();
+        if (!seen.isEmpty()) {
+            seen = new HashSet<>(); // a set never shrinks, so clear() would stay slow after one large command
+        }
     }
 
     /** Adds a slot. Returns false if the set contains it already. */

@@ -1,13 +1,14 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.type.HashTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +24,23 @@ final class TrackedKeys {
 
     private static final KeyTracker[] NOBODY = {};
 
-    private final Map<Key, Readers> byKey = new HashMap<>();
+    private final HashTable<Readers> byKey = new HashTable<>();
     private final TrackingTable table;
+    private long items; // pairs of a key and a reader
 
     TrackedKeys(TrackingTable table) {
         this.table = table;
     }
 
     /** The clients that have read one key. Most keys have few readers, but a hot key may have every client. */
-    private static final class Readers {
+    private static final class Readers extends HashTable.Node<Readers> {
         private KeyTracker[] few = new KeyTracker[1];
         private int count;
         private @Nullable Set<KeyTracker> many;
+
+        Readers(byte[] key, int hash) {
+            super(key, hash);
+        }
 
         boolean add(KeyTracker tracker) {
             if (many != null) {
@@ -58,7 +64,7 @@ final class TrackedKeys {
         }
 
         List<KeyTracker> all() {
-            return many != null ? List.copyOf(many) : List.of(few).subList(0, count);
+            return many != null ? List.copyOf(many) : Arrays.asList(few).subList(0, count);
         }
 
         int size() {
@@ -67,20 +73,25 @@ final class TrackedKeys {
     }
 
     boolean isEmpty() {
-        return byKey.isEmpty();
+        return byKey.size() == 0;
     }
 
     void add(byte[] key, KeyTracker tracker) {
-        Key name = new Key(key);
-        Readers readers = byKey.get(name);
+        int hash = HashTable.hash(key);
+        Readers readers = byKey.find(key, hash);
         if (readers == null) {
-            readers = new Readers();
-            byKey.put(Key.copyOf(key), readers);
-            table.added(1, 0);
+            readers = new Readers(key.clone(), hash); // later requests may overwrite the array
+            byKey.add(readers);
+            count(1, 0);
         }
         if (readers.add(tracker)) {
-            table.added(0, 1);
+            count(0, 1);
         }
+    }
+
+    private void count(int newKeys, long newItems) {
+        items += newItems;
+        table.added(newKeys, newItems);
     }
 
     /**
@@ -89,38 +100,39 @@ final class TrackedKeys {
      * @param by the client that changed the key or found it expired; null if there is none
      */
     void changed(byte[] key, @Nullable Object by) {
-        Readers readers = byKey.remove(new Key(key));
+        Readers readers = byKey.remove(key);
         if (readers != null) {
-            table.added(-1, -readers.size());
+            count(-1, -readers.size());
             readers.all().forEach(reader -> reader.changed(key, by));
         }
     }
 
-    /** Evicts up to {@code most} arbitrary keys while the node tracks too many, and notifies their readers. */
+    /** Evicts up to {@code most} random keys while the node tracks too many, and notifies their readers. */
     void evict(int most) {
-        Iterator<Map.Entry<Key, Readers>> all = byKey.entrySet().iterator();
-        for (int left = most; left > 0 && all.hasNext() && table.isOverfull(); left--) {
-            Map.Entry<Key, Readers> victim = all.next();
-            all.remove();
-            table.added(-1, -victim.getValue().size());
-            List<byte[]> key = List.of(victim.getKey().bytes());
-            victim.getValue().all().forEach(reader -> reader.untracked(key));
+        for (int left = most; left > 0 && table.isOverfull(); left--) {
+            Readers victim = byKey.random(ThreadLocalRandom.current());
+            if (victim == null) {
+                return;
+            }
+            byKey.remove(victim.key(), victim.hash());
+            count(-1, -victim.size());
+            List<byte[]> key = List.of(victim.key());
+            victim.all().forEach(reader -> reader.untracked(key));
         }
     }
 
     /** Subtracts these keys from the node's counters. Must be called when the slot gives this object up. */
     void detached() {
-        table.added(
-                -byKey.size(), -byKey.values().stream().mapToLong(Readers::size).sum());
+        table.added(-byKey.size(), -items);
     }
 
     /** Notifies the readers of all keys. Must be called after {@link #detached}, by any thread. */
     void tellAll() {
         Map<KeyTracker, List<byte[]>> byReader = new HashMap<>();
-        byKey.forEach((key, readers) -> {
+        byKey.forEach(readers -> {
             for (KeyTracker reader : readers.all()) {
                 List<byte[]> keys = byReader.computeIfAbsent(reader, r -> new ArrayList<>());
-                keys.add(key.bytes());
+                keys.add(readers.key());
                 if (keys.size() == KEYS_PER_MESSAGE) {
                     reader.untracked(keys);
                     byReader.remove(reader);

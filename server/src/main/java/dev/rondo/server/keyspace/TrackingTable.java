@@ -3,7 +3,6 @@ package dev.rondo.server.keyspace;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ public final class TrackingTable {
     private final Set<KeyTracker> trackers = ConcurrentHashMap.newKeySet();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong items = new AtomicLong();
-    private final AtomicInteger cursor = new AtomicInteger();
+    private volatile int cursor; // the slot at which the next eviction starts
     private volatile long maxKeys;
     private volatile @Nullable ChangeListener listener;
     private volatile int prefixes;
@@ -109,14 +108,27 @@ public final class TrackingTable {
      */
     public void shrink(Databases databases) {
         for (Keyspace keyspace : databases.existing()) {
-            for (int left = KeySlot.SLOTS; left > 0 && isOverfull(); left--) {
-                shrink(keyspace.slot(cursor.getAndIncrement() & KeySlot.SLOTS - 1));
+            int start = cursor;
+            shrink(keyspace, start, KeySlot.SLOTS);
+            shrink(keyspace, 0, start);
+        }
+    }
+
+    private void shrink(Keyspace keyspace, int from, int end) {
+        int next = from;
+        while (isOverfull()) {
+            Slot slot = keyspace.nextWithTracked(next);
+            if (slot == null || slot.index() >= end) {
+                return;
             }
+            next = slot.index() + 1;
+            cursor = next;
+            shrink(slot);
         }
     }
 
     private static void shrink(Slot slot) {
-        if (slot.hasTracked() && slot.tryLock()) {
+        if (slot.tryLock()) {
             try {
                 slot.evictTracked();
             } finally {

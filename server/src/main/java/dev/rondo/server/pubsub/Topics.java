@@ -6,23 +6,31 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** Subscriptions by name. Names without subscriptions are not kept. Thread-safe, without a common lock. */
+/** Subscriptions by name. Names without subscriptions are not kept. Thread-safe. Only changes take a lock. */
 final class Topics {
-    private final Map<Key, Set<Subscription>> byName = new ConcurrentHashMap<>();
+    /**
+     * The map is replaced by a copy when it once had this many times more names. A map never shrinks, and each message
+     * visits all buckets of the patterns.
+     */
+    private static final int SHRINK_RATIO = 8;
 
-    void add(Key name, Subscription subscription) {
-        byName.compute(name, (n, present) -> {
-            Set<Subscription> all = present == null ? ConcurrentHashMap.newKeySet(1) : present;
-            all.add(subscription);
-            return all;
-        });
+    private volatile Map<Key, Set<Subscription>> byName = new ConcurrentHashMap<>();
+    private int mostNames; // of the present map; guarded by this
+
+    synchronized void add(Key name, Subscription subscription) {
+        byName.computeIfAbsent(name, n -> ConcurrentHashMap.newKeySet(1)).add(subscription);
+        mostNames = Math.max(mostNames, byName.size());
     }
 
-    void remove(Key name, Subscription subscription) {
-        byName.computeIfPresent(name, (n, present) -> {
-            present.remove(subscription);
-            return present.isEmpty() ? null : present;
-        });
+    synchronized void remove(Key name, Subscription subscription) {
+        Set<Subscription> present = byName.get(name);
+        if (present != null && present.remove(subscription) && present.isEmpty()) {
+            byName.remove(name);
+            if (byName.size() < mostNames / SHRINK_RATIO) {
+                byName = new ConcurrentHashMap<>(byName); // the old map stays intact for publishers that still read it
+                mostNames = byName.size();
+            }
+        }
     }
 
     Set<Subscription> of(Key name) {

@@ -416,9 +416,10 @@ public final class ReplyWriter {
         size = at;
         header(type, count);
         size = end;
-        if (referredBytes > 0) {
-            references.replaceAll(each ->
-                    each.position() < mark ? each : new Reference(each.bytes, each.index + headerBytes, each.before));
+        // Only the last references move. A transaction can have many earlier ones.
+        for (int i = references.size() - 1; i >= 0 && references.get(i).position() >= mark; i--) {
+            Reference each = references.get(i);
+            references.set(i, new Reference(each.bytes, each.index + headerBytes, each.before));
         }
     }
 

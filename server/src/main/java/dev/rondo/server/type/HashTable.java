@@ -340,6 +340,15 @@ public final class HashTable<N extends HashTable.Node<N>> {
         return highestZero == 0 ? 0 : cursor & highestZero - 1 | highestZero;
     }
 
+    /** Visits the nodes whose keys have this {@link #hash}. The visitor must not change the table. */
+    public void forEachWithHash(int hash, Consumer<N> visitor) {
+        scan(hash, node -> {
+            if (node.hash == hash) {
+                visitor.accept(node);
+            }
+        });
+    }
+
     /** Visits all nodes. The visitor must not change the table. */
     public void forEach(Consumer<N> visitor) {
         for (N first : buckets) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A hash: fields with values. Small hashes are a {@link Listpack} of alternating fields and values, others a table.
  *
  * <p>Fields can have an expiry. An expired field is present until it is removed. So readers must check
- * {@link #isExpired}, or read the {@link #live} hash.
+ * {@link #isExpired}.
  */
 public final class HashValue extends Value {
     /** The expiry of a field that has none. */
@@ -37,9 +37,6 @@ public final class HashValue extends Value {
             return FIELD_BYTES + ObjectSize.ofArray(key().length) + ObjectSize.ofArray(value.length);
         }
     }
-
-    /** Limits under which a hash keeps its encoding. */
-    private static final Limits ANY_SIZE = new Limits(Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     private static final int PAIR = 2;
     private static final long FIELD_BYTES = ObjectSize.ofNode(ObjectSize.REFERENCE);
@@ -236,25 +233,6 @@ public final class HashValue extends Value {
         return expiries == null ? size() : size() - expiries.before(nowMs);
     }
 
-    /**
-     * The hash without the fields that have expired at {@code nowMs}: this object if there are none, otherwise a copy.
-     */
-    public HashValue live(long nowMs) {
-        if (earliestExpiryMs() >= nowMs) {
-            return this;
-        }
-        HashValue live = new HashValue();
-        if (pack == null) {
-            live.toTable();
-        }
-        forEach((field, value) -> {
-            if (!isExpired(field, nowMs)) {
-                live.change(field, value, ANY_SIZE);
-            }
-        });
-        return live;
-    }
-
     /** Removes at most {@code most} fields that have expired at {@code nowMs}, and returns them. */
     public List<byte[]> removeExpired(long nowMs, int most) {
         List<byte[]> removed = new ArrayList<>();
@@ -310,7 +288,7 @@ public final class HashValue extends Value {
     /** Returns {@code count} different random fields, or all fields if there are fewer. */
     public List<Pair> sample(long count, RandomGenerator random) {
         if (pack != null) {
-            return Sampling.distinct((int) size(), count, this::pairs, () -> random(random), random);
+            return Sampling.distinct(pairs(), count, random);
         }
         List<Field> fields =
                 Sampling.distinct(table().size(), count, () -> list(table()), () -> randomField(random), random);

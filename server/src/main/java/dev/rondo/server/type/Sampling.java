@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * Chooses random elements of a collection. Time and memory are in proportion to the number of chosen elements. Pure
  * functions.
  */
-final class Sampling {
+public final class Sampling {
     /** Up to this size, a list of all elements is cheaper than checking which elements were chosen already. */
     private static final int SMALL = 512;
     /**
@@ -33,22 +33,26 @@ final class Sampling {
      */
     static <T> List<T> distinct(
             int size, long wanted, Supplier<List<T>> all, Supplier<T> pick, RandomGenerator random) {
-        if (wanted >= size) {
-            return all.get();
-        }
-        int count = (int) wanted;
-        if (size <= SMALL || (long) count * DENSE > size) {
-            List<T> elements = all.get();
-            for (int i = 0; i < count; i++) {
-                Collections.swap(elements, i, i + random.nextInt(size - i));
-            }
-            return elements.subList(0, count);
+        if (wanted >= size || size <= SMALL || wanted * DENSE > size) {
+            return distinct(all.get(), wanted, random);
         }
         Set<T> chosen = Collections.newSetFromMap(new IdentityHashMap<>());
-        while (chosen.size() < count) {
+        while (chosen.size() < wanted) {
             chosen.add(pick.get());
         }
         return new ArrayList<>(chosen);
+    }
+
+    /** Chooses different elements of a list, or all if there are fewer than {@code wanted}. Reorders the list. */
+    public static <T> List<T> distinct(List<T> elements, long wanted, RandomGenerator random) {
+        if (wanted >= elements.size()) {
+            return elements;
+        }
+        int count = (int) wanted;
+        for (int i = 0; i < count; i++) {
+            Collections.swap(elements, i, i + random.nextInt(elements.size() - i));
+        }
+        return elements.subList(0, count);
     }
 
     /** Returns a supplier of random elements of the list. */

@@ -81,6 +81,18 @@ public final class StringValue {
         return string instanceof RawString buffer ? buffer : new RawString(bytes(string));
     }
 
+    /**
+     * Like {@link #growing(Object)}, for a string that is about to grow to {@code comingLength} bytes. A new array has
+     * room for them, so the bytes are copied only once. The length stays the same.
+     */
+    public static RawString growing(Object string, int comingLength) {
+        if (string instanceof RawString buffer) {
+            return buffer;
+        }
+        byte[] bytes = bytes(string);
+        return new RawString(Arrays.copyOf(bytes, RawString.capacityFor(comingLength, bytes.length)), bytes.length);
+    }
+
     /** A copy that is not affected by later changes of {@code string}. */
     public static Object copy(Object string) {
         return string instanceof RawString buffer ? RawString.owning(buffer.toByteArray()) : string;
@@ -167,12 +179,20 @@ public final class StringValue {
         /** Appends zero bytes until the string has at least {@code minLength} bytes. */
         public void growTo(int minLength) {
             if (minLength > bytes.length) {
-                long roomy = Math.max(
-                        (long) minLength + Math.min(minLength, USUAL_SPARE_BYTES),
-                        (long) bytes.length + bytes.length / GROWTH_DIVISOR);
-                bytes = Arrays.copyOf(bytes, (int) Math.min(roomy, Math.max(minLength, LONGEST_ARRAY)));
+                bytes = Arrays.copyOf(bytes, capacityFor(minLength, bytes.length));
             }
             length = Math.max(length, minLength);
+        }
+
+        /** The capacity that an array needs for {@code minLength} bytes. If it must grow, it gets spare room. */
+        private static int capacityFor(int minLength, int capacity) {
+            if (minLength <= capacity) {
+                return capacity;
+            }
+            long roomy = Math.max(
+                    (long) minLength + Math.min(minLength, USUAL_SPARE_BYTES),
+                    (long) capacity + capacity / GROWTH_DIVISOR);
+            return (int) Math.min(roomy, Math.max(minLength, LONGEST_ARRAY));
         }
 
         /** Replaces {@code removed} bytes at {@code offset} by the first {@code count} bytes of {@code patch}. */

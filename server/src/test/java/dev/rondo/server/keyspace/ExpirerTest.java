@@ -119,6 +119,22 @@ class ExpirerTest {
         assertEquals(10_000, databases.get(0).primaryKeys());
     }
 
+    @Test
+    void fewExpiringKeysAmongManyOthersAreFoundWithoutAnotherPass() {
+        for (int i = 0; i < 50_000; i++) {
+            put(0, "{tag}" + i, i == 0 ? 1 : Entry.NO_EXPIRY);
+        }
+        put(0, "{tag}late", Long.MAX_VALUE - 1);
+        for (int runs = 0; runs < 100; runs++) { // one pass
+            expirer.run(NO_LIMIT);
+        }
+
+        for (int i = 0; i < 1000; i++) {
+            put(0, "{tag}short" + i, nowMs.getAndAdd(1));
+            assertEquals(1, expirer.run(NO_LIMIT));
+        }
+    }
+
     /** What is expired goes within a few runs, whatever happens to expiries in between. */
     @Property(tries = 100)
     void noExpiryIsForgotten(@ForAll long seed) {
@@ -128,6 +144,9 @@ class ExpirerTest {
         slot.lock();
         slot.clear();
         slot.unlock();
+        for (int lasting = random.nextInt(4) * random.nextInt(1000); lasting > 0; lasting--) {
+            put(0, "{t}lasting" + lasting, Entry.NO_EXPIRY); // then the expiring keys are listed at times
+        }
         for (int step = 0; step < 300; step++) {
             byte[] key = Ascii.bytes("{t}" + random.nextInt(400));
             slot.lock();
@@ -145,7 +164,7 @@ class ExpirerTest {
         nowMs.addAndGet(100);
         for (int i = 0; i < 5; i++) {
             expirer.run(NO_LIMIT);
-            nowMs.incrementAndGet();
+            nowMs.addAndGet(10);
         }
         assertEquals(0, slot.expiring());
     }

@@ -117,6 +117,21 @@ class SlotTest {
     }
 
     @Test
+    void aWatcherIsToldOfTheFirstChangeOnly() {
+        byte[] key = Ascii.bytes("a");
+        int[] told = {0, 0};
+        KeyWatcher idle = () -> told[0]++;
+        slot.watch(key, idle);
+        slot.touched(key);
+        slot.touched(key);
+        slot.watch(key, () -> told[1]++);
+        slot.unwatch(key, idle);
+        slot.touched(key);
+        assertEquals(1, told[0]);
+        assertEquals(1, told[1]);
+    }
+
+    @Test
     void clearingTellsTheWatchersOfPresentKeys() {
         int[] told = {0};
         slot.watch(Ascii.bytes("present"), () -> told[0]++);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,7 +18,9 @@ class TrackedKeysTest {
     private final TrackingTable table = new TrackingTable();
     private final Slot slot = new Slot(0, 0, table, new MemoryUse(), new SlotContents());
     private final List<String> told = new ArrayList<>();
-    private final KeyTracker reader = new KeyTracker() {
+    private final KeyTracker reader = new Reader();
+
+    private final class Reader implements KeyTracker {
         @Override
         public void changed(byte[] key, Object by) {
             told.add("changed " + Ascii.string(key) + " by " + by);
@@ -32,7 +35,8 @@ class TrackedKeysTest {
         public void untracked(List<byte[]> keys) {
             told.add("untracked " + keys.stream().map(Ascii::string).toList());
         }
-    };
+    }
+
     private final ChangeListener listener = new ChangeListener() {
         @Override
         public void changed(byte[] key, Object by) {
@@ -132,5 +136,57 @@ class TrackedKeysTest {
         slot.clear();
         assertEquals(3, told.size());
         assertEquals(0, table.keys());
+    }
+
+    @Test
+    void anyNumberOfReadersIsTold() {
+        for (int readers = 1; readers <= 20; readers++) {
+            for (int i = 0; i < readers; i++) {
+                slot.track(KEY, new Reader());
+            }
+            told.clear();
+            slot.touched(KEY);
+            assertEquals(readers, told.size());
+            assertEquals(0, table.items());
+        }
+    }
+
+    @Test
+    void aFlushSubtractsOnlyWhatIsStillTracked() {
+        for (int i = 0; i < 10; i++) {
+            slot.track(Ascii.decimal(i), reader);
+            slot.track(Ascii.decimal(i), new Reader());
+        }
+        slot.touched(Ascii.decimal(0));
+        table.maxKeys(5);
+        slot.evictTracked();
+        assertEquals(10, table.items());
+        slot.flush(1, true);
+        assertEquals(0, table.keys());
+        assertEquals(0, table.items());
+    }
+
+    /** A visit of all slots for each eviction would take minutes. */
+    @Test
+    @Timeout(20)
+    void anEvictionGoesStraightToASlotWithTrackedKeys() {
+        Databases databases = new Databases(1, Slot.Role.PRIMARY);
+        databases.tracking().maxKeys(1000);
+        Slot only = Locked.lock(databases.get(0).slot(77));
+        for (int i = 0; i < 300_000; i++) {
+            only.track(Ascii.decimal(i), reader);
+            databases.tracking().shrink(databases);
+            told.clear();
+        }
+        assertEquals(1000, databases.tracking().keys());
+    }
+
+    @Test
+    void aFlushTellsListenersTheSameWhetherAKeyIsWatchedOrNot() {
+        table.listener(listener, 1);
+        slot.add(KEY, 1L);
+        slot.watch(Ascii.bytes("other"), () -> told.add("watcher"));
+        slot.flush(1, true);
+        assertEquals(List.of(), told);
     }
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Who gets which message, and what goes to other nodes. */
 class BrokerTest {
@@ -80,6 +81,23 @@ class BrokerTest {
         assertEquals(1, broker.deliverShard(Ascii.bytes("s"), MESSAGE));
         assertEquals(2, elsewhere.relayed.size());
         assertEquals(4, client.sent.size());
+    }
+
+    /** A visit of the emptied buckets for each message would take minutes. */
+    @Test
+    @Timeout(30)
+    void patternsThatAreGoneCostPublishersNothing() {
+        subscriber.subscribe(Kind.PATTERN, Ascii.bytes("kept*"));
+        Subscriber passing = broker.newSubscriber(new Client());
+        for (int i = 0; i < 100_000; i++) {
+            passing.subscribe(Kind.PATTERN, Ascii.decimal(i));
+        }
+        passing.unsubscribeAll();
+        for (int i = 0; i < 200_000; i++) {
+            assertEquals(0, broker.deliver(MESSAGE, MESSAGE));
+        }
+        assertEquals(1, broker.deliver(Ascii.bytes("kept"), MESSAGE));
+        assertEquals(1, broker.count(Kind.PATTERN));
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Every kind of reply in RESP2 and RESP3. */
 class ReplyWriterTest {
@@ -103,6 +104,21 @@ class ReplyWriterTest {
         assertTrue(writer.continuesWith(start, Ascii.bytes("-MOVED ")));
         assertFalse(writer.continuesWith(start, Ascii.bytes("-MOVED 2")));
         assertFalse(writer.continuesWith(writer.size(), Ascii.bytes("-")));
+    }
+
+    /** A visit of all references for each header would take minutes. */
+    @Test
+    @Timeout(20)
+    void aLateHeaderDoesNotVisitTheReferencesBeforeIt() {
+        ReplyWriter writer = ReplyWriter.referring(1);
+        byte[] large = new byte[ReplyWriter.LARGE_BYTES];
+        for (int i = 0; i < 30_000; i++) {
+            writer.raw(large);
+        }
+        for (int i = 0; i < 1_000_000; i++) {
+            writer.arrayAt(writer.mark(), 0);
+        }
+        assertEquals(1_000_000 * "*0\r\n".length(), writer.copiedBytes());
     }
 
     @Test

@@ -95,6 +95,17 @@ class HashValueTest {
         assertEquals(fields, hash.sample(Long.MAX_VALUE, random).size());
     }
 
+    @Example
+    void choosesDifferentFieldsOfALongListpack() {
+        HashValue hash = new HashValue();
+        for (int i = 0; i < 900; i++) {
+            hash.put(Ascii.bytes("f" + i), Ascii.bytes("1"), limits(1000, 64));
+        }
+        Set<String> chosen = new HashSet<>();
+        hash.sample(300, new SplittableRandom(1)).forEach(pair -> chosen.add(Ascii.string(pair.field())));
+        assertEquals(300, chosen.size());
+    }
+
     /**
      * Chi-squared with 99 degrees of freedom is beyond 180 with a chance of one in a million. The last ones of a long
      * chain share a place ({@link HashTable#random}): a chain of five adds 100, one of six 270.

@@ -83,6 +83,23 @@ class StringValueTest {
         assertSame(growing, StringValue.growing(growing));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100, 101, 5_000_000})
+    void roomForTheComingLengthIsMadeByTheFirstCopy(int comingLength) {
+        byte[] original = Ascii.bytes("x".repeat(100));
+        RawString string = StringValue.growing(original, comingLength);
+        byte[] array = string.array();
+        assertNotSame(original, array);
+        assertArrayEquals(original, string.toByteArray());
+        string.growTo(comingLength);
+        assertSame(array, string.array());
+
+        RawString copiedTwice = StringValue.growing(original);
+        copiedTwice.growTo(comingLength);
+        assertArrayEquals(copiedTwice.array(), array);
+        assertSame(string, StringValue.growing(string, comingLength));
+    }
+
     @Test
     void aCopyStaysAsItWas() {
         RawString raw = StringValue.growing(Ascii.bytes("abc"));

@@ -8,12 +8,14 @@ import dev.rondo.server.keyspace.TrackingTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +39,12 @@ final class Broadcast implements ChangeListener {
     private final Timer timer;
     private final AtomicBoolean losingSight = new AtomicBoolean();
     private final AtomicBoolean sending = new AtomicBoolean();
-    /** Prefixes by their length. Copied on every change, since changes are rare. */
-    private volatile Map<Integer, Map<Key, Prefix>> byLength = Map.of();
-    /** All prefixes, sorted by their bytes. Messages are sent in this order. */
-    private volatile List<Prefix> inOrder = List.of();
+    /** Prefixes by their length. Changed under this object's monitor, and read without it. */
+    private final Map<Integer, Map<Key, Prefix>> byLength = new ConcurrentSkipListMap<>();
+    /** The prefixes with changed keys, so that sending does not visit the others. */
+    private final Queue<Prefix> unsent = new ConcurrentLinkedQueue<>();
+
+    private int prefixCount; // guarded by this
 
     Broadcast(Supplier<TrackingTable> table, Timer timer) {
         this.table = table;
@@ -116,38 +120,30 @@ final class Broadcast implements ChangeListener {
     // ---- tracking clients ----
 
     synchronized void add(ClientTracking client, byte[] prefix) {
-        Key name = new Key(prefix);
-        Map<Key, Prefix> same = new HashMap<>(byLength.getOrDefault(prefix.length, Map.of()));
-        same.computeIfAbsent(name, n -> new Prefix(prefix)).clients.add(client);
-        replace(prefix.length, same);
+        Map<Key, Prefix> same = byLength.computeIfAbsent(prefix.length, length -> new ConcurrentHashMap<>());
+        Prefix present = same.computeIfAbsent(new Key(prefix), name -> new Prefix(prefix));
+        if (present.clients.isEmpty()) {
+            countPrefixes(1);
+        }
+        present.clients.add(client);
     }
 
     synchronized void remove(ClientTracking client, byte[] prefix) {
         Key name = new Key(prefix);
-        Map<Key, Prefix> same = new HashMap<>(byLength.getOrDefault(prefix.length, Map.of()));
+        Map<Key, Prefix> same = byLength.getOrDefault(prefix.length, Map.of());
         Prefix present = same.get(name);
-        if (present != null) {
-            present.clients.remove(client);
-            if (present.clients.isEmpty()) {
-                same.remove(name);
+        if (present != null && present.clients.remove(client) && present.clients.isEmpty()) {
+            same.remove(name);
+            if (same.isEmpty()) {
+                byLength.remove(prefix.length);
             }
-            replace(prefix.length, same);
+            countPrefixes(-1);
         }
     }
 
-    private void replace(int length, Map<Key, Prefix> same) {
-        Map<Integer, Map<Key, Prefix>> copy = new HashMap<>(byLength);
-        if (same.isEmpty()) {
-            copy.remove(length);
-        } else {
-            copy.put(length, same);
-        }
-        byLength = copy;
-        inOrder = copy.values().stream()
-                .flatMap(prefixes -> prefixes.values().stream())
-                .sorted(Comparator.comparing(Prefix::bytes, Arrays::compareUnsigned))
-                .toList();
-        table.get().listener(copy.isEmpty() ? null : this, inOrder.size());
+    private void countPrefixes(int added) {
+        prefixCount += added;
+        table.get().listener(prefixCount == 0 ? null : this, prefixCount);
     }
 
     // ---- changes ----
@@ -168,6 +164,9 @@ final class Broadcast implements ChangeListener {
     private void changed(Prefix prefix, byte[] key, @Nullable Client by) {
         ClientTracking tracking = by == null ? null : ClientTracking.of(by);
         boolean first = prefix.add(key, tracking == null ? NOBODY : tracking);
+        if (first) {
+            unsent.add(prefix);
+        }
         if (first && sending.compareAndSet(false, true)) {
             if (by == null) {
                 timer.after(0, this::send);
@@ -179,9 +178,15 @@ final class Broadcast implements ChangeListener {
         }
     }
 
+    /** Sends the messages in the order of their prefixes' bytes, as Redis does. */
     private void send() {
         sending.set(false); // first, so that keys added from now on schedule a new message
-        inOrder.forEach(Prefix::send);
+        List<Prefix> due = new ArrayList<>();
+        for (Prefix prefix = unsent.poll(); prefix != null; prefix = unsent.poll()) {
+            due.add(prefix);
+        }
+        due.sort(Comparator.comparing(Prefix::bytes, Arrays::compareUnsigned));
+        due.forEach(Prefix::send);
     }
 
     @Override
@@ -190,7 +195,9 @@ final class Broadcast implements ChangeListener {
             timer.after(SIGHT_MS, () -> {
                 losingSight.set(false);
                 Invalidation everything = new Invalidation(null);
-                inOrder.forEach(prefix -> prefix.clients.forEach(client -> client.tell(everything)));
+                for (Map<Key, Prefix> same : byLength.values()) {
+                    same.values().forEach(prefix -> prefix.clients.forEach(client -> client.tell(everything)));
+                }
             });
         }
     }

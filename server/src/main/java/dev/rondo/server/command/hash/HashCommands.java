@@ -20,6 +20,7 @@ import dev.rondo.server.type.HashValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on the fields of hashes and their values. */
@@ -198,9 +199,9 @@ public final class HashCommands {
     }
 
     /** Reads the hash without its expired fields. */
-    private static @Nullable HashValue readLive(Call call) {
+    private static @Nullable LiveFields readLive(Call call) {
         HashValue hash = read(call);
-        return hash == null ? null : hash.live(call.fieldTimeMs());
+        return hash == null || hash.size() == 0 ? null : new LiveFields(hash, call.fieldTimeMs());
     }
 
     private static void get(Call call) {
@@ -233,7 +234,7 @@ public final class HashCommands {
     }
 
     private static void getAll(Call call) {
-        HashValue hash = readLive(call);
+        LiveFields hash = readLive(call);
         ReplyWriter reply = call.reply();
         if (hash == null) {
             reply.map(0);
@@ -247,7 +248,7 @@ public final class HashCommands {
     }
 
     private static void list(Call call, boolean fields) {
-        HashValue hash = readLive(call);
+        LiveFields hash = readLive(call);
         ReplyWriter reply = call.reply();
         reply.array(hash == null ? 0 : (int) hash.size());
         if (hash != null) {
@@ -275,12 +276,9 @@ public final class HashCommands {
 
     private static void random(Call call) {
         if (call.count() == 2) {
-            HashValue hash = readLive(call);
-            call.reply()
-                    .bulkOrNull(
-                            hash == null || hash.size() == 0
-                                    ? null
-                                    : hash.random(call.random()).field());
+            LiveFields hash = readLive(call);
+            HashValue.Pair pair = hash == null ? null : hash.random(call.random());
+            call.reply().bulkOrNull(pair == null ? null : pair.field());
             return;
         }
         long count = RandomPicks.count(call.argument(2));
@@ -291,17 +289,22 @@ public final class HashCommands {
         if (withValues && (count < -Long.MAX_VALUE / 2 || count > Long.MAX_VALUE / 2)) {
             throw new CommandException("ERR value is out of range");
         }
-        HashValue hash = readLive(call);
-        if (hash == null || hash.size() == 0 || count == 0) {
+        LiveFields hash = readLive(call);
+        if (hash == null || count == 0) {
             call.reply().array(0);
             return;
         }
         boolean flat = withValues && !call.reply().isResp3();
         BiConsumer<ReplyWriter, HashValue.Pair> writer = (reply, pair) -> write(reply, pair, withValues);
-        if (count < 0) {
-            RandomPicks.repeated(call.reply(), -count, flat ? 2 : 1, hash.picker(call.random()), writer);
-        } else {
+        if (count > 0) {
             RandomPicks.all(call.reply(), hash.sample(count, call.random()), flat ? 2 : 1, writer);
+            return;
+        }
+        Supplier<HashValue.Pair> picker = hash.picker(call.random());
+        if (picker == null) {
+            call.reply().array(0);
+        } else {
+            RandomPicks.repeated(call.reply(), -count, flat ? 2 : 1, picker, writer);
         }
     }
 

@@ -196,6 +196,9 @@ public final class SortCommands {
 
     private static Weighted weighted(byte[] element, SortOptions options, Call call) {
         byte[] weight = options.by() == null ? element : options.by().find(call, element);
+        if (weight != null && options.alpha() && options.target() == null) {
+            weight = text(weight); // Redis compares all bytes only if it stores the result
+        }
         boolean number = !options.alpha() && weight != null;
         return new Weighted(element, number ? ScoreText.parseWeight(weight) : 0, weight);
     }
@@ -203,7 +206,7 @@ public final class SortCommands {
     private static Comparator<Weighted> order(SortOptions options) {
         Comparator<Weighted> order = SortCommands::compareNumbers;
         if (options.alpha()) {
-            Comparator<byte[]> bytes = options.target() != null ? Arrays::compareUnsigned : SortCommands::compareText;
+            Comparator<byte[]> bytes = Arrays::compareUnsigned;
             order = Comparator.comparing(Weighted::bytes, Comparator.nullsFirst(bytes));
         }
         return options.descending() ? order.reversed() : order;
@@ -216,17 +219,13 @@ public final class SortCommands {
         return left.score < right.score ? -1 : 1;
     }
 
-    /** Compares the bytes before the first zero byte, as C compares strings. */
-    private static int compareText(byte[] left, byte[] right) {
-        return Arrays.compareUnsigned(left, 0, textLength(left), right, 0, textLength(right));
-    }
-
-    private static int textLength(byte[] bytes) {
+    /** The bytes before the first zero byte, which are all that C compares of a string. */
+    private static byte[] text(byte[] bytes) {
         int length = 0;
         while (length < bytes.length && bytes[length] != 0) {
             length++;
         }
-        return length;
+        return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
     }
 
     // ---- answering ----

@@ -13,6 +13,7 @@ import dev.rondo.server.type.SortedSetValue;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Unions, intersections and differences of sorted sets. Inputs can also be sets. Their members have the score 1. */
 public final class SortedSetAlgebraCommands {
@@ -51,6 +52,13 @@ public final class SortedSetAlgebraCommands {
         Total(byte[] member, int hash, double score) {
             super(member, hash);
             this.score = score;
+        }
+    }
+
+    /** A member that a difference leaves out. */
+    private static final class Excluded extends HashTable.Node<Excluded> {
+        Excluded(byte[] member) {
+            super(member);
         }
     }
 
@@ -174,11 +182,10 @@ public final class SortedSetAlgebraCommands {
                     return Double.isNaN(total) || result.put(member, total, call.limits());
                 });
             }
-            case DIFFERENCE ->
-                inputs[0].forEach((member, score) -> {
-                    boolean elsewhere = isInAny(inputs, 1, member);
-                    return elsewhere || result.put(member, score, call.limits());
-                });
+            case DIFFERENCE -> {
+                Predicate<byte[]> excluded = excluded(inputs);
+                inputs[0].forEach((member, score) -> excluded.test(member) || result.put(member, score, call.limits()));
+            }
         }
         return result;
     }
@@ -214,9 +221,37 @@ public final class SortedSetAlgebraCommands {
         return total;
     }
 
-    private static boolean isInAny(SortedSetInput[] inputs, int from, byte[] member) {
-        for (int i = from; i < inputs.length; i++) {
-            if (inputs[i].contains(member)) {
+    /**
+     * Returns a test of whether another input contains a member of the first input. As in Redis, there are two ways,
+     * and the estimated work decides: look up each member in all other inputs, or walk the other inputs once.
+     */
+    private static Predicate<byte[]> excluded(SortedSetInput[] inputs) {
+        SortedSetInput first = inputs[0];
+        SortedSetInput[] others = Arrays.stream(inputs, 1, inputs.length)
+                .filter(input -> input.size() > 0)
+                .toArray(SortedSetInput[]::new);
+        long otherMembers = 0;
+        for (SortedSetInput other : others) {
+            otherMembers += other.size();
+        }
+        if ((long) first.size() * others.length / 2 <= first.size() + otherMembers) {
+            return member -> isInAny(others, member);
+        }
+        HashTable<Excluded> excluded = new HashTable<>();
+        for (SortedSetInput other : others) {
+            other.forEach((member, score) -> {
+                if (excluded.find(member) == null && first.contains(member)) {
+                    excluded.add(new Excluded(member));
+                }
+                return true;
+            });
+        }
+        return member -> excluded.find(member) != null;
+    }
+
+    private static boolean isInAny(SortedSetInput[] inputs, byte[] member) {
+        for (SortedSetInput input : inputs) {
+            if (input.contains(member)) {
                 return true;
             }
         }
@@ -227,14 +262,19 @@ public final class SortedSetAlgebraCommands {
     private static int intersectionSize(SortedSetInput[] inputs, long limit) {
         SortedSetInput[] sorted = bySize(inputs);
         int[] size = {0};
-        sorted[0].forEach((member, score) -> {
+        SortedSetValue.Visitor counter = (member, score) -> {
             boolean inAll = true;
             for (int i = 1; i < sorted.length && inAll; i++) {
                 inAll = sorted[i].contains(member);
             }
             size[0] += inAll ? 1 : 0;
             return limit == 0 || size[0] < limit;
-        });
+        };
+        if (limit > 0 && limit < sorted[0].size()) {
+            sorted[0].scan(counter);
+        } else {
+            sorted[0].forEach(counter);
+        }
         return size[0];
     }
 }

@@ -48,6 +48,7 @@ final class SortedSetInput {
         return !Double.isNaN(score(member));
     }
 
+    /** Visits members until the visitor returns false. A plain set is walked to its end even then. */
     void forEach(SortedSetValue.Visitor visitor) {
         if (sorted != null) {
             sorted.forEach(visitor);
@@ -55,5 +56,18 @@ final class SortedSetInput {
             boolean[] goesOn = {true};
             plain.forEach(member -> goesOn[0] = goesOn[0] && visitor.visit(member, SCORE_OF_SET));
         }
+    }
+
+    /** Like {@link #forEach}, for a visitor that may stop early. A complete walk of a plain set is slower this way. */
+    void scan(SortedSetValue.Visitor visitor) {
+        if (plain == null) {
+            forEach(visitor);
+            return;
+        }
+        boolean[] goesOn = {true};
+        long cursor = 0;
+        do {
+            cursor = plain.scan(cursor, member -> goesOn[0] = goesOn[0] && visitor.visit(member, SCORE_OF_SET));
+        } while (cursor != 0 && goesOn[0]);
     }
 }

@@ -53,8 +53,9 @@ public record BitAccess(LongSupplier maxStringBytes) {
     static RawString writable(Call call, @Nullable Entry entry, long lastBit) {
         Object value = entry == null ? EMPTY : Call.stringOf(entry);
         call.requireRoom(StringValue.length(value), lastBit >>> 3);
-        RawString string = StringValue.growing(value);
-        string.growTo((int) (lastBit >>> 3) + 1);
+        int minLength = (int) (lastBit >>> 3) + 1;
+        RawString string = StringValue.growing(value, minLength);
+        string.growTo(minLength);
         return string;
     }
 

@@ -75,7 +75,7 @@ public final class StringPartCommands {
         }
         Object value = Call.stringOf(entry);
         requireLength(call, value, (long) StringValue.length(value) + more.length);
-        RawString raw = StringValue.growing(value);
+        RawString raw = StringValue.growing(value, StringValue.length(value) + more.length);
         raw.append(more);
         call.replace(entry, raw);
         call.event(EventClass.STRING, "append", key);
@@ -101,7 +101,7 @@ public final class StringPartCommands {
             return;
         }
         requireLength(call, value, offset > Integer.MAX_VALUE ? offset : offset + patch.length);
-        RawString raw = StringValue.growing(value);
+        RawString raw = StringValue.growing(value, (int) offset + patch.length);
         raw.write((int) offset, patch);
         call.set(key, entry, raw, true);
         call.event(EventClass.STRING, "setrange", key);

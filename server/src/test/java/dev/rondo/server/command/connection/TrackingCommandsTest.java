@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Push;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** CLIENT TRACKING: who is told of which changes. The plain cases are scripts that redis-server plays too. */
 class TrackingCommandsTest {
@@ -191,5 +193,38 @@ class TrackingCommandsTest {
         writer.call("SET", "k", "v");
         assertFalse(info("tracking_total_keys").equals("0"));
         assertTrue(reader.isSilentFor(SILENCE_MS));
+    }
+
+    @Test
+    void messagesComeInTheOrderOfTheirPrefixes() {
+        reader.call("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "c", "PREFIX", "aaa", "PREFIX", "bb");
+        for (int round = 0; round < 2; round++) {
+            writer.call("MSET", "bb2", "v", "c1", "v", "aaa1", "v", "bb1", "v");
+            assertEquals(invalidate("aaa1"), reader.read());
+            assertEquals(invalidate("bb1", "bb2"), reader.read());
+            assertEquals(invalidate("c1"), reader.read());
+        }
+    }
+
+    /** Sorting all prefixes for each of them would take minutes. */
+    @Test
+    @Timeout(30)
+    void manyPrefixesComeAndGoQuickly() {
+        List<WireClient> many = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            List<String> words = new ArrayList<>(List.of("CLIENT", "TRACKING", "ON", "BCAST"));
+            for (int j = 0; j < 400; j++) {
+                words.add("PREFIX");
+                words.add(i + ":" + j + ":");
+            }
+            many.add(node.connect());
+            assertEquals("OK", many.get(i).call(words.toArray(String[]::new)));
+        }
+        reader.call("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "0:0:");
+        assertEquals("20000", info("tracking_total_prefixes"));
+        many.forEach(each -> each.call("CLIENT", "TRACKING", "OFF"));
+        assertEquals("1", info("tracking_total_prefixes"));
+        writer.call("SET", "0:0:k", "v");
+        assertEquals(invalidate("0:0:k"), reader.read());
     }
 }

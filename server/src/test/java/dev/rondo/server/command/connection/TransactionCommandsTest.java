@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
+import dev.rondo.server.command.Transaction;
+import dev.rondo.server.keyspace.Locked;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -14,6 +18,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -190,5 +195,23 @@ class TransactionCommandsTest {
                 done++;
             }
         }
+    }
+
+    /** Clearing the buckets of the large watch for each small one would take minutes. */
+    @Test
+    @Timeout(20)
+    void aLargeWatchDoesNotSlowDownLaterOnes() {
+        Transaction transaction = new Transaction();
+        Slot slot = Locked.slot(0);
+        for (int i = 0; i < 200_000; i++) {
+            transaction.watch(slot, Ascii.decimal(i), 0);
+            transaction.watch(Ascii.decimal(i), 1);
+        }
+        for (int i = 0; i < 200_000; i++) {
+            transaction.unwatch();
+            transaction.watch(slot, Ascii.decimal(i), 0);
+            transaction.watch(Ascii.decimal(i), 1);
+        }
+        assertEquals(2, transaction.watchedKeys().size());
     }
 }

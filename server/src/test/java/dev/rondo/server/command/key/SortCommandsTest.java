@@ -98,4 +98,12 @@ class SortCommandsTest {
         assertEquals(new Err("ERR value is out of range"), client.call(sort));
         assertTrue(call(client, "SORT l LIMIT 5 1") instanceof List<?> list && list.equals(List.of("1")));
     }
+
+    @Test
+    void textEndsAtAZeroByteUnlessTheResultIsStored() {
+        call(client, "RPUSH l b a\0z a\0y");
+        assertEquals(List.of("a\0z", "a\0y", "b"), call(client, "SORT l ALPHA"));
+        call(client, "SORT l ALPHA STORE stored");
+        assertEquals(List.of("a\0y", "a\0z", "b"), call(client, "LRANGE stored 0 -1"));
+    }
 }

@@ -1,0 +1,67 @@
+package dev.rondo.server.keyspace;
+
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The order in which the waiting clients of several locked slots are served: the key that changed first comes first.
+ * Confined to the thread that holds the locks.
+ *
+ * <p>Serving a client may change more keys. These come after all keys that the last search has found. So the slots are
+ * searched again only when those keys are served, and not for every key.
+ */
+public final class ServingOrder {
+    /** A slot whose unserved keys changed at {@code touchedAtNs} or later. The position decides between equal times. */
+    private record Turn(Slot slot, long touchedAtNs, int position) {}
+
+    private final List<Slot> locked;
+    private final List<Slot> borrowed;
+    private final Queue<Turn> turns = new PriorityQueue<>(ServingOrder::compare);
+    private long searchedAtNs;
+
+    /** Orders the slots of both lists. The caller may add slots to {@code borrowed} between calls of {@link #next}. */
+    public ServingOrder(List<Slot> locked, List<Slot> borrowed) {
+        this.locked = locked;
+        this.borrowed = borrowed;
+    }
+
+    private static int compare(Turn one, Turn other) {
+        return one.touchedAtNs == other.touchedAtNs
+                ? Integer.compare(one.position, other.position)
+                : Long.signum(one.touchedAtNs - other.touchedAtNs);
+    }
+
+    /** The slot with the earliest change of a key whose queue is not served yet; null if there is none. */
+    public @Nullable Slot next() {
+        for (Turn turn = turns.peek(); turn != null && turn.touchedAtNs - searchedAtNs < 0; turn = turns.peek()) {
+            if (turn.slot.hasTouchedQueues() && turn.slot.firstTouchedAtNs() == turn.touchedAtNs) {
+                return turn.slot;
+            }
+            turns.remove();
+            offer(turn.slot, turn.position);
+        }
+        search();
+        Turn first = turns.peek();
+        return first == null ? null : first.slot;
+    }
+
+    private void search() {
+        searchedAtNs = System.nanoTime();
+        turns.clear();
+        int position = 0;
+        for (Slot slot : locked) {
+            offer(slot, position++);
+        }
+        for (Slot slot : borrowed) {
+            offer(slot, position++);
+        }
+    }
+
+    private void offer(Slot slot, int position) {
+        if (slot.hasTouchedQueues()) {
+            turns.add(new Turn(slot, slot.firstTouchedAtNs(), position));
+        }
+    }
+}

@@ -55,9 +55,9 @@ public interface ClusterListener {
      *   <li>Messages that one sender sends with {@code send} arrive in order, one at a time.
      *   <li>Messages of different senders, and unordered ones, arrive concurrently on several threads.
      *   <li>The buffer must not be kept or changed after the call.
-     *   <li>Blocking holds up only the sender of the message. For an answer, it holds up the messages to that node. But
-     * unordered messages of {@link Cluster#sendAnywhere}       arrive on the thread that reads all sockets. Blocking
-     * there stops the whole bus.
+     *   <li>Blocking holds up only the sender of the message. For an answer, it holds up the messages to that node.
+     *   <li>Unordered messages of {@link Cluster#sendAnywhere} arrive on the thread that reads all sockets. Blocking
+     *       there stops the whole bus.
      * </ul>
      *
      * @param from the id of the sender

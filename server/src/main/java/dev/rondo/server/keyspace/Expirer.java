@@ -36,6 +36,7 @@ public final class Expirer {
     private final Removal removal;
     private int nextDatabase;
     private int nextSlot;
+    private boolean isBehind; // whether the last sweep has left a slot in which it still found expired keys
 
     public Expirer(Databases databases, LongSupplier nowMs, Removal removal) {
         this.databases = databases;
@@ -44,13 +45,24 @@ public final class Expirer {
     }
 
     /**
-     * Visits the slots, starting where the last run ended, until all are visited or the time is used up.
+     * Visits the slots, starting where the last run ended, until all are visited or the time is used up. Time that is
+     * left goes to large slots with many expired keys.
      *
      * @return number of keys that had expired, entirely or in part
      */
     public int run(long budgetNs) {
         long startNs = System.nanoTime();
+        int removed = 0;
+        do {
+            isBehind = false;
+            removed += sweep(startNs, budgetNs);
+        } while (isBehind && System.nanoTime() - startNs < budgetNs);
+        return removed;
+    }
+
+    private int sweep(long startNs, long budgetNs) {
         List<Keyspace> keyspaces = databases.existing();
+        long sweepMs = nowMs.getAsLong();
         int firstSlot = nextSlot;
         int removed = 0;
         for (int left = keyspaces.size(); left >= 0; left--) { // the first database comes again for its first slots
@@ -59,13 +71,14 @@ public final class Expirer {
             while (slot != null) {
                 ExpirySearch search = slot.expiry();
                 int found = 0;
-                for (int visits = 0; visits < VISITS_IN_A_ROW && found >= 0 && search.mayExpire(); visits++) {
+                for (int visits = 0; visits < VISITS_IN_A_ROW && found >= 0 && search.mayHoldExpired(sweepMs); visits++) {
                     if (System.nanoTime() - startNs >= budgetNs) {
                         return removed;
                     }
                     found = visit(slot);
                     removed += Math.max(found, 0);
                 }
+                isBehind |= found > 0 && search.mayHoldExpired(sweepMs);
                 slot = next(keyspaces, end);
             }
             if (left > 0) {

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows when entries of a slot, or parts of their values, expire. So the slot is left alone until then, and expired
- * entries are found step by step. Guarded by the slot's lock, except {@link #expiring} and {@link #mayExpire}.
+ * entries are found step by step. Guarded by the slot's lock, except {@link #expiring}, {@link #mayExpire} and
+ * {@link #mayHoldExpired}.
  *
  * <p>There is no index of all expiring keys, to save memory. But if only a few keys of the slot expire, a pass lists
  * their hashes. Later searches visit only these, until the list is full.
@@ -105,7 +106,7 @@ final class ExpirySearch {
         return expiring > 0 || partsExpire;
     }
 
-    /** Whether a search for expired entries is useful now. */
+    /** Whether a search for expired entries is useful now. Without the lock, the result may be outdated. */
     boolean mayHoldExpired(long nowMs) {
         return mayExpire() && earliestMs < nowMs;
     }

@@ -106,16 +106,11 @@ class ExpirerTest {
     }
 
     @Test
-    void aLargeSlotIsWorkedInPartsUntilNothingExpiredIsLeft() {
+    void aLargeSlotGetsAllTheTimeThatIsLeft() {
         for (int i = 0; i < 20_000; i++) {
             put(0, "{tag}" + i, i % 2 == 0 ? 1 : 1_000_000);
         }
-        int runs = 0;
-        while (removed.size() < 10_000 && ++runs < 100) {
-            expirer.run(NO_LIMIT);
-            nowMs.incrementAndGet();
-        }
-        assertEquals(10_000, removed.size());
+        assertEquals(10_000, expirer.run(NO_LIMIT));
         assertEquals(10_000, databases.get(0).primaryKeys());
     }
 

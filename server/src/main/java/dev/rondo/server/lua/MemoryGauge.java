@@ -53,6 +53,13 @@ public final class MemoryGauge {
         return gauge.sum();
     }
 
+    /** Returns the approximate number of bytes that several values use. Objects that they share count once. */
+    public static long measureTogether(List<?> values) {
+        MemoryGauge gauge = new MemoryGauge();
+        values.forEach(gauge::add);
+        return gauge.sum();
+    }
+
     private long sum() {
         while (!toVisit.isEmpty()) {
             Object next = toVisit.pop();

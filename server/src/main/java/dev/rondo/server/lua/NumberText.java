@@ -12,10 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NumberText {
     private static final int MIN_PLAIN_EXPONENT = -4;
-    private static final int MAX_DIGITS = 17;
-    /** Maximum magnitude of the numbers that Redis treats as integers. */
-    private static final double MAX_INTEGER = 0x1p62;
-
     private static final int LUA_DIGITS = 14;
     private static final double MAX_PLAIN = 1e14;
 
@@ -65,7 +61,7 @@ public final class NumberText {
         if (exponent >= MIN_PLAIN_EXPONENT && exponent < digits) {
             return rounded.toPlainString();
         }
-        return scientific(rounded, exponent, 2);
+        return scientific(rounded, exponent);
     }
 
     /**
@@ -117,38 +113,6 @@ public final class NumberText {
         return Double.doubleToRawLongBits(number) < 0;
     }
 
-    /**
-     * Formats a number as an argument of a command. Integers that are exact are written as such. Other numbers get the
-     * fewest digits that identify them, in the format of the algorithm "Grisu2" in Redis 7.2.
-     */
-    public static String argument(double number) {
-        if (Math.abs(number) <= MAX_INTEGER && number == (long) number) {
-            return Long.toString((long) number);
-        }
-        if (Double.isNaN(number)) {
-            return "nan";
-        }
-        if (Double.isInfinite(number)) {
-            return number > 0 ? "inf" : "-inf";
-        }
-        BigDecimal shortest = shortest(number);
-        int digits = shortest.precision();
-        int exponent = exponent(shortest);
-        int shift = exponent - digits + 1; // power of ten of the last digit
-        boolean plain = shift >= 0 ? exponent < digits + 7 : shift > -7 || Math.abs(exponent) < 4;
-        return plain ? shortest.toPlainString() : scientific(shortest, exponent, 1);
-    }
-
-    private static BigDecimal shortest(double number) {
-        for (int digits = 1; digits < MAX_DIGITS; digits++) {
-            BigDecimal candidate = round(number, digits);
-            if (candidate.doubleValue() == number) {
-                return candidate;
-            }
-        }
-        return round(number, MAX_DIGITS);
-    }
-
     private static BigDecimal round(double number, int digits) {
         return new BigDecimal(number)
                 .round(new MathContext(digits, RoundingMode.HALF_EVEN))
@@ -159,17 +123,15 @@ public final class NumberText {
         return number.precision() - number.scale() - 1;
     }
 
-    private static String scientific(BigDecimal number, int exponent, int exponentDigits) {
+    private static String scientific(BigDecimal number, int exponent) {
         String digits = number.unscaledValue().abs().toString();
         StringBuilder text = new StringBuilder(number.signum() < 0 ? "-" : "").append(digits.charAt(0));
         if (digits.length() > 1) {
             text.append('.').append(digits, 1, digits.length());
         }
         text.append(exponent < 0 ? "e-" : "e+");
-        String magnitude = Integer.toString(Math.abs(exponent));
-        return text.append("0".repeat(Math.max(0, exponentDigits - magnitude.length())))
-                .append(magnitude)
-                .toString();
+        int magnitude = Math.abs(exponent);
+        return text.append(magnitude < 10 ? "0" : "").append(magnitude).toString();
     }
 
     /** A number and the index after it. {@code end} is {@code from} if there is no number. */

@@ -297,11 +297,12 @@ public final class FunctionLibraries {
         measure();
     }
 
+    /** Measures all functions together, because they share the globals and the data of their libraries. */
     private void measure() {
-        memoryBytes = state.known.values().stream()
+        memoryBytes = MemoryGauge.measureTogether(state.known.values().stream()
                 .flatMap(library -> library.functions().values().stream())
-                .mapToLong(function -> MemoryGauge.measure(function.code()))
-                .sum();
+                .map(LibraryFunction::code)
+                .toList());
     }
 
     public void delete(String name) throws ScriptException {

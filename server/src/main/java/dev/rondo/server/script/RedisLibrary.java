@@ -7,10 +7,10 @@ import dev.rondo.server.lua.LuaString;
 import dev.rondo.server.lua.LuaTable;
 import dev.rondo.server.lua.Machine;
 import dev.rondo.server.lua.MoveException;
-import dev.rondo.server.lua.NumberText;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.Version;
+import dev.rondo.server.type.ScoreText;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -137,12 +137,17 @@ final class RedisLibrary {
             if (argument instanceof LuaString string) {
                 command[i] = string.bytes();
             } else if (argument instanceof Double number) {
-                command[i] = Ascii.bytes(NumberText.argument(number));
+                command[i] = argument(number);
             } else {
                 throw ErrorTable.raised("Lua redis lib command arguments must be strings or integers");
             }
         }
         return command;
+    }
+
+    /** Formats a number as an argument of a command. Redis 7.2 prints it like a score, but minus zero as 0. */
+    private static byte[] argument(double number) {
+        return Double.isNaN(number) ? Ascii.bytes("nan") : ScoreText.packed(number);
     }
 
     private @Nullable Object[] checkPermission(Arguments call) {

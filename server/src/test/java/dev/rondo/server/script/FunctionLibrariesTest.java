@@ -3,6 +3,7 @@ package dev.rondo.server.script;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.script.FunctionLibraries.Restoring;
@@ -40,6 +41,15 @@ class FunctionLibrariesTest {
 
     private static List<String> names(FunctionLibraries of) {
         return of.all().stream().map(FunctionLibrary::name).sorted().toList();
+    }
+
+    @Test
+    void dataThatFunctionsShareCountsOnce() throws ScriptException {
+        String code = "#!lua name=a\nlocal data = '" + "x".repeat(1_000_000) + "'\n"
+                + "for i = 1, 100 do redis.register_function('f' .. i, function() return data end) end";
+        here.load(Ascii.bytes(code), false);
+        long bytes = here.memoryBytes();
+        assertTrue(bytes > 1_000_000 && bytes < 2_000_000, () -> "bytes: " + bytes);
     }
 
     @Test

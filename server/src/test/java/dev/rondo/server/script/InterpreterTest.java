@@ -3,7 +3,9 @@ package dev.rondo.server.script;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.rondo.server.resp.Ascii;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,6 +47,40 @@ class InterpreterTest {
             """)
     void valuesBecomeReplies(String body, String reply) {
         assertEquals(reply, lua.eval(body));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.1, 0.1",
+        "-1/3, -0.3333333333333333",
+        "2^62, 4611686018427387904",
+        "1e100, 1e+100",
+        "1.5e-9, 1.5e-9",
+        "-1/math.huge, 0",
+        "-math.huge, -inf",
+        "0/0, nan"
+    })
+    void numbersBecomeArgumentsWithFewDigits(String number, String text) {
+        assertEquals("$" + text.length() + "|" + text + "|", echoing().eval("return redis.call(" + number + ")"));
+    }
+
+    @Test
+    void fractionAsArgumentAllocatesLittle() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Evaluation echo = echoing();
+        echo.eval("redis.call(1/7)"); // loads the classes
+        long before = threads.getCurrentThreadAllocatedBytes();
+        echo.eval("for i = 1, 1000 do redis.call(i + 1/7) end");
+        long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+        assertTrue(bytes < 2_000_000, () -> "bytes: " + bytes);
+    }
+
+    /** Each command replies with its own name. */
+    private static Evaluation echoing() {
+        return new Evaluation((command, reply) -> {
+            reply.bulk(command[0]);
+            return null;
+        });
     }
 
     @Test

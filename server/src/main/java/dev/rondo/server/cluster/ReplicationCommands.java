@@ -248,7 +248,7 @@ public final class ReplicationCommands {
             return;
         }
         Waiter waiter = new Waiter(client, call.deferReply(), goal, answer);
-        client.connection().suspend(waiter::leave);
+        client.connection().block(waiter::leave);
         client.blocked(waiter);
         if (timeoutMs > 0) {
             waiter.alarm =

@@ -82,7 +82,7 @@ final class KeyWaits {
     void block(KeyWait wait) {
         Client client = call.client();
         BlockedClient blocked = new BlockedClient(this, call.deferReply(), call.keyspace(), wait);
-        client.connection().suspend(blocked::leave);
+        client.connection().block(blocked::leave);
         client.blocked(blocked);
         for (byte[] key : wait.keys()) {
             call.slotOf(key).join(key, blocked);

@@ -400,7 +400,7 @@ final class GatewayHandler implements RequestHandler {
                 .of(spec);
         if (blocks) { // a client that goes away must not get an element
             client.blocked(ELSEWHERE);
-            client.connection().suspend(request::abandon);
+            client.connection().block(request::abandon);
         }
         guest.submit(request);
     }

@@ -71,7 +71,9 @@ public final class Expirer {
             while (slot != null) {
                 ExpirySearch search = slot.expiry();
                 int found = 0;
-                for (int visits = 0; visits < VISITS_IN_A_ROW && found >= 0 && search.mayHoldExpired(sweepMs); visits++) {
+                for (int visits = 0;
+                        visits < VISITS_IN_A_ROW && found >= 0 && search.mayHoldExpired(sweepMs);
+                        visits++) {
                     if (System.nanoTime() - startNs >= budgetNs) {
                         return removed;
                     }

@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * the client does not take its replies. So the memory for replies stays bounded.
  *
  * <p>Many clients write a whole pipeline before they read. Both sides would wait for ever if the connection did not
- * read then. So it reads ahead while its socket is full, up to {@code client-query-buffer-limit}.
+ * read then. So it reads ahead while its socket is full or a command blocks, up to {@code client-query-buffer-limit}.
  *
  * <p>Confined to its event loop, apart from {@link #resume}, {@link #push}, {@link #close} and the getters, which any
  * thread may call.
@@ -56,6 +57,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private static final int MAX_DIRECT_BYTES = 2 * SPILL_BYTES;
     /** Maximum number of chunks of held output in a row. Then it is the turn of other clients. */
     private static final int CHUNKS_AT_ONCE = 4;
+    /** A client whose waiting input is at the limit is disconnected if it takes no output for so long. */
+    private static final long STANDSTILL_MS = 5000;
 
     private Worker worker;
     private final Listener listener;
@@ -69,9 +72,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private byte[] leftover = NOTHING; // the rest of the input that was processed last
     private final WaitingInput waiting = new WaitingInput(); // what comes after that
     private boolean isTurnDue; // whether a task will go on with the waiting input
+    private volatile long movedAtNs = System.nanoTime(); // see stillMs
     private boolean processing;
     private int processedBytes; // size of the input that is being processed
     private boolean suspended;
+    private boolean isBlocked; // it is suspended, and nothing says that this will end
     private boolean mustStay; // it was suspended, and objects of its event loop may still have tasks for it
     private int lastRead; // for Moderation
     private boolean pushesWait;
@@ -196,6 +201,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (session != null) {
+            if (!closing && !suspended && !waiting.isEmpty()) {
+                log.warn(
+                        "{} has gone without reading. {} bytes of its requests did not run",
+                        remoteAddress,
+                        waiting.bytes());
+            }
             closing = true;
             leftover = NOTHING;
             waiting.clear();
@@ -265,22 +276,44 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     private void keepWaiting(byte[] input, int from, int to) {
         waiting.add(input, from, to);
-        if (readsAhead() && waiting.bytes() > listener.settings().maxQueryBytes()) {
-            listener.stats().queryLimitDisconnections.increment();
-            log.warn(
-                    "Closing {}: it sent {} bytes of requests without reading replies", remoteAddress, waiting.bytes());
-            waiting.clear();
-            close();
-        }
+        movedAtNs = System.nanoTime();
         updateReading();
     }
 
     /**
-     * Whether replies wait because the client does not read. Replies that wait for replicas or the disk don't count.
+     * Whether requests wait for something that may need the client to finish writing first. Waits for replicas, the
+     * disk or a moving slot end by themselves, so they don't count.
      */
     private boolean readsAhead() {
         ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
-        return buffer != null && !buffer.isWritable() && !buffer.isEmpty() && decoder.isAuthenticated();
+        boolean isSocketFull = buffer != null && !buffer.isWritable() && !buffer.isEmpty();
+        return (isSocketFull || isBlocked) && decoder.isAuthenticated();
+    }
+
+    private boolean hasRoomForInput() {
+        return waiting.bytes() <= listener.settings().maxQueryBytes();
+    }
+
+    /** The time since waiting input last grew, or a piece of held output was sent. Any thread may call it. */
+    public long stillMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - movedAtNs);
+    }
+
+    /** Closes the connection if its client and this node wait for each other. Call it regularly, from any thread. */
+    public void enforceInputLimit() {
+        if (hasRoomForInput()) {
+            return;
+        }
+        execute(() -> {
+            if (!closing && !hasRoomForInput() && readsAhead() && stillMs() > STANDSTILL_MS) {
+                listener.stats().queryLimitDisconnections.increment();
+                log.warn(
+                        "Closing {}: {} bytes of its requests wait, and it does not read",
+                        remoteAddress,
+                        waiting.bytes());
+                close();
+            }
+        });
     }
 
     private void processLeftover() {
@@ -436,11 +469,17 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     private void chunkSent() {
         chunkUnderWay = false;
+        movedAtNs = System.nanoTime();
         releaseHeld();
     }
 
     private void updateReading() {
-        boolean read = !closing && (mustWait() ? readsAhead() : waiting.isEmpty());
+        boolean read;
+        if (closing) {
+            read = !halfClosed; // the input is dropped, but the client may take its last replies only after writing it
+        } else {
+            read = mustWait() ? readsAhead() && hasRoomForInput() : waiting.isEmpty();
+        }
         if (context.channel().config().isAutoRead() != read) {
             context.channel().config().setAutoRead(read);
         }
@@ -546,14 +585,25 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         suspend();
     }
 
+    /** Like {@link #suspend(Runnable)}, for a command that may wait without end, such as BLPOP. */
+    public void block(Runnable newWhenGone) {
+        suspend(newWhenGone);
+        isBlocked = true;
+    }
+
     /** Ends a suspension without {@link #resume}, and cancels what the request waits for. Event loop only. */
     public void giveUpRequest() {
         Runnable forget = whenGone;
-        whenGone = null;
-        suspended = false;
+        endSuspension();
         if (forget != null) {
             forget.run();
         }
+    }
+
+    private void endSuspension() {
+        suspended = false;
+        isBlocked = false;
+        whenGone = null;
     }
 
     public boolean isSuspended() {
@@ -585,8 +635,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void answerLate(Consumer<ReplyWriter> late) {
-        suspended = false;
-        whenGone = null;
+        endSuspension();
         processing = true;
         worker.handler.beginBatch();
         worker.reply.reset();
@@ -682,6 +731,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void closeWhenSent() {
+        updateReading();
         if (!held.isEmpty()) {
             return; // releaseHeld closes once that has been sent
         }

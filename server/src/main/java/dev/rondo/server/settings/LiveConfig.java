@@ -157,7 +157,10 @@ public final class LiveConfig {
     public void checkClients(long nowMs) {
         long timeoutMs = config.get(Config.TIMEOUT) * 1000L;
         for (Client client : clients.all()) {
-            boolean idle = timeoutMs > 0 && nowMs - client.lastRequestMs() > timeoutMs;
+            client.connection().enforceInputLimit();
+            boolean idle = timeoutMs > 0
+                    && nowMs - client.lastRequestMs() > timeoutMs
+                    && client.connection().stillMs() > timeoutMs;
             if (idle && !client.isSubscribed() && !client.isBlocked() && !client.isGateway()) {
                 client.connection().close();
             } else if (client.connection().pendingOutputBytes() > 0) {

@@ -10,6 +10,7 @@ import dev.rondo.server.WireClient;
 import dev.rondo.server.resp.Ascii;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -71,6 +72,55 @@ class LongPipelinesTest {
 
         expectEchoes();
         assertTrue(client.isClosedByServer());
+    }
+
+    @Test
+    void aBlockedClientCanWriteOnAndItsEndIsNoticed() {
+        client.send("BLPOP", "list", "0");
+        sendEchoes();
+
+        client.close();
+
+        await().until(() -> String.valueOf(admin.call("INFO", "clients")).contains("blocked_clients:0"));
+        assertEquals(1L, admin.call("RPUSH", "list", "element"));
+        assertEquals(1L, admin.call("LLEN", "list"));
+    }
+
+    @Test
+    void aClientCanWriteOnAfterQuit() {
+        String large = "x".repeat(20_000_000);
+        admin.call("SET", "large", large);
+        client.send("GET", "large");
+        client.send("QUIT");
+        sendEchoes();
+
+        assertEquals(large, client.read());
+        assertEquals("OK", client.read());
+    }
+
+    @Test
+    void aClientThatReadsIsOnlySlowedDownAtTheLimit() {
+        assertEquals("OK", admin.call("CONFIG", "SET", "client-query-buffer-limit", "1mb"));
+        CompletableFuture<Void> sent = CompletableFuture.runAsync(this::sendEchoes);
+        await().until(() -> String.valueOf(admin.call("CLIENT", "LIST")).matches("(?s).* qbuf=\\d{7,} .*"));
+
+        expectEchoes();
+
+        sent.join();
+    }
+
+    @Test
+    void aClientThatIsStillWritingIsNotIdle() {
+        sendEchoes();
+        assertEquals("OK", admin.call("CONFIG", "SET", "timeout", "1"));
+        CompletableFuture<Boolean> isIdleOneClosed = CompletableFuture.supplyAsync(admin::isClosedByServer);
+
+        await().until(() -> {
+            client.send("PING");
+            return isIdleOneClosed.getNow(false);
+        });
+
+        expectEchoes();
     }
 
     @Test

@@ -98,7 +98,9 @@ public final class DifferentialRun implements Callable<Integer> {
     private DifferentialTester.Result compareCluster(List<CommandFamily> chosen) {
         try (OptionalServer model =
                         new OptionalServer(modelPort, () -> RedisServers.clusterOfOne(RedisServers.prompt()));
-                RondoCluster candidate = RondoCluster.startSmallest("--commit-mode", mode)) {
+                // The comparison after a kill writes to the only node that is left.
+                RondoCluster candidate =
+                        RondoCluster.startSmallest("--commit-mode", mode, "--commit-without-replicas", "continue")) {
             return new ClusterTester(model.port(), candidate, differences(model), chosen, EPISODES_PER_LIFE)
                     .run(seed, commands / ClusterTester.EPISODE_LENGTH, maxDifferences);
         }

@@ -141,6 +141,11 @@ public final class EpisodeRunner {
         List<String> actual = candidate.takeEvents();
         expected.removeIf(isOfOldVersions);
         actual.removeIf(isOfOldVersions);
+        if (pipeline.stream().anyMatch(step -> step.command().name().startsWith("SORT"))) {
+            // Redis looks up the keys of a BY pattern in the order of a hash table, which changes with each start.
+            KeyspaceEventLog.sortRunsOfMisses(expected);
+            KeyspaceEventLog.sortRunsOfMisses(actual);
+        }
         return KeyspaceEventLog.difference(lastIndex, expected, actual);
     }
 

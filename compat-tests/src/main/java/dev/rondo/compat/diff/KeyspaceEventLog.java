@@ -45,6 +45,17 @@ final class KeyspaceEventLog implements AutoCloseable {
         return event.startsWith("keymiss ");
     }
 
+    /** Sorts the key misses that directly follow each other. All other events keep their places. */
+    static void sortRunsOfMisses(List<String> events) {
+        int from = 0;
+        for (int to = 0; to <= events.size(); to++) {
+            if (to == events.size() || !isMiss(events.get(to))) {
+                events.subList(from, to).sort(null);
+                from = to + 1;
+            }
+        }
+    }
+
     /** Whether a consumer of a group was created or deleted. */
     static boolean isOfConsumer(String event) {
         return event.startsWith("xgroup-createconsumer ") || event.startsWith("xgroup-delconsumer ");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * searched again only when those keys are served, and not for every key.
  */
 public final class ServingOrder {
-    /** A slot whose unserved keys changed at {@code touchedAtNs} or later. The position decides between equal times. */
+    /** The slot's unserved keys changed at {@code touchedAtNs} or later. The position decides between equal times. */
     private record Turn(Slot slot, long touchedAtNs, int position) {}
 
     private final List<Slot> locked;
@@ -33,7 +33,7 @@ public final class ServingOrder {
                 : Long.signum(one.touchedAtNs - other.touchedAtNs);
     }
 
-    /** The slot with the earliest change of a key whose queue is not served yet; null if there is none. */
+    /** Returns the slot with the oldest unserved change; null if all queues are served. */
     public @Nullable Slot next() {
         for (Turn turn = turns.peek(); turn != null && turn.touchedAtNs - searchedAtNs < 0; turn = turns.peek()) {
             if (turn.slot.hasTouchedQueues() && turn.slot.firstTouchedAtNs() == turn.touchedAtNs) {

@@ -57,7 +57,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private static final int MAX_DIRECT_BYTES = 2 * SPILL_BYTES;
     /** Maximum number of chunks of held output in a row. Then it is the turn of other clients. */
     private static final int CHUNKS_AT_ONCE = 4;
-    /** A client whose waiting input is at the limit is disconnected if it takes no output for so long. */
+    /** At the limit of waiting input, a client is disconnected after this time without reading. */
     private static final long STANDSTILL_MS = 5000;
 
     private Worker worker;

@@ -340,7 +340,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
         return highestZero == 0 ? 0 : cursor & highestZero - 1 | highestZero;
     }
 
-    /** Visits the nodes whose keys have this {@link #hash}. The visitor must not change the table. */
+    /** Visits the nodes with this {@link #hash}. The visitor must not change the table. */
     public void forEachWithHash(int hash, Consumer<N> visitor) {
         scan(hash, node -> {
             if (node.hash == hash) {

@@ -26,7 +26,7 @@ class LiveFieldsTest {
 
     private final SplittableRandom random = new SplittableRandom(1);
 
-    /** A hash whose fields are the numbers from 0 on. The first {@code live} of them have not expired. */
+    /** Returns a hash with the fields 0, 1, 2 and so on. The first {@code live} of them have not expired. */
     private static HashValue hash(int fields, int live) {
         HashValue hash = new HashValue();
         for (int i = 0; i < fields; i++) {

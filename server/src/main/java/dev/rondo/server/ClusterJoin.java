@@ -55,6 +55,7 @@ record ClusterJoin(
             raft.libraries()
                     .open(scripts.functions()::news, scripts.libraryChanges()::follow)
                     .forEach(scripts.libraryChanges()::restore);
+            raft.resume();
         }
         cluster.join(address.bus(peers, node.access().users(), startNs), tables);
         cluster.reportPeers(peers::met);

@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.process.FreePorts;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes with commit mode {@code raft}. */
 class RaftNodesTest {
@@ -61,6 +64,31 @@ class RaftNodesTest {
             assertTrue(ask(last, "FUNCTION", "FLUSH").toString().contains("NOQUORUM"));
             assertTrue(ask(last, "FLUSHALL").toString().contains("CLUSTERDOWN"));
             assertTrue(ask(last, "DBSIZE").toString().contains("CLUSTERDOWN"));
+        }
+    }
+
+    /** A single node elects itself within a second. The other parts can take longer, for example after a long log. */
+    @Test
+    void theLogIsAppliedOnlyWhenTheNodeIsCompleteAndConfigured(@TempDir Path folder) throws Exception {
+        RondoServerBuilder builder = RondoServer.builder()
+                .set("commit-mode", "raft")
+                .set("dir", folder.toString())
+                .set("hash-max-listpack-entries", "1");
+        try (RondoServer node = builder.start()) {
+            assertAnyAnswers(2L, List.of(node), "HSET", "h", "a", "1", "b", "2");
+        }
+        AtomicBoolean hasApplied = new AtomicBoolean();
+        Seams slow = Seams.NONE
+                .withEffects(applier -> (slot, version, nowMs, command) -> {
+                    hasApplied.set(true);
+                    return applier.apply(slot, version, nowMs, command);
+                })
+                .withCommits(mode -> {
+                    await().during(Duration.ofMillis(1500)).untilFalse(hasApplied);
+                    return mode;
+                });
+        try (RondoServer node = builder.with(slow).start()) {
+            assertAnyAnswers("hashtable", List.of(node), "OBJECT", "ENCODING", "h");
         }
     }
 

@@ -45,6 +45,7 @@ final class Checkpointer {
     private final AtomicLongArray withinLimitAtNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray pausedUntilNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray logBytes = new AtomicLongArray(SlotGroups.GROUPS); // at the last tick
+    private final AtomicLongArray fileBytes = new AtomicLongArray(SlotGroups.GROUPS); // of the last one written here
     private final CheckpointFolder folder;
     private final CheckpointCopies copies;
     private final Keyspace keyspace;
@@ -79,7 +80,7 @@ final class Checkpointer {
         long usedBytes =
                 IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
         long[] maxBytes = new long[SlotGroups.GROUPS];
-        Arrays.setAll(maxBytes, group -> budget.maxGroupBytes(usedBytes, copies.isCopied(group)));
+        Arrays.setAll(maxBytes, group -> budget.maxGroupBytes(usedBytes, copies.isCopied(group), fileBytes.get(group)));
         node.logBytes().thenAccept(sizes -> {
             for (int group = 0; group < sizes.length; group++) {
                 logBytes.set(group, sizes[group]);
@@ -163,6 +164,7 @@ final class Checkpointer {
                 failed.add(group);
                 return false; // a script runs; the next tick tries again
             }
+            fileBytes.set(group, Files.size(temporary));
             folder.finish(temporary, group, checkpoint.snapshot());
             failed.remove(group);
             return true;

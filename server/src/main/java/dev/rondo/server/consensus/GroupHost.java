@@ -61,8 +61,11 @@ final class GroupHost implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int WRITE_TIMEOUT_S = 10;
 
-    /** The circumstances in which the members and the leader of a group were right. */
-    private record Settled(Members members, List<MemberId> known, GroupPlan plan) {}
+    /**
+     * The circumstances in which the members and the leader of a group were right. While the term lasts, only this node
+     * changes the members.
+     */
+    private record Settled(LeaderTerm term, List<MemberId> known, GroupPlan plan) {}
 
     private final String cluster;
     private final WriteAheadLog store;
@@ -79,8 +82,8 @@ final class GroupHost implements AutoCloseable {
 
     private final @Nullable LeaderTerm[] terms = new LeaderTerm[SlotGroups.GROUPS]; // at the last tick
     private final GroupFigures figures = new GroupFigures();
-    /** By group; for the raft thread. */
-    private final @Nullable Settled[] settled = new Settled[SlotGroups.GROUPS];
+    /** By group; changed by the raft thread. */
+    private final AtomicReferenceArray<@Nullable Settled> settled = new AtomicReferenceArray<>(SlotGroups.GROUPS);
 
     private @Nullable GroupPlan plan; // for the thread of tick()
 
@@ -120,10 +123,10 @@ final class GroupHost implements AutoCloseable {
                 options,
                 new Surroundings(store, writer, network, System::nanoTime, new SplittableRandom()),
                 slots);
-        this.thread = RaftThread.start(node);
+        this.thread = new RaftThread(node);
     }
 
-    /** Opens the log below a folder, and continues all groups in it. */
+    /** Opens the log below a folder. The groups in it wait for {@link #start}. */
     static GroupHost open(
             Path folder,
             String cluster,
@@ -147,6 +150,11 @@ final class GroupHost implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** Continues the groups: they load their states, and take part in elections. Must be called once. */
+    void start() {
+        thread.start();
     }
 
     /**
@@ -244,12 +252,11 @@ final class GroupHost implements AutoCloseable {
                 servedSinceNs[group] = nowNs;
             }
             if (term != null) {
-                boolean maySettle = nowNs - servedSinceNs[group] > MIN_LEADERSHIP_NS;
-                arrange(
-                        group,
-                        wanted,
-                        roster.candidates(group, REPLACE_NS),
-                        maySettle ? roster.steady(group, FRESH_NS) : List.of());
+                List<MemberId> known = roster.candidates(group, REPLACE_NS);
+                if (!isSettled(group, term, wanted, known)) {
+                    boolean maySettle = nowNs - servedSinceNs[group] > MIN_LEADERSHIP_NS;
+                    arrange(group, term, wanted, known, maySettle ? roster.steady(group, FRESH_NS) : List.of());
+                }
             }
         }
         if (nowNs - lookedAtNs > LOOK_NS) {
@@ -333,6 +340,12 @@ final class GroupHost implements AutoCloseable {
         return plan;
     }
 
+    /** Whether {@link #arrange} would do nothing. That is the usual case, and it needs no work of the raft thread. */
+    private boolean isSettled(int group, LeaderTerm term, @Nullable GroupPlan wanted, List<MemberId> known) {
+        Settled last = settled.get(group);
+        return last != null && last.term == term && last.plan == wanted && last.known.equals(known);
+    }
+
     /**
      * Brings the members of a group a step closer to the wanted ones. If they are right, the wanted leader takes over.
      *
@@ -340,15 +353,14 @@ final class GroupHost implements AutoCloseable {
      * @param known the nodes that are there, or were until recently
      * @param candidates the nodes that may take over now
      */
-    private void arrange(int group, @Nullable GroupPlan wanted, List<MemberId> known, List<MemberId> candidates) {
+    private void arrange(
+            int group, LeaderTerm term, @Nullable GroupPlan wanted, List<MemberId> known, List<MemberId> candidates) {
         node.<@Nullable MemberId>execute(group, raft -> {
+                    List<MemberId> staying = raft.neededMembers();
                     members.set(group, raft.members());
-                    needed.set(group, raft.neededMembers());
+                    needed.set(group, staying);
+                    settled.set(group, null);
                     if (wanted == null || raft.role() != RaftGroup.Role.LEADER) {
-                        return null;
-                    }
-                    Settled now = new Settled(raft.members(), known, wanted);
-                    if (now.equals(settled[group])) {
                         return null;
                     }
                     List<MemberId> present = withAbsent(known, raft.members());
@@ -356,7 +368,10 @@ final class GroupHost implements AutoCloseable {
                     if (change == null
                             || change instanceof Placement.Change.Remove remove && isSelf(group, remove.member())) {
                         MemberId leader = Placement.leader(group, wanted, raft.members(), present);
-                        settled[group] = isSelf(group, leader) ? now : null;
+                        boolean isRemoving = !raft.members().all().containsAll(staying);
+                        if (isSelf(group, leader) && !isRemoving) {
+                            settled.set(group, new Settled(term, known, wanted));
+                        }
                         return raft.hasCaughtUp(leader) ? leader : null;
                     }
                     make(change, raft);

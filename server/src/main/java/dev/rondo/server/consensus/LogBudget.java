@@ -8,7 +8,7 @@ import dev.rondo.server.raft.node.NodeOptions;
  * @param totalBytes for all groups together
  */
 record LogBudget(long totalBytes) {
-    /** The size of a group's log that always causes a checkpoint. */
+    /** The size of a group's log that causes a checkpoint, unless its checkpoints are large. */
     private static final long MAX_GROUP_BYTES = 8L << 20;
     /** How much longer a log may get while its last checkpoint is copied. A new one lets the copy begin again. */
     private static final int TIMES_WHILE_COPIED = 8;
@@ -26,13 +26,18 @@ record LogBudget(long totalBytes) {
      * The size above which a group needs a checkpoint. A busy group may exceed its share while others leave room.
      * Groups that are being copied may do so until all logs exceed the budget by half.
      *
+     * <p>A checkpoint writes all keys of the group. With a fixed size, each write would cost more the more keys there
+     * are. So a log may have half the size of its last checkpoint, while all logs take at most half of the budget.
+     *
      * @param usedBytes the size of all logs
      * @param isCopied whether another node copies the group's last checkpoint
+     * @param checkpointBytes the size of that checkpoint; 0 if it is unknown
      */
-    long maxGroupBytes(long usedBytes, boolean isCopied) {
+    long maxGroupBytes(long usedBytes, boolean isCopied, long checkpointBytes) {
         long bytes = usedBytes > totalBytes ? shareBytes() : MAX_GROUP_BYTES;
         boolean mayWait = isCopied && usedBytes <= totalBytes + totalBytes / 2;
-        return mayWait ? TIMES_WHILE_COPIED * bytes : bytes;
+        long usualBytes = mayWait ? TIMES_WHILE_COPIED * bytes : bytes;
+        return usedBytes <= totalBytes / 2 ? Math.max(usualBytes, checkpointBytes / 2) : usualBytes;
     }
 
     /**

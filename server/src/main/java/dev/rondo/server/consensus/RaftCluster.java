@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -70,8 +69,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private static final long MAX_WAITING_BYTES = 64L << 20;
     /** A larger write or transaction is refused. The log and the network handle each change as a whole. */
     private static final long MAX_REQUEST_BYTES = 64L << 20;
-    /** Several messages to a node share a packet up to this size. */
-    private static final long PACKET_BYTES = 256 * 1024;
 
     private static final int LOADERS = 2;
     /** The number of groups whose changes can be applied at the same time. */
@@ -80,9 +77,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private static final int HEAD_BYTES = 9;
 
     private static final int MARK_DIGITS = 16;
-    /** A larger message goes through a queue, and the bus repeats what is lost of it. */
-    private static final int LARGE_BYTES = 56 * 1024;
-
     private static final News NOTHING = new News("", null, List.of(), 0, List.of());
 
     private final ClusterService service;
@@ -270,6 +264,17 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     /**
+     * Continues the groups that are on disk. They load their keys and run the commands in their logs, so the node must
+     * be complete and configured. Must be called once, before {@link #start}.
+     */
+    public void resume() {
+        GroupHost opened = host;
+        if (opened != null) {
+            opened.start();
+        }
+    }
+
+    /**
      * Begins to look for the other nodes. The node must have joined the bus. Returns when every group has a leader, or
      * when this seems to take long.
      */
@@ -369,7 +374,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             } else {
                 file.join(theirs);
             }
-            host = open(file.cluster());
+            GroupHost opened = open(file.cluster());
+            opened.start();
+            host = opened;
         } catch (IOException e) {
             fail(e);
         }
@@ -450,20 +457,20 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     // ---- messages ----
 
     private void send(NodeId to, Lane.Kind kind, byte[] body) {
-        send(to, kind, body.length, () -> ByteBuffer.wrap(body));
+        send(to, kind, body.length, body.length > Packet.LARGE_BYTES, () -> ByteBuffer.wrap(body));
     }
 
     /**
-     * Another thread makes and sends a large body, because that could delay the heartbeats of the raft thread.
+     * Another thread makes and sends a queued body, because that could delay the heartbeats of the raft thread.
      *
      * @param sizeBytes about the size of the body
      */
-    private void send(NodeId to, Lane.Kind kind, long sizeBytes, Supplier<ByteBuffer> body) {
+    private void send(NodeId to, Lane.Kind kind, long sizeBytes, boolean isQueued, Supplier<ByteBuffer> body) {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES)
                 .put((byte) kind.ordinal())
                 .putLong(clusterMark)
                 .flip();
-        if (sizeBytes > LARGE_BYTES) {
+        if (isQueued) {
             largeMessages.send(to, sizeBytes, () -> service.directMessages().toAuthority(to, head, body.get(), true));
         } else {
             service.directMessages().toAuthority(to, head, body.get(), false);
@@ -495,22 +502,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         if (node == null) {
             return;
         }
-        List<GroupMessage> packet = new ArrayList<>();
-        long bytes = 0;
-        for (GroupMessage each : messages) {
-            if (bytes + each.message().sizeBytes() > PACKET_BYTES && !packet.isEmpty()) {
-                sendPacket(node, packet, bytes);
-                packet = new ArrayList<>();
-                bytes = 0;
-            }
-            packet.add(each);
-            bytes += each.message().sizeBytes();
+        for (Packet packet : Packet.of(messages)) {
+            send(
+                    node,
+                    Lane.Kind.RAFT,
+                    packet.sizeBytes(),
+                    packet.isQueued(),
+                    () -> PacketCodec.encode(packet.messages()));
         }
-        sendPacket(node, packet, bytes);
-    }
-
-    private void sendPacket(NodeId to, List<GroupMessage> packet, long bytes) {
-        send(to, Lane.Kind.RAFT, bytes, () -> PacketCodec.encode(packet));
     }
 
     @Override

@@ -223,9 +223,10 @@ final class Leadership {
                 return;
             }
             List<Entry> entries = log.from(progress.nextIndex(), options.maxMessageBytes());
-            outbox.sendNow(
-                    new Message.AppendRequest(self, to, term, log.positionAt(previous), entries, log.commitIndex()));
-            progress.sent(previous + entries.size());
+            Message request =
+                    new Message.AppendRequest(self, to, term, log.positionAt(previous), entries, log.commitIndex());
+            outbox.sendNow(request);
+            progress.sent(previous + entries.size(), request.sizeBytes());
         }
     }
 

@@ -7,12 +7,17 @@ import java.util.ArrayDeque;
  * has one message on the way. Otherwise it sends ahead, up to a limit.
  */
 final class Progress {
+    /** A message gets one more tick for each so many bytes, before it counts as lost. */
+    private static final long BYTES_PER_TICK = 512 * 1024;
+
+    /** A message that was not acknowledged yet, with its last index and the time that it may take. */
+    private record Sent(long lastIndex, long maxTicks) {}
+
     private final RaftOptions options;
     private long matchIndex = Snapshot.NOTHING.index();
     private long nextIndex;
     private boolean isProbing = true;
-    /** The last index of each message that was not acknowledged yet. */
-    private final ArrayDeque<Long> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
 
     private int stalledTicks;
     private int silentTicks;
@@ -47,8 +52,9 @@ final class Progress {
         return inFlight.size() < (isProbing ? 1 : options.maxMessagesInFlight());
     }
 
-    void sent(long lastIndex) {
-        inFlight.add(lastIndex);
+    /** A large message needs longer. If it were sent again meanwhile, its copies would only block the network. */
+    void sent(long lastIndex, long sizeBytes) {
+        inFlight.add(new Sent(lastIndex, options.electionTicks() + sizeBytes / BYTES_PER_TICK));
         if (!isProbing) {
             nextIndex = lastIndex + 1;
         }
@@ -58,7 +64,7 @@ final class Progress {
     void sentSnapshot(long index) {
         isProbing = true;
         inFlight.clear();
-        inFlight.add(index);
+        inFlight.add(new Sent(index, options.electionTicks()));
     }
 
     void heard() {
@@ -80,7 +86,7 @@ final class Progress {
             nextIndex = matchIndex + 1;
         }
         nextIndex = Math.max(nextIndex, matchIndex + 1);
-        while (!inFlight.isEmpty() && inFlight.element() <= matchIndex) {
+        while (!inFlight.isEmpty() && inFlight.element().lastIndex <= matchIndex) {
             inFlight.remove();
         }
     }
@@ -105,7 +111,7 @@ final class Progress {
     void tick() {
         silentTicks++;
         stalledTicks = inFlight.isEmpty() ? 0 : stalledTicks + 1;
-        if (stalledTicks < options.electionTicks()) {
+        if (inFlight.isEmpty() || stalledTicks < inFlight.element().maxTicks) {
             return;
         }
         stalledTicks = 0;

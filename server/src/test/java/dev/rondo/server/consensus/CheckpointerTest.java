@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,27 @@ class CheckpointerTest {
             writer.remove().run();
             cluster.run();
         }
+        assertTrue(isCut());
+    }
+
+    @Test
+    void aGroupWithALargeCheckpointGetsTheNextOneLater() {
+        Checkpointer checkpointer = node.checkpointer(new LogBudget(1024L * MEGABYTE), Runnable::run);
+        String noise = new Random(1) // LZF can't compress it
+                .ints(MEGABYTE, '0', 'z')
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+        for (int i = 0; i < 24; i++) {
+            node.run("SET", "{t}" + i, noise);
+        }
+        cluster.run();
+        node.tick(checkpointer);
+        assertTrue(isCut());
+        node.pad(MemoryCluster.GROUP, 10 * MEGABYTE);
+        node.tick(checkpointer);
+        assertFalse(isCut());
+        node.pad(MemoryCluster.GROUP, 3 * MEGABYTE);
+        node.tick(checkpointer);
         assertTrue(isCut());
     }
 

@@ -100,6 +100,7 @@ class GroupHostTest {
                     checkpointer,
                     served,
                     GroupHostTest.this::nanoTime);
+            host.start();
         }
 
         List<Integer> led() {

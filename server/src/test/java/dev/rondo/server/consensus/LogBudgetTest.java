@@ -13,15 +13,22 @@ class LogBudgetTest {
 
     @Test
     void aGroupExceedsItsShareOnlyWhileOthersLeaveRoom() {
-        assertEquals(8 * MB, budget.maxGroupBytes(64 * MB, false));
-        assertEquals(MB, budget.maxGroupBytes(65 * MB, false));
+        assertEquals(8 * MB, budget.maxGroupBytes(64 * MB, false, 0));
+        assertEquals(MB, budget.maxGroupBytes(65 * MB, false, 0));
     }
 
     @Test
     void copiesDelayCheckpointsUntilTheBudgetIsExceededByHalf() {
-        assertEquals(64 * MB, budget.maxGroupBytes(64 * MB, true));
-        assertEquals(8 * MB, budget.maxGroupBytes(96 * MB, true));
-        assertEquals(MB, budget.maxGroupBytes(97 * MB, true));
+        assertEquals(64 * MB, budget.maxGroupBytes(64 * MB, true, 0));
+        assertEquals(8 * MB, budget.maxGroupBytes(96 * MB, true, 0));
+        assertEquals(MB, budget.maxGroupBytes(97 * MB, true, 0));
+    }
+
+    @Test
+    void largeCheckpointsAreRarerWhileHalfOfTheBudgetIsFree() {
+        assertEquals(8 * MB, budget.maxGroupBytes(32 * MB, false, 10 * MB));
+        assertEquals(20 * MB, budget.maxGroupBytes(32 * MB, false, 40 * MB));
+        assertEquals(8 * MB, budget.maxGroupBytes(33 * MB, false, 40 * MB));
     }
 
     @Test

@@ -92,6 +92,7 @@ class RaftClusterTest {
                 failures::add);
         service.governBy(cluster);
         cluster.membersChanged(List.of(SELF, OTHER));
+        cluster.resume();
     }
 
     /** Starts a node that leads all groups alone. */

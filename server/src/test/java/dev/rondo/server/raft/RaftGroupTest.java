@@ -216,6 +216,19 @@ class RaftGroupTest {
     }
 
     @Test
+    void aLargeEntryGetsMoreTimeBeforeItIsSentAgain() {
+        elect1Of3();
+        group.run(1, 2, 3);
+        long before = group.count(Schedule.entriesTo(3));
+        assertTrue(group.member(1).propose(new byte[10 << 20]));
+        for (int ticks = 1; ticks <= 4 * ELECTION; ticks++) {
+            group.tick(1, 1);
+            group.run(1, 2);
+            assertEquals(ticks < 3 * ELECTION ? 1 : 2, group.count(Schedule.entriesTo(3)) - before);
+        }
+    }
+
+    @Test
     void aReadIsConfirmedByOneRoundAndWritesNothing() {
         elect1Of3();
         assertTrue(group.member(1).read());

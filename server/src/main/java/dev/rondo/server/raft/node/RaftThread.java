@@ -12,15 +12,15 @@ public final class RaftThread implements AutoCloseable {
     private final RaftNode node;
     private final Thread thread = new Thread(this::work, "raft");
 
-    private RaftThread(RaftNode node) {
+    /** The node does nothing before {@link #start}. */
+    public RaftThread(RaftNode node) {
         this.node = node;
+        thread.setDaemon(true);
     }
 
-    public static RaftThread start(RaftNode node) {
-        RaftThread started = new RaftThread(node);
-        started.thread.setDaemon(true);
-        started.thread.start();
-        return started;
+    /** Must be called at most once. */
+    public void start() {
+        thread.start();
     }
 
     private void work() {

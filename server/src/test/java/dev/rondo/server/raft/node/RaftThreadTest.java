@@ -91,7 +91,8 @@ class RaftThreadTest {
             Network network = RaftThreadTest.this::deliver;
             Surroundings outside = new Surroundings(store, writer, network, System::nanoTime, new Random());
             raft = new RaftNode(group -> id, OPTIONS, outside, this);
-            thread = RaftThread.start(raft);
+            thread = new RaftThread(raft);
+            thread.start();
         }
 
         @Override

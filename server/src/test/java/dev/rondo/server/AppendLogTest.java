@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The append-only log of a server without a cluster, from the start to the restart. */
@@ -76,6 +77,22 @@ class AppendLogTest {
         client.call("SET", "flushed", "1");
         client.call("FLUSHDB");
         client.call("SELECT", "0");
+    }
+
+    /** A visit of all slots for each of these commands would take minutes. */
+    @Test
+    @Timeout(60)
+    void flushesAndSwapsOfFewKeysAreReplayedQuickly() throws Exception {
+        String flush = "*1\r\n$8\r\nFLUSHALL\r\n";
+        String increment = "*2\r\n$4\r\nINCR\r\n$1\r\na\r\n";
+        String swap = "*3\r\n$6\r\nSWAPDB\r\n$1\r\n0\r\n$1\r\n1\r\n";
+        Files.writeString(folder.resolve("appendonly.aof"), (flush + increment + swap).repeat(30_000));
+        try (RondoServer server = start();
+                WireClient client = WireClient.to(server.port())) {
+            assertEquals(0L, client.call("DBSIZE"));
+            client.call("SELECT", "1");
+            assertEquals("1", client.call("GET", "a"));
+        }
     }
 
     @Test

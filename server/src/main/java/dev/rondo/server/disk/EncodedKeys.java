@@ -68,8 +68,9 @@ final class EncodedKeys {
         return keys.size();
     }
 
-    void add(Entry entry) {
-        add(keys.writeKey(entry.key(), entry.expireAtMs(), entry.value()), entry.version());
+    /** Adds an entry. The caller passes its value, because {@link Entry#value} may make a copy each time. */
+    void add(Entry entry, Object value) {
+        add(keys.writeKey(entry.key(), entry.expireAtMs(), value), entry.version());
     }
 
     void add(Copy copy) {

@@ -5,9 +5,8 @@ import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.StringValue;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +30,21 @@ final class SlotImage implements Image {
     /** Memory that the entries of a small slot take, which is more than their encoded bytes. */
     private static final int SMALL_SLOT_BYTES = 2 * PART_BYTES;
 
+    /** Steps under one hold of the lock. Keys that are copied already add no bytes, but they take time. */
+    private static final int PART_STEPS = 8 * ScanPrefetcher.STEPS;
+
+    /** A longer string is compressed without the lock. For 100 MB, this takes about a second. */
+    private static final int MAX_LOCKED_STRING_BYTES = 1 << 16;
+
     private final int keys;
     private final Consumer<EncodedKeys.Copy> copies;
     private volatile Slot home;
     private @Nullable KeySet settled; // the keys that are copied, and those that were added later; null if none
-    private Entry @Nullable [] rest; // null until the slot is read in parts
-    private int next; // index in rest
+    private long cursor; // of the scan that writes a large slot
+    private int steps; // of that scan so far
+    private Entry @Nullable [] cleared; // the last entries of a slot that was emptied; null if it was not
+    private int next; // index in cleared
+    private boolean hasDeferred; // whether the present part has passed a string to the copies
     private boolean isDetached; // the slot does not show this image any more
 
     /**
@@ -65,14 +73,17 @@ final class SlotImage implements Image {
 
     @Override
     public void changing(Entry entry) {
-        if (!isWritten(entry) && settle(entry.key(), entry.hash())) {
+        if (!isWritten(entry.hash()) && settle(entry.key(), entry.hash())) {
             copies.accept(EncodedKeys.Copy.of(entry));
         }
     }
 
     @Override
     public void adding(byte[] key) {
-        settle(key, HashTable.hash(key));
+        int hash = HashTable.hash(key);
+        if (!isWritten(hash)) {
+            settle(key, hash);
+        }
     }
 
     /** Notes that the file needs no more of this key from the slot. Returns false if that was known. */
@@ -85,20 +96,21 @@ final class SlotImage implements Image {
 
     @Override
     public void clearing(Entry[] all) {
-        if (rest == null) {
-            rest = all;
-        }
+        cleared = all;
         detach();
     }
 
     @Override
     public boolean has(Entry entry) {
-        return isWritten(entry) || settled != null && settled.contains(entry.key(), entry.hash());
+        return isWritten(entry.hash()) || settled != null && settled.contains(entry.key(), entry.hash());
     }
 
-    /** Large slots are written in the order of the hashes, so no entry needs a mark. */
-    private boolean isWritten(Entry entry) {
-        return rest != null && next > 0 && (next == rest.length || entry.hash() < rest[next].hash());
+    /**
+     * Whether the scan has passed the keys with this hash. It visits hashes in the order of their reversed bits, at any
+     * size of the table. So no entry needs a mark.
+     */
+    private boolean isWritten(int hash) {
+        return Integer.compareUnsigned(Integer.reverse(hash), Integer.reverse((int) cursor)) < 0;
     }
 
     private void detach() {
@@ -109,7 +121,8 @@ final class SlotImage implements Image {
     // ---- for the snapshot ----
 
     /**
-     * Encodes all keys that are not copied. Locks the slot only for short times.
+     * Encodes all keys that are not copied, except for long strings, which join the copies. Locks the slot only for
+     * short times.
      *
      * @param output called after each part of a large slot
      */
@@ -118,7 +131,6 @@ final class SlotImage implements Image {
         if (encodeSmall(to, prefetcher)) {
             return;
         }
-        prepareParts();
         while (encodePart(to, prefetcher)) {
             output.pass();
         }
@@ -142,59 +154,58 @@ final class SlotImage implements Image {
         }
     }
 
-    private void prepareParts() {
-        Slot slot = lock();
-        Entry[] all;
-        try {
-            all = slot.snapshot();
-        } finally {
-            slot.unlock();
-        }
-        Entry[] sorted = sortedByHash(all); // takes too long for the lock
-        slot = lock();
-        try {
-            if (rest == null) {
-                rest = sorted;
-            }
-        } finally {
-            slot.unlock();
-        }
-    }
-
-    /** Sorts numbers instead of the entries. Otherwise most comparisons would miss the processor's cache. */
-    private static Entry[] sortedByHash(Entry[] entries) {
-        long[] hashesAndIndexes = new long[entries.length];
-        Arrays.setAll(hashesAndIndexes, i -> (long) entries[i].hash() << Integer.SIZE | i);
-        Arrays.sort(hashesAndIndexes);
-        Entry[] sorted = new Entry[entries.length];
-        Arrays.setAll(sorted, i -> entries[(int) hashesAndIndexes[i]]);
-        return sorted;
-    }
-
-    /** Encodes the next keys. Returns whether there are more. */
+    /** Encodes the next keys. Returns whether there may be more. */
     private boolean encodePart(EncodedKeys to, ScanPrefetcher prefetcher) {
         int end = to.size() + PART_BYTES;
+        Consumer<Entry> encoder = entry -> encode(entry, to);
         Slot slot = lock();
         try {
-            Entry[] all = Objects.requireNonNull(rest);
-            while (next < all.length && (to.size() < end || all[next].hash() == all[next - 1].hash())) {
-                if (next % ScanPrefetcher.STEPS == 0) {
-                    prefetcher.fetch(all, next);
-                }
-                encode(all[next++], to);
+            Entry[] all = cleared;
+            boolean hasMore = true;
+            hasDeferred = false;
+            for (int i = 0; i < PART_STEPS && hasMore && to.size() < end && !hasDeferred; i++) {
+                hasMore = all == null ? scanNext(slot, encoder, prefetcher) : takeNext(all, encoder, prefetcher);
             }
-            if (next == all.length && !isDetached) {
-                detach();
-            }
-            return next < all.length;
+            return hasMore;
         } finally {
             slot.unlock();
         }
+    }
+
+    /** Visits the next bucket of the slot. Returns whether there are more. */
+    private boolean scanNext(Slot slot, Consumer<Entry> visitor, ScanPrefetcher prefetcher) {
+        if (steps++ % ScanPrefetcher.STEPS == 0) {
+            prefetcher.fetch(slot, cursor);
+        }
+        cursor = slot.scan(cursor, visitor);
+        if (cursor == 0) {
+            detach();
+        }
+        return cursor != 0;
+    }
+
+    /** Visits the next entry of a slot that was emptied. Returns whether there was one. */
+    private boolean takeNext(Entry[] all, Consumer<Entry> visitor, ScanPrefetcher prefetcher) {
+        if (next == all.length) {
+            return false;
+        }
+        if (next % ScanPrefetcher.STEPS == 0) {
+            prefetcher.fetch(all, next);
+        }
+        visitor.accept(all[next++]);
+        return true;
     }
 
     private void encode(Entry entry, EncodedKeys to) {
-        if (settled == null || !settled.contains(entry.key(), entry.hash())) {
-            to.add(entry);
+        if (has(entry)) { // this includes written keys, which a scan meets again after the table has shrunk
+            return;
+        }
+        Object value = entry.value();
+        if (StringValue.isString(value) && StringValue.length(value) > MAX_LOCKED_STRING_BYTES) {
+            copies.accept(EncodedKeys.Copy.of(entry));
+            hasDeferred = true; // the copy may need memory until the output takes it
+        } else {
+            to.add(entry, value);
         }
     }
 

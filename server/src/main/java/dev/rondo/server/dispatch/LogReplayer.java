@@ -8,7 +8,6 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.disk.LoadException;
 import dev.rondo.server.disk.Storage;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
@@ -21,6 +20,7 @@ import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.script.FunctionLibraries;
 import dev.rondo.server.script.FunctionLibraries.Restoring;
 import dev.rondo.server.script.ScriptException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -109,19 +109,24 @@ public final class LogReplayer implements Storage.Replay {
     }
 
     private static void flush(Keyspace keyspace, long nowMs) {
-        for (int i = 0; i < KeySlot.SLOTS; i++) {
-            Slot slot = keyspace.slot(i);
-            if (slot.size() > 0) {
-                slot.lock();
-                slot.flush(slot.nextVersion(nowMs), true);
-                slot.unlock();
-            }
+        for (Slot slot = keyspace.nextWithKeys(0); slot != null; slot = keyspace.nextWithKeys(slot.index() + 1)) {
+            slot.lock();
+            slot.flush(slot.nextVersion(nowMs), true);
+            slot.unlock();
         }
     }
 
+    /** Visits only slots with keys. Empty ones have nothing to exchange, since no snapshot runs during a load. */
     private static void swap(Keyspace one, Keyspace other) {
-        for (int i = 0; i < KeySlot.SLOTS; i++) {
-            SlotLocks both = new SlotLocks();
+        BitSet filled = new BitSet();
+        for (Keyspace each : List.of(one, other)) {
+            for (Slot slot = each.nextWithKeys(0); slot != null; slot = each.nextWithKeys(slot.index() + 1)) {
+                filled.set(slot.index());
+            }
+        }
+        SlotLocks both = new SlotLocks();
+        for (int i = filled.nextSetBit(0); i >= 0; i = filled.nextSetBit(i + 1)) {
+            both.clear();
             both.add(one.slot(i));
             both.add(other.slot(i));
             both.lock();

@@ -1,0 +1,131 @@
+package dev.rondo.server.disk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.RdbFileReader;
+import dev.rondo.server.persistence.RdbFileWriter;
+import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A large slot is written in short steps, whatever happens to its table between them. */
+class SlotImageTest {
+    private static final int KEYS = 5000;
+
+    @TempDir
+    Path folder;
+
+    private final Slot slot = Keyspace.ofSlots(0).slot(0);
+    private final List<EncodedKeys.Copy> copies = new ArrayList<>();
+    private final EncodedKeys encoded = new EncodedKeys(false, false);
+
+    @BeforeEach
+    void lock() {
+        slot.lock();
+    }
+
+    @AfterEach
+    void unlock() {
+        slot.unlock();
+    }
+
+    private static byte[] key(int number) {
+        return Ascii.bytes(Integer.toString(number));
+    }
+
+    private void add(int from, int to, int valueBytes) {
+        for (int i = from; i < to; i++) {
+            slot.add(key(i), new byte[valueBytes]);
+        }
+    }
+
+    private void remove(int from, int to) {
+        for (int i = from; i < to; i++) {
+            slot.remove(key(i), 1);
+        }
+    }
+
+    @Test
+    void theFirstPartNeedsNoListOfAllKeys() throws IOException {
+        add(0, 200_000, 1);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        List<Long> allocated = new ArrayList<>(List.of(threads.getCurrentThreadAllocatedBytes()));
+        new SlotImage(slot, copies::add).write(encoded, () -> allocated.add(threads.getCurrentThreadAllocatedBytes()));
+        long bytes = allocated.get(1) - allocated.get(0);
+        assertTrue(bytes < 2_000_000, bytes + " bytes");
+    }
+
+    @Test
+    void longStringsAreLeftToTheOutput() throws Exception {
+        add(0, 3, 100_000);
+        new SlotImage(slot, copies::add).write(encoded, () -> {});
+        assertEquals(0, encoded.size());
+        assertEquals(List.of(0, 1, 2), writtenKeys());
+    }
+
+    @Test
+    void eachKeyIsWrittenOnceWhileTheTableGrowsAndShrinks() throws Exception {
+        add(0, KEYS, 50);
+        SplittableRandom random = new SplittableRandom(1);
+        new SlotImage(slot, copies::add).write(encoded, () -> {
+            if (slot.size() > KEYS) {
+                remove(KEYS, slot.size());
+            } else {
+                add(KEYS, KEYS + random.nextInt(20 * KEYS), 1);
+            }
+        });
+        assertEquals(IntStream.range(0, KEYS).boxed().toList(), writtenKeys());
+    }
+
+    @Test
+    void eachKeyIsWrittenOnceIfTheSlotIsEmptiedMidway() throws Exception {
+        add(0, KEYS, 50);
+        new SlotImage(slot, copies::add).write(encoded, () -> {
+            remove(0, 100);
+            add(KEYS, KEYS + 100, 1);
+            slot.flush(1, true);
+        });
+        assertEquals(IntStream.range(0, KEYS).boxed().toList(), writtenKeys());
+    }
+
+    private List<Integer> writtenKeys() throws Exception {
+        Path file = folder.resolve("file");
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            RdbFileWriter writer = new RdbFileWriter(channel);
+            writer.database(0, 0, 0);
+            copies.forEach(encoded::add);
+            encoded.writeTo(writer);
+            writer.finish();
+        }
+        List<Integer> found = new ArrayList<>();
+        try (InputStream in = Files.newInputStream(file)) {
+            RdbFileReader.read(in, Files.size(file), new RdbFileReader.Visitor() {
+                @Override
+                public void database(int number) {}
+
+                @Override
+                public void key(byte[] key, Object value, long expireAtMs) {
+                    found.add(Integer.parseInt(Ascii.string(key)));
+                }
+            });
+        }
+        return found.stream().sorted().toList();
+    }
+}

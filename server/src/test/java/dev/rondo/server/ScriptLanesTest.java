@@ -2,10 +2,13 @@ package dev.rondo.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,24 @@ class ScriptLanesTest {
         assertEquals("OK", client.call("SCRIPT", "KILL"));
         assertInstanceOf(WireClient.Err.class, endless.read());
         assertEquals(2L, client.call("EVAL", "return 2", "0"));
+    }
+
+    @Test
+    void aSmallScriptIsLoadedWithoutALane() {
+        Set<Thread> before = lanes();
+        assertInstanceOf(String.class, client.call("SCRIPT", "LOAD", "return 1"));
+        assertInstanceOf(String.class, client.call("SCRIPT", "LOAD", "return a" + "()".repeat(500)));
+        assertInstanceOf(WireClient.Err.class, client.call("SCRIPT", "LOAD", "return " + "(".repeat(1000)));
+        assertTrue(before.containsAll(lanes()));
+
+        assertInstanceOf(String.class, client.call("SCRIPT", "LOAD", "return 1" + " ".repeat(10_000)));
+        assertFalse(before.containsAll(lanes()));
+    }
+
+    private static Set<Thread> lanes() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().contains("scripts-"))
+                .collect(Collectors.toSet());
     }
 
     @Test

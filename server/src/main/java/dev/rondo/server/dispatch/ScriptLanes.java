@@ -49,6 +49,8 @@ public final class ScriptLanes {
     private static final int MAX_SEEN = 100;
     /** Maximum number of runners for scripts that have left their event loops, in addition to one for each core. */
     private static final int MAX_MOVED = 16;
+    /** An event loop compiles a script up to this size itself. That is faster than the way to a lane and back. */
+    private static final int MAX_INLINE_SOURCE_BYTES = 1024;
 
     static final int MAX_RUNNERS =
             MAX_MOVED + MIN_LANES + MAX_LANES + Runtime.getRuntime().availableProcessors();
@@ -160,10 +162,13 @@ public final class ScriptLanes {
         return runner;
     }
 
-    /** Whether the request runs a script that will probably end soon. */
+    /** Whether the request loads a small script, or runs one that will probably end soon. */
     boolean isShort(ScriptRequest request) {
         if (request.lane() != CommandSpec.Lane.SCRIPTS || request.client().isInTransaction()) {
             return false;
+        }
+        if (request.spec().fullName().equals("script|load")) {
+            return request.arguments()[2].length <= MAX_INLINE_SOURCE_BYTES;
         }
         Script script = request.script(cache);
         return script != null && script.habits().isShort();

@@ -53,9 +53,13 @@ public final class MemoryGauge {
         return gauge.sum();
     }
 
-    /** Returns the approximate number of bytes that several values use. Objects that they share count once. */
-    public static long measureTogether(List<?> values) {
+    /**
+     * Returns the approximate number of bytes that several values use. Objects that they share count once. The table
+     * {@code excluded} does not count, and neither do objects that the values reach only through it.
+     */
+    public static long measureTogether(List<?> values, LuaTable excluded) {
         MemoryGauge gauge = new MemoryGauge();
+        excluded.measuredBy = gauge.id;
         values.forEach(gauge::add);
         return gauge.sum();
     }

@@ -1,18 +1,16 @@
 package dev.rondo.server.script;
 
-import dev.rondo.server.lua.MemoryGauge;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -50,40 +48,8 @@ public final class FunctionLibraries {
         REPLACE
     }
 
-    /**
-     * All libraries at one moment.
-     *
-     * @param known all libraries, including overruled ones
-     * @param functions by name in lower case
-     */
-    private record State(
-            Map<String, FunctionLibrary> known,
-            Map<String, FunctionLibrary> libraries,
-            Map<String, LibraryFunction> functions) {
-        static final State EMPTY = new State(Map.of(), Map.of(), Map.of());
-
-        /**
-         * Selects the active libraries. Starts with the latest one, and skips libraries with function names that are
-         * taken.
-         */
-        static State of(Map<String, FunctionLibrary> known, Map<String, LibraryNews> history) {
-            List<FunctionLibrary> latestFirst = new ArrayList<>(known.values());
-            latestFirst.sort(Comparator.comparing(
-                    library -> Objects.requireNonNull(history.get(library.name())), LibraryNews.LATEST_FIRST));
-            Deque<FunctionLibrary> libraries = new ArrayDeque<>();
-            Map<String, LibraryFunction> functions = new HashMap<>();
-            for (FunctionLibrary library : latestFirst) {
-                Map<String, LibraryFunction> own = functionsOf(List.of(library));
-                if (Collections.disjoint(functions.keySet(), own.keySet())) {
-                    functions.putAll(own);
-                    libraries.addFirst(library);
-                }
-            }
-            Map<String, FunctionLibrary> byName = new LinkedHashMap<>();
-            libraries.forEach(library -> byName.put(library.name(), library));
-            return new State(known, byName, functions);
-        }
-    }
+    /** A library, with the memory that its functions and their data took when it was loaded. */
+    private record Known(FunctionLibrary library, long sizeBytes) {}
 
     private static final Logger log = LoggerFactory.getLogger(FunctionLibraries.class);
     /** Maximum number of remembered deletions. They prevent a node that was away from restoring a deleted library. */
@@ -100,10 +66,17 @@ public final class FunctionLibraries {
 
     private final LongSupplier nowMs;
     private volatile Consumer<LibraryNews> announcement = news -> {};
-    private volatile Map<String, LibraryNews> history = Map.of();
+    /** The latest change of each name. Changes, and reads by other threads, hold its lock. */
+    private final Map<String, LibraryNews> history = new LinkedHashMap<>();
+    /** The names whose latest change is a deletion, the oldest first. */
+    private final Set<String> deleted = new LinkedHashSet<>();
+    /** All libraries, including overruled ones. */
+    private final Map<String, Known> known = new HashMap<>();
+
     private long lastVersion;
     private @Nullable Interpreter interpreter; // null until the first library is loaded
-    private volatile State state = State.EMPTY;
+    private volatile ActiveLibraries active = new ActiveLibraries();
+    private long knownBytes;
     private volatile long memoryBytes;
 
     public FunctionLibraries(LongSupplier nowMs) {
@@ -119,33 +92,35 @@ public final class FunctionLibraries {
 
     /** Returns the latest change of each name, for a node that may have missed some. */
     public List<LibraryNews> news() {
-        return List.copyOf(history.values());
+        synchronized (history) {
+            return List.copyOf(history.values());
+        }
     }
 
     /** Returns the libraries in the order in which they were loaded. */
     public List<FunctionLibrary> all() {
-        return List.copyOf(state.libraries.values());
+        return active.all();
     }
 
     /** Returns the function with a name, ignoring case; null if there is none. */
     public @Nullable LibraryFunction find(String function) {
-        return state.functions.get(function.toLowerCase(Locale.ROOT));
+        return active.function(function);
     }
 
     public int functionCount() {
-        return state.functions.size();
+        return active.functionCount();
     }
 
     /** Returns the size of the libraries' code in bytes. */
     public long codeBytes() {
         long sum = 0;
-        for (FunctionLibrary library : state.libraries.values()) {
+        for (FunctionLibrary library : all()) {
             sum += library.code().length;
         }
         return sum;
     }
 
-    /** Returns the memory of the libraries without their code in bytes, as measured after the last change. */
+    /** Returns the memory of the libraries without their code in bytes, as measured when each was loaded. */
     public long memoryBytes() {
         return memoryBytes;
     }
@@ -154,14 +129,12 @@ public final class FunctionLibraries {
 
     /** Loads a library and returns its name. */
     public String load(byte[] code, boolean replaces) throws ScriptException {
-        Map<String, FunctionLibrary> libraries = new LinkedHashMap<>(state.libraries);
         String name = FunctionLibrary.metadata(code).name();
         if (isRepeated(name, code)) {
             confirm(List.of(name));
-            return name;
+        } else {
+            set(name, check(code, replaces, active));
         }
-        load(code, replaces, libraries);
-        set(libraries);
         return name;
     }
 
@@ -171,24 +144,28 @@ public final class FunctionLibraries {
         return last != null
                 && last.isForeign()
                 && last.isSame(code)
-                && last.isDeletion() != state.libraries.containsKey(name);
+                && last.isDeletion() == (active.library(name) == null);
     }
 
     /** Records that a client has requested the last changes of these libraries on this node, too. */
     private void confirm(Collection<String> names) {
-        Map<String, LibraryNews> next = new LinkedHashMap<>(history);
-        names.forEach(name -> next.computeIfPresent(name, (same, news) -> news.asOwn()));
-        history = Collections.unmodifiableMap(next);
+        synchronized (history) {
+            names.forEach(name -> history.computeIfPresent(name, (same, news) -> news.asOwn()));
+        }
     }
 
-    private void load(byte[] code, boolean replaces, Map<String, FunctionLibrary> libraries) throws ScriptException {
+    /** Returns the library of a client, if it fits to the others. A library that is being replaced does not count. */
+    private FunctionLibrary check(byte[] code, boolean replaces, ActiveLibraries others) throws ScriptException {
         String name = FunctionLibrary.metadata(code).name();
-        if (libraries.containsKey(name) && !replaces) {
+        if (others.library(name) != null && !replaces) {
             throw new ScriptException("Library '" + name + "' already exists");
         }
         FunctionLibrary library = interpret(code, Interpreter.MAX_LOADING_MS);
-        checkNames(library, libraries);
-        libraries.put(library.name(), library);
+        String taken = others.takenName(library);
+        if (taken != null) {
+            throw new ScriptException("Function " + taken + " already exists");
+        }
+        return library;
     }
 
     private FunctionLibrary interpret(byte[] code, long maxMs) throws ScriptException {
@@ -200,28 +177,6 @@ public final class FunctionLibraries {
         return new FunctionLibrary(metadata.name(), code, functions);
     }
 
-    /**
-     * Checks that no other library has a function of the same name. A library that is being replaced does not count.
-     */
-    private static void checkNames(FunctionLibrary library, Map<String, FunctionLibrary> libraries)
-            throws ScriptException {
-        Map<String, FunctionLibrary> others = new HashMap<>(libraries);
-        others.remove(library.name());
-        Map<String, LibraryFunction> taken = functionsOf(others.values());
-        for (String name : library.functions().keySet()) {
-            if (taken.containsKey(name.toLowerCase(Locale.ROOT))) {
-                throw new ScriptException("Function " + name + " already exists");
-            }
-        }
-    }
-
-    private static Map<String, LibraryFunction> functionsOf(Collection<FunctionLibrary> libraries) {
-        Map<String, LibraryFunction> functions = new HashMap<>();
-        libraries.forEach(library -> library.functions()
-                .forEach((name, function) -> functions.put(name.toLowerCase(Locale.ROOT), function)));
-        return functions;
-    }
-
     /** Applies a change that another node has announced, if it is newer than the last known one. */
     public void take(LibraryNews news) {
         LibraryNews last = history.get(news.name());
@@ -229,21 +184,26 @@ public final class FunctionLibraries {
             return;
         }
         boolean isSame = last != null && last.isSame(news.code());
-        Map<String, FunctionLibrary> known = new HashMap<>(state.known);
+        FunctionLibrary library = null;
         try {
-            if (news.isDeletion()) {
-                known.remove(news.name());
-            } else if (!isSame) {
-                known.put(news.name(), interpret(news.code(), MAX_TAKING_MS));
+            if (!news.isDeletion()) {
+                Known old = known.get(news.name());
+                library = isSame && old != null ? old.library : interpret(news.code(), MAX_TAKING_MS);
             }
         } catch (ScriptException e) {
             log.warn("The library {} of another node can't be loaded here: {}", news.name(), e.getMessage());
             return;
         }
+        boolean isLatest = news.version() > lastVersion;
         lastVersion = Math.max(lastVersion, news.version());
         remember(isSame && !last.isForeign() ? news.asOwn() : news);
         Set<String> before = overruled();
-        replace(known);
+        know(news.name(), library);
+        if (before.isEmpty() && (library == null || isLatest && active.takenName(library) == null)) {
+            activate(news.name(), library);
+        } else {
+            selectActive();
+        }
         overruled().stream()
                 .filter(name -> !before.contains(name))
                 .forEach(name -> log.warn(
@@ -253,62 +213,106 @@ public final class FunctionLibraries {
     }
 
     private Set<String> overruled() {
-        Set<String> names = new TreeSet<>(state.known.keySet());
-        names.removeAll(state.libraries.keySet());
+        Set<String> names = new TreeSet<>();
+        if (known.size() > active.libraryCount()) {
+            names.addAll(known.keySet());
+            names.removeIf(name -> active.library(name) != null);
+        }
         return names;
     }
 
     private void remember(LibraryNews news) {
-        Map<String, LibraryNews> next = new LinkedHashMap<>(history);
-        next.remove(news.name());
-        next.put(news.name(), news);
-        List<LibraryNews> deletions =
-                next.values().stream().filter(LibraryNews::isDeletion).toList();
-        if (deletions.size() > MAX_DELETIONS) {
-            next.remove(deletions.get(0).name());
+        deleted.remove(news.name());
+        if (news.isDeletion()) {
+            deleted.add(news.name());
         }
-        history = Collections.unmodifiableMap(next);
+        synchronized (history) {
+            history.remove(news.name());
+            history.put(news.name(), news);
+            if (deleted.size() > MAX_DELETIONS) {
+                String oldest = deleted.iterator().next();
+                deleted.remove(oldest);
+                history.remove(oldest);
+            }
+        }
     }
 
-    /** Replaces all known libraries and announces the changes. */
-    private void set(Map<String, FunctionLibrary> libraries) {
+    /** Replaces one library, or deletes it if there is no new one. Deletes overruled ones, and announces all that. */
+    private void set(String name, @Nullable FunctionLibrary library) {
         List<LibraryNews> changes = new ArrayList<>();
-        state.known.keySet().stream()
-                .filter(name -> !libraries.containsKey(name))
-                .forEach(name -> changes.add(change(name, new byte[0])));
-        libraries.forEach((name, library) -> {
-            FunctionLibrary old = state.known.get(name);
-            if (old == null || old.code() != library.code()) {
-                changes.add(change(name, library.code()));
+        for (String other : overruled()) {
+            if (!other.equals(name)) {
+                changes.add(change(other, null));
             }
-        });
-        changes.forEach(this::remember);
-        replace(libraries);
+        }
+        changes.add(change(name, library));
+        activate(name, library);
         changes.forEach(announcement);
     }
 
-    private LibraryNews change(String name, byte[] code) {
+    /** Replaces all known libraries and announces the changes. */
+    private void setAll(Map<String, FunctionLibrary> libraries) {
+        List<LibraryNews> changes = new ArrayList<>();
+        for (String name : List.copyOf(known.keySet())) {
+            if (!libraries.containsKey(name)) {
+                changes.add(change(name, null));
+            }
+        }
+        libraries.forEach((name, library) -> {
+            Known old = known.get(name);
+            if (old == null || old.library.code() != library.code()) {
+                changes.add(change(name, library));
+            }
+        });
+        selectActive();
+        changes.forEach(announcement);
+    }
+
+    /** Records the change of a client, which is not active yet. Without a library, it is a deletion. */
+    private LibraryNews change(String name, @Nullable FunctionLibrary library) {
         lastVersion = Math.max(lastVersion + 1, nowMs.getAsLong() << VERSION_COUNTER_BITS);
-        return new LibraryNews(name, lastVersion, code, false);
+        LibraryNews news = new LibraryNews(name, lastVersion, library == null ? new byte[0] : library.code(), false);
+        know(name, library);
+        remember(news);
+        return news;
     }
 
-    private void replace(Map<String, FunctionLibrary> known) {
-        state = State.of(known, history);
-        measure();
+    private void know(String name, @Nullable FunctionLibrary library) {
+        long sizeBytes = library == null ? 0 : interpreter().sizeBytes(library);
+        Known old = library == null ? known.remove(name) : known.put(name, new Known(library, sizeBytes));
+        knownBytes += sizeBytes - (old == null ? 0 : old.sizeBytes);
+        memoryBytes = known.isEmpty() ? 0 : knownBytes + interpreter().libraryGlobalsBytes();
     }
 
-    /** Measures all functions together, because they share the globals and the data of their libraries. */
-    private void measure() {
-        memoryBytes = MemoryGauge.measureTogether(state.known.values().stream()
-                .flatMap(library -> library.functions().values().stream())
-                .map(LibraryFunction::code)
-                .toList());
+    /** Shows clients a change that neither overrules a library nor frees an overruled one. */
+    private void activate(String name, @Nullable FunctionLibrary library) {
+        if (library == null) {
+            active.remove(name);
+        } else {
+            active.put(library);
+        }
+    }
+
+    /** Selects the active libraries anew. Starts with the latest one, and skips those with taken function names. */
+    private void selectActive() {
+        List<FunctionLibrary> latestFirst = new ArrayList<>();
+        known.values().forEach(each -> latestFirst.add(each.library));
+        latestFirst.sort(Comparator.comparing(
+                library -> Objects.requireNonNull(history.get(library.name())), LibraryNews.LATEST_FIRST));
+        ActiveLibraries later = new ActiveLibraries();
+        Deque<FunctionLibrary> selected = new ArrayDeque<>();
+        for (FunctionLibrary library : latestFirst) {
+            if (later.takenName(library) == null) {
+                later.put(library);
+                selected.addFirst(library);
+            }
+        }
+        active = ActiveLibraries.of(selected);
     }
 
     public void delete(String name) throws ScriptException {
-        Map<String, FunctionLibrary> libraries = new LinkedHashMap<>(state.libraries);
-        if (libraries.remove(name) != null) {
-            set(libraries);
+        if (active.library(name) != null) {
+            set(name, null);
         } else if (isRepeated(name, new byte[0])) {
             confirm(List.of(name));
         } else {
@@ -317,28 +321,31 @@ public final class FunctionLibraries {
     }
 
     public void flush() {
-        set(Map.of());
+        setAll(Map.of());
         confirm(history.keySet());
     }
 
     /** Loads several libraries, all of them or none. */
     public void restore(List<byte[]> codes, Restoring how) throws ScriptException {
-        Map<String, FunctionLibrary> libraries =
-                new LinkedHashMap<>(how == Restoring.FLUSH ? Map.of() : state.libraries);
+        ActiveLibraries draft = ActiveLibraries.of(how == Restoring.FLUSH ? List.of() : all());
+        Map<String, FunctionLibrary> libraries = new LinkedHashMap<>(); // a replaced library keeps its place here
+        draft.all().forEach(library -> libraries.put(library.name(), library));
         Set<String> names = new HashSet<>();
         for (byte[] code : codes) {
             String name = FunctionLibrary.metadata(code).name();
             boolean again = !names.add(name);
+            FunctionLibrary library;
             if (!again && isRepeated(name, code)) {
-                libraries.put(name, state.libraries.get(name));
-                continue;
-            }
-            if (libraries.containsKey(name) && !again && how != Restoring.REPLACE) {
+                library = Objects.requireNonNull(active.library(name));
+            } else if (libraries.containsKey(name) && !again && how != Restoring.REPLACE) {
                 throw new ScriptException("Library " + name + " already exists");
+            } else {
+                library = check(code, !again && how == Restoring.REPLACE, draft);
             }
-            load(code, !again && how == Restoring.REPLACE, libraries);
+            draft.put(library);
+            libraries.put(name, library);
         }
-        set(libraries);
+        setAll(libraries);
         confirm(how == Restoring.FLUSH ? history.keySet() : names);
     }
 

@@ -263,6 +263,17 @@ public final class Interpreter {
         }
     }
 
+    /** Returns the memory of a library's functions and their data, without the globals that all libraries share. */
+    long sizeBytes(FunctionLibrary library) {
+        return MemoryGauge.measureTogether(
+                library.functions().values().stream().map(LibraryFunction::code).toList(), libraryGlobals.table());
+    }
+
+    /** Returns the memory of the globals that all libraries share. */
+    long libraryGlobalsBytes() {
+        return libraryGlobals.sizeBytes();
+    }
+
     /** Runs a function; see {@link #run}. */
     void call(LibraryFunction function, byte[][] arguments, int keys, ScriptHost newHost, ReplyWriter reply) {
         execute(

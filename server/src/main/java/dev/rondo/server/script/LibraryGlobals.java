@@ -4,6 +4,7 @@ import dev.rondo.server.lua.HostFunction;
 import dev.rondo.server.lua.LuaError;
 import dev.rondo.server.lua.LuaString;
 import dev.rondo.server.lua.LuaTable;
+import dev.rondo.server.lua.MemoryGauge;
 
 /**
  * The global variables of the code in a function library. While the library is loaded, the code sees only the module
@@ -24,6 +25,7 @@ final class LibraryGlobals {
     private final LuaTable metatable = new LuaTable();
     private final LuaTable whileLoading = new LuaTable();
     private final LuaTable later;
+    private final long sizeBytes;
 
     /**
      * Creates the variables.
@@ -42,6 +44,12 @@ final class LibraryGlobals {
         table.metatable(metatable);
         table.readOnly(true);
         isLoading(false);
+        this.sizeBytes = MemoryGauge.measure(table);
+    }
+
+    /** Returns the memory of the variables. It is constant, because they are read-only. */
+    long sizeBytes() {
+        return sizeBytes;
     }
 
     /** Returns the table of global variables for the code. */

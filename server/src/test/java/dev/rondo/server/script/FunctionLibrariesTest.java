@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +51,38 @@ class FunctionLibrariesTest {
         here.load(Ascii.bytes(code), false);
         long bytes = here.memoryBytes();
         assertTrue(bytes > 1_000_000 && bytes < 2_000_000, () -> "bytes: " + bytes);
+    }
+
+    @Test
+    void aReplacedOrDeletedLibraryNoLongerCounts() throws ScriptException {
+        here.load(library("a", "f"), false);
+        long bytes = here.memoryBytes();
+        here.load(library("a", "f"), true);
+        assertEquals(bytes, here.memoryBytes());
+        here.load(library("b", "g"), false);
+        assertTrue(here.memoryBytes() > bytes);
+        here.delete("b");
+        assertEquals(bytes, here.memoryBytes());
+        here.flush();
+        assertEquals(0, here.memoryBytes());
+    }
+
+    /** With a pass over all libraries for each change, this takes many minutes. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aChangeDoesNotVisitTheOtherLibraries() throws ScriptException {
+        int count = 15_000;
+        here.announceTo(there::take);
+        for (int i = 0; i < count; i++) {
+            here.load(library("l" + i, "f" + i), false);
+        }
+        here.restore(here.all().stream().map(each -> each.code().clone()).toList(), Restoring.REPLACE);
+        assertEquals(count, there.functionCount());
+        for (int i = 0; i < count; i++) {
+            here.delete("l" + i);
+        }
+        assertEquals(List.of(), there.all());
+        assertEquals(FunctionLibraries.MAX_DELETIONS, there.news().size());
     }
 
     @Test

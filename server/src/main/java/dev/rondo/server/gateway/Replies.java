@@ -78,8 +78,26 @@ final class Replies {
         return reply[0] == '_' || (reply[0] == '$' || reply[0] == '*') && reply[1] == '-';
     }
 
+    /** The index after the bulk string or null that starts at {@code from}. */
+    static int stringEnd(byte[] reply, int from) {
+        int end = lineEnd(reply, from);
+        if (reply[from] == '_' || reply[from + 1] == '-') {
+            return end;
+        }
+        int length = 0;
+        for (int i = from + 1; i < end - 2; i++) {
+            length = 10 * length + reply[i] - '0';
+        }
+        return end + length + 2;
+    }
+
     private static int headerEnd(byte[] reply) {
-        int end = 0;
+        return lineEnd(reply, 0);
+    }
+
+    /** The index after the line that starts at {@code from}. */
+    static int lineEnd(byte[] reply, int from) {
+        int end = from;
         while (reply[end] != '\n') {
             end++;
         }

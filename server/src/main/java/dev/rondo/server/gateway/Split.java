@@ -1,19 +1,20 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A command on several keys as one command for each slot, and the reply to it from the replies to these. The commands
  * run independently, so others can see some of them done and others not. Immutable.
  *
- * @param parts the commands, one for each slot
+ * @param parts the commands, one for each slot, in the order of their first keys
+ * @param partOfKey for each key of the whole command, the index of its part; callers must not change it
  * @param kind how the reply is made
  */
-record Split(List<Part> parts, Kind kind) {
+record Split(List<Part> parts, int[] partOfKey, Kind kind) {
     /** The forms of commands that can be split. */
     enum Kind {
         /** MGET: keys; an array with a value for each key. */
@@ -30,52 +31,78 @@ record Split(List<Part> parts, Kind kind) {
         }
     }
 
+    /** The command for one slot. */
+    record Part(int slot, byte[][] arguments) {}
+
     /**
-     * The command for one slot.
-     *
-     * @param positions which keys of the whole command it has, counted from 0
+     * Splits a command whose arguments are all keys, or keys with values. Most keys are alone in their slots, so this
+     * uses arrays of numbers, and no collection for each part.
      */
-    record Part(int slot, byte[][] arguments, List<Integer> positions) {}
-
-    /** Splits a command whose arguments are all keys, or keys with values. */
     static Split of(Kind kind, byte[][] arguments) {
-        Map<Integer, List<Integer>> bySlot = new LinkedHashMap<>();
-        for (int i = 1; i < arguments.length; i += kind.step) {
-            bySlot.computeIfAbsent(KeySlot.of(arguments[i]), slot -> new ArrayList<>())
-                    .add((i - 1) / kind.step);
+        int keys = (arguments.length - 1) / kind.step;
+        int[] partOfKey = new int[keys];
+        int[] slots = new int[Math.min(keys, KeySlot.SLOTS)]; // by part
+        int[] sizes = new int[slots.length]; // by part: the arguments, without the command's name
+        int[] table = new int[4 * Integer.highestOneBit(slots.length)]; // a hash table of parts plus 1, by slot
+        int count = 0;
+        for (int key = 0; key < keys; key++) {
+            int slot = KeySlot.of(arguments[1 + key * kind.step]);
+            int at = slot & (table.length - 1);
+            while (table[at] != 0 && slots[table[at] - 1] != slot) {
+                at = (at + 1) & (table.length - 1);
+            }
+            if (table[at] == 0) {
+                slots[count++] = slot;
+                table[at] = count;
+            }
+            partOfKey[key] = table[at] - 1;
+            sizes[partOfKey[key]] += kind.step;
         }
-        List<Part> parts = new ArrayList<>(bySlot.size());
-        bySlot.forEach((slot, positions) -> parts.add(new Part(slot, select(kind, arguments, positions), positions)));
-        return new Split(parts, kind);
-    }
-
-    private static byte[][] select(Kind kind, byte[][] arguments, List<Integer> positions) {
-        byte[][] selected = new byte[1 + positions.size() * kind.step][];
-        selected[0] = arguments[0];
-        for (int i = 0; i < positions.size(); i++) {
-            System.arraycopy(arguments, 1 + positions.get(i) * kind.step, selected, 1 + i * kind.step, kind.step);
+        List<Part> parts = new ArrayList<>(count);
+        for (int part = 0; part < count; part++) {
+            byte[][] own = new byte[1 + sizes[part]][];
+            own[0] = arguments[0];
+            parts.add(new Part(slots[part], own));
         }
-        return selected;
+        for (int i = keys * kind.step; i > 0; i--) { // each part is filled from its end
+            int part = partOfKey[(i - 1) / kind.step];
+            parts.get(part).arguments[sizes[part]--] = arguments[i];
+        }
+        return new Split(parts, partOfKey, kind);
     }
 
     /** The reply to the whole command. An error of any part is the reply. */
     byte[] merge(List<byte[]> replies) {
+        for (byte[] reply : replies) {
+            if (Replies.isError(reply)) {
+                return reply;
+            }
+        }
         return switch (kind) {
-            case VALUES -> replies.stream().anyMatch(Replies::isError) ? Merge.FIRST.ofAll(replies) : values(replies);
-            case PAIRS -> Merge.FIRST.ofAll(replies);
-            case COUNT -> Merge.SUM.ofAll(replies);
+            case VALUES -> values(replies);
+            case PAIRS -> Merge.FIRST.of(replies);
+            case COUNT -> Merge.SUM.of(replies);
         };
     }
 
+    /** Copies each value once, from the reply to its part to its place in the whole reply. */
     private byte[] values(List<byte[]> replies) {
-        int count = parts.stream().mapToInt(part -> part.positions.size()).sum();
-        byte[][] values = new byte[count][];
-        for (int i = 0; i < parts.size(); i++) {
-            List<byte[]> some = Replies.elements(replies.get(i));
-            for (int j = 0; j < some.size(); j++) {
-                values[parts.get(i).positions.get(j)] = some.get(j);
-            }
+        byte[] header = Ascii.bytes("*" + partOfKey.length + "\r\n");
+        int[] next = new int[replies.size()]; // by part: where its next value starts
+        int sizeBytes = header.length;
+        for (int part = 0; part < next.length; part++) {
+            next[part] = Replies.lineEnd(replies.get(part), 0);
+            sizeBytes = Math.addExact(sizeBytes, replies.get(part).length - next[part]);
         }
-        return Replies.array(List.of(values));
+        byte[] whole = Arrays.copyOf(header, sizeBytes);
+        int at = header.length;
+        for (int part : partOfKey) {
+            byte[] reply = replies.get(part);
+            int length = Replies.stringEnd(reply, next[part]) - next[part];
+            System.arraycopy(reply, next[part], whole, at, length);
+            next[part] += length;
+            at += length;
+        }
+        return whole;
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.server.keyspace.KeySlot;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +47,28 @@ class SplitTest {
         }
         assertEquals(
                 "*5\r\n$2\r\nk0\r\n$2\r\nk1\r\n$5\r\n{k0}2\r\n$-1\r\n$2\r\nk1\r\n", Ascii.string(split.merge(replies)));
+    }
+
+    @Test
+    void keysOfAllSlotsKeepTheirOrderWhateverTheirValuesLookLike() {
+        String keys = IntStream.range(0, 40_000).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+        byte[][] command = words("MGET " + keys);
+        Split split = Split.of(Split.Kind.VALUES, command);
+        assertEquals(
+                split.parts().size(),
+                split.parts().stream().map(Split.Part::slot).distinct().count());
+        List<byte[]> replies =
+                split.parts().stream().map(part -> replyTo(part.arguments())).toList();
+        assertArrayEquals(replyTo(command), split.merge(replies));
+    }
+
+    private static byte[] replyTo(byte[][] mget) {
+        List<String> values = List.of("_\r\n", "$-1\r\n", "$0\r\n\r\n", "$12\r\n\r\n$-1\r\n%05d\r\n");
+        return Replies.array(Stream.of(mget)
+                .skip(1)
+                .map(key -> Integer.parseInt(Ascii.string(key)))
+                .map(key -> Ascii.bytes(values.get(key % values.size()).formatted(key)))
+                .toList());
     }
 
     @Test

@@ -67,7 +67,8 @@ public final class Expirer {
         int removed = 0;
         for (int left = keyspaces.size(); left >= 0; left--) { // the first database comes again for its first slots
             int end = left == 0 ? firstSlot : KeySlot.SLOTS;
-            Slot slot = next(keyspaces, end);
+            Keyspace keyspace = keyspaces.get(nextDatabase);
+            Slot slot = next(keyspace, end, sweepMs);
             while (slot != null) {
                 ExpirySearch search = slot.expiry();
                 int found = 0;
@@ -77,11 +78,11 @@ public final class Expirer {
                     if (System.nanoTime() - startNs >= budgetNs) {
                         return removed;
                     }
-                    found = visit(slot);
+                    found = visit(keyspace, slot);
                     removed += Math.max(found, 0);
                 }
                 isBehind |= found > 0 && search.mayHoldExpired(sweepMs);
-                slot = next(keyspaces, end);
+                slot = next(keyspace, end, sweepMs);
             }
             if (left > 0) {
                 nextSlot = 0;
@@ -91,9 +92,9 @@ public final class Expirer {
         return removed;
     }
 
-    /** The next slot of the present database before {@code end} in which something expires; null if there is none. */
-    private @Nullable Slot next(List<Keyspace> keyspaces, int end) {
-        Slot slot = keyspaces.get(nextDatabase).nextWithExpiries(nextSlot);
+    /** The next slot before {@code end} in which something may have expired; null if there is none. */
+    private @Nullable Slot next(Keyspace keyspace, int end, long sweepMs) {
+        Slot slot = keyspace.nextWithExpired(nextSlot, sweepMs);
         if (slot == null || slot.index() >= end) {
             return null;
         }
@@ -102,7 +103,7 @@ public final class Expirer {
     }
 
     /** Returns the number of keys that had expired, or -1 if there is nothing to do in the slot now. */
-    private int visit(Slot slot) {
+    private int visit(Keyspace keyspace, Slot slot) {
         if (!slot.tryLock()) {
             return -1;
         }
@@ -112,7 +113,7 @@ public final class Expirer {
             if (!slot.isPrimary() || slot.isOccupied() || !search.mayHoldExpired(now) || !removal.isAllowed()) {
                 return -1;
             }
-            List<Entry> expired = search.findExpired(slot.table(), now, ENTRIES_PER_VISIT);
+            List<Entry> expired = keyspace.findExpired(slot, now, ENTRIES_PER_VISIT);
             if (!expired.isEmpty()) {
                 removal.remove(slot, expired, now);
             }

@@ -106,6 +106,11 @@ final class ExpirySearch {
         return expiring > 0 || partsExpire;
     }
 
+    /** A search is useless until this Unix time in milliseconds. */
+    long earliestMs() {
+        return earliestMs;
+    }
+
     /** Whether a search for expired entries is useful now. Without the lock, the result may be outdated. */
     boolean mayHoldExpired(long nowMs) {
         return mayExpire() && earliestMs < nowMs;

@@ -57,9 +57,18 @@ public final class Keyspace {
         return contents.keys.next(from, this::slot, slot -> slot.size() > 0);
     }
 
-    /** The first slot from {@code from} on in which something has an expiry; null if there is none. */
-    @Nullable Slot nextWithExpiries(int from) {
-        return contents.expiries.next(from, this::slot, slot -> slot.expiry().mayExpire());
+    /** The first served slot from {@code from} on in which something may have expired; null if there is none. */
+    @Nullable Slot nextWithExpired(int from, long nowMs) {
+        return contents.expiries.next(
+                from, index -> contents.isExpiryDue(index, nowMs), this::slot, slot -> slot.expiry()
+                        .mayExpire());
+    }
+
+    /** Like {@link ExpirySearch#findExpired} for a locked slot. Notes when the next search is due. */
+    List<Entry> findExpired(Slot slot, long nowMs, int maxVisited) {
+        List<Entry> expired = slot.expiry().findExpired(slot.table(), nowMs, maxVisited);
+        contents.noteExpiry(slot);
+        return expired;
     }
 
     /** The first slot from {@code from} on of which clients cache keys; null if there is none. */

@@ -494,7 +494,7 @@ public final class Slot extends ObservableKeys {
     private void noteValue(Entry entry, long bytesBefore) {
         resized(Footprint.account(entry) - bytesBefore);
         if (expiry.noteParts(entry)) {
-            contents.expiries.add(index);
+            contents.noteExpiry(this);
         }
         if (entry.mayPack()) {
             packLater(entry);
@@ -542,7 +542,7 @@ public final class Slot extends ObservableKeys {
         countExpiring((atMs == Entry.NO_EXPIRY ? 0 : 1) - (entry.hasExpiry() ? 1 : 0));
         if (atMs != Entry.NO_EXPIRY) {
             expiry.noteKey(entry, atMs);
-            contents.expiries.add(index);
+            contents.noteExpiry(this);
         }
         entry.expireAtMs = atMs;
     }
@@ -668,7 +668,7 @@ public final class Slot extends ObservableKeys {
             contents.keys.add(index);
         }
         if (expiry.mayExpire()) {
-            contents.expiries.add(index);
+            contents.noteExpiry(this);
         }
     }
 

@@ -11,11 +11,30 @@ final class SlotContents {
     final SlotSet tracked = new SlotSet();
     final SlotTally tally = new SlotTally();
 
+    /** For each slot in {@link #expiries}: a search is useless until this Unix time in milliseconds. */
+    private final long[] earliestExpiryMs = new long[KeySlot.SLOTS];
+
+    /** Must be called if something in the locked slot got an expiry. After a search, it spares further visits. */
+    void noteExpiry(Slot slot) {
+        long atMs = slot.expiry().earliestMs();
+        if (earliestExpiryMs[slot.index()] != atMs) { // a write would take the cache line from other threads
+            earliestExpiryMs[slot.index()] = atMs;
+        }
+        expiries.add(slot.index());
+    }
+
+    /** Whether this node serves a slot of {@link #expiries} in which something may have expired. Takes no lock. */
+    boolean isExpiryDue(int slot, long nowMs) {
+        return earliestExpiryMs[slot] < nowMs && tally.isServed(slot);
+    }
+
     /** Whether the sets and the tally contain everything that the locked slot has. */
     boolean cover(Slot slot) {
         int index = slot.index();
         return (slot.size() == 0 || keys.contains(index))
-                && (!slot.expiry().mayExpire() || expiries.contains(index))
+                && (!slot.expiry().mayExpire()
+                        || expiries.contains(index)
+                                && earliestExpiryMs[index] <= slot.expiry().earliestMs())
                 && (!slot.mayRememberDeletions() || deletions.contains(index))
                 && (!slot.hasTracked() || tracked.contains(index))
                 && tally.knows(slot);

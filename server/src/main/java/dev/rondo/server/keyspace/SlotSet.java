@@ -3,6 +3,7 @@ package dev.rondo.server.keyspace;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,12 @@ public final class SlotSet {
      * @param hasProperty runs without the lock, and once more with it before the slot is removed
      */
     public @Nullable Slot next(int from, IntFunction<Slot> slots, Predicate<Slot> hasProperty) {
-        for (int index = next(from); index >= 0; index = next(index + 1)) {
+        return next(from, index -> true, slots, hasProperty);
+    }
+
+    /** The same among the slots whose index is wanted. The others are not touched, which saves waits for memory. */
+    @Nullable Slot next(int from, IntPredicate isWanted, IntFunction<Slot> slots, Predicate<Slot> hasProperty) {
+        for (int index = next(from, isWanted); index >= 0; index = next(index + 1, isWanted)) {
             Slot slot = slots.apply(index);
             if (hasProperty.test(slot)) {
                 return slot;
@@ -76,13 +82,15 @@ public final class SlotSet {
         }
     }
 
-    /** The first slot of the set from {@code from} on; -1 if there is none. */
-    private int next(int from) {
+    /** The first wanted slot of the set from {@code from} on; -1 if there is none. */
+    private int next(int from, IntPredicate isWanted) {
         long mask = -1L << from;
         for (int i = from / Long.SIZE; i < words.length(); i++) {
-            long rest = words.get(i) & mask;
-            if (rest != 0) {
-                return i * Long.SIZE + Long.numberOfTrailingZeros(rest);
+            for (long rest = words.get(i) & mask; rest != 0; rest &= rest - 1) {
+                int index = i * Long.SIZE + Long.numberOfTrailingZeros(rest);
+                if (isWanted.test(index)) {
+                    return index;
+                }
             }
             mask = -1L;
         }

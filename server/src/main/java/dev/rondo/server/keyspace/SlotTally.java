@@ -64,9 +64,13 @@ public final class SlotTally {
         return count;
     }
 
+    boolean isServed(int slot) {
+        return holdings[slot] == SERVED;
+    }
+
     /** The number of keys of a slot; 0 if this node does not serve it. */
     int servedKeys(int slot) {
-        return holdings[slot] == SERVED ? keys[slot] : 0;
+        return isServed(slot) ? keys[slot] : 0;
     }
 
     long servedKeys() {
@@ -75,7 +79,7 @@ public final class SlotTally {
 
     /** The number of keys with an expiry in a slot; 0 if this node does not serve it. */
     public int servedExpiring(int slot) {
-        return holdings[slot] == SERVED ? expiring[slot] : 0;
+        return isServed(slot) ? expiring[slot] : 0;
     }
 
     /** The number of keys with an expiry in all slots that this node serves. */

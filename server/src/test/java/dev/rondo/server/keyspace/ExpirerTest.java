@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.resp.Ascii;
@@ -76,6 +77,20 @@ class ExpirerTest {
         slot.become(Slot.Role.PRIMARY, true);
         slot.unlock();
         assertEquals(1, expirer.run(NO_LIMIT));
+    }
+
+    @Test
+    void aSlotIsNotVisitedBeforeItsNextKeyExpires() {
+        Keyspace keyspace = databases.get(0);
+        Slot slot = put(0, "{tag}late", 9_000);
+        assertNull(keyspace.nextWithExpired(0, 9_000));
+
+        put(0, "{tag}early", 500);
+        assertEquals(slot, keyspace.nextWithExpired(0, nowMs.get()));
+        assertEquals(1, expirer.run(NO_LIMIT));
+
+        assertNull(keyspace.nextWithExpired(0, 9_000));
+        assertEquals(slot, keyspace.nextWithExpired(0, 9_001));
     }
 
     @Test

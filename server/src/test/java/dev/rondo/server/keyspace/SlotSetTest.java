@@ -69,10 +69,11 @@ class SlotSetTest {
     void aSlotWithNothingIsNotVisited() {
         add(7);
         assertEquals(keyspace.slot(7), keyspace.nextWithKeys(0));
-        assertNull(keyspace.nextWithExpiries(0));
+        assertNull(keyspace.nextWithExpired(0, 2));
         Slot slot = Locked.lock(keyspace.slot(7));
+        slot.become(Slot.Role.PRIMARY, true);
         slot.setExpiry(slot.find(KEY), 1);
         slot.unlock();
-        assertEquals(slot, keyspace.nextWithExpiries(0));
+        assertEquals(slot, keyspace.nextWithExpired(0, 2));
     }
 }

@@ -72,7 +72,6 @@ public final class Client implements Receiver {
     private boolean isShared;
     private final BitSet refusedSlots = new BitSet(0);
     private volatile @Nullable ClientCache cache;
-    private volatile boolean hearsMoves;
     private volatile @Nullable Runnable endMonitoring; // null unless the client monitors
 
     public Client(long id, Connection connection, long connectedAtMs, Account account, boolean authenticated) {
@@ -287,15 +286,6 @@ public final class Client implements Receiver {
 
     public void cache(ClientCache newCache) {
         cache = newCache;
-    }
-
-    /** Whether the client is told which slots move (CLIENT MAINT_NOTIFICATIONS). RESP2 has no form for it. */
-    public boolean hearsMoves() {
-        return hearsMoves && protocol == 3;
-    }
-
-    public void hearsMoves(boolean yes) {
-        hearsMoves = yes;
     }
 
     /** Stops client-side caching if it is active. */

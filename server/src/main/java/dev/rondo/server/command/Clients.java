@@ -4,10 +4,10 @@ import dev.rondo.server.net.Connection;
 import dev.rondo.server.pubsub.Kind;
 import dev.rondo.server.security.Account;
 import dev.rondo.server.security.Users;
-import dev.rondo.server.stats.RecentPeak;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,14 +20,15 @@ public final class Clients {
     private final AtomicLong nextId = new AtomicLong(1);
     private final Clock clock;
     private final Users users;
-    private final RecentPeak inputPeak = new RecentPeak();
-    private final RecentPeak outputPeak = new RecentPeak();
+    private final ClientMemory memory;
+    private final Set<Client> moveHearers = ConcurrentHashMap.newKeySet();
     private final List<Consumer<Client>> whenOpened = new CopyOnWriteArrayList<>();
 
     /** New clients are the user "default" of {@code users}. */
     public Clients(Clock clock, Users users) {
         this.clock = clock;
         this.users = users;
+        this.memory = new ClientMemory(clock);
     }
 
     /** Registers an action for new clients. It runs on the event loop of the client. */
@@ -40,12 +41,15 @@ public final class Clients {
         Client client = new Client(nextId.getAndIncrement(), connection, clock.nowMs(), users.defaultAccount(), free);
         connection.authenticated(free);
         byId.put(client.id(), client);
+        memory.opened(client);
         whenOpened.forEach(action -> action.accept(client));
         return client;
     }
 
     public void closed(Client client) {
         byId.remove(client.id());
+        memory.closed(client);
+        moveHearers.remove(client);
     }
 
     /**
@@ -53,8 +57,9 @@ public final class Clients {
      * shared connections of gateways stay, because other users need them.
      */
     public void disconnect(Collection<Account> accounts, Client caller) {
+        Set<Account> gone = Set.copyOf(accounts);
         for (Client client : byId.values()) {
-            if (client != caller && !client.isShared() && accounts.contains(client.account())) {
+            if (client != caller && !client.isShared() && gone.contains(client.account())) {
                 client.connection().close();
             }
         }
@@ -86,10 +91,25 @@ public final class Clients {
         }
     }
 
+    /** Sets whether a client is told which slots move (CLIENT MAINT_NOTIFICATIONS). */
+    public void hearsMoves(Client client, boolean yes) {
+        if (yes) {
+            moveHearers.add(client);
+        }
+        if (!yes || find(client.id()) == null) { // it may have closed while its transaction ran on another thread
+            moveHearers.remove(client);
+        }
+    }
+
+    /** RESP2 has no form for these messages. */
+    private boolean isHearingMoves(Client client) {
+        return client.protocol() == 3 && moveHearers.contains(client);
+    }
+
     /** Whether any client wants messages about moving slots. */
     public boolean isAnyoneHearingMoves() {
-        for (Client client : byId.values()) {
-            if (client.hearsMoves()) {
+        for (Client client : moveHearers) {
+            if (isHearingMoves(client)) {
                 return true;
             }
         }
@@ -98,14 +118,14 @@ public final class Clients {
 
     /** Sends a message about moving slots to the clients that want it. Those with TLS get the second form. */
     public void announceMove(byte[] plain, byte[] withTls) {
-        for (Client client : byId.values()) {
-            if (client.hearsMoves()) {
-                client.push(client.connection().usesTls() ? withTls : plain, client::hearsMoves);
+        for (Client client : moveHearers) {
+            if (isHearingMoves(client)) {
+                client.push(client.connection().usesTls() ? withTls : plain, () -> isHearingMoves(client));
             }
         }
     }
 
-    /** The memory of all clients in bytes. */
+    /** The present memory of all clients in bytes. Visits each of them. */
     public long memoryBytes() {
         long sum = 0;
         for (Client client : byId.values()) {
@@ -114,26 +134,9 @@ public final class Clients {
         return sum;
     }
 
-    /** Records the sizes of the largest buffers. Must be called regularly. */
-    public void noteBuffers() {
-        long input = 0;
-        long output = 0;
-        for (Client client : byId.values()) {
-            input = Math.max(input, client.connection().pendingInputBytes());
-            output = Math.max(output, client.connection().pendingOutputBytes());
-        }
-        inputPeak.note(input, clock.nowMs());
-        outputPeak.note(output, clock.nowMs());
-    }
-
-    /** Recent maximum of pending request bytes of one client. */
-    public long recentMostInputBytes() {
-        return inputPeak.at(clock.nowMs());
-    }
-
-    /** Recent maximum of pending reply bytes of one client. */
-    public long recentMostOutputBytes() {
-        return outputPeak.at(clock.nowMs());
+    /** The memory of all clients as it is measured regularly. That is much cheaper than {@link #memoryBytes}. */
+    public ClientMemory memory() {
+        return memory;
     }
 
     public @Nullable Client find(long id) {

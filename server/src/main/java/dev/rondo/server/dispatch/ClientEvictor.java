@@ -48,18 +48,19 @@ public final class ClientEvictor {
         return chosen == 0 ? heapBytes / 2 : chosen;
     }
 
-    /** Disconnects clients if necessary. Must be called several times a second. */
+    /** Disconnects clients if necessary. Must be called after each {@link MemoryFigures#measure}. */
     public void run() {
-        long bytes = MemoryFigures.clientBytes(node);
-        long excess = bytes - limitBytes();
-        if (excess <= 0) {
+        if (MemoryFigures.measuredClientBytes(node) <= limitBytes()) {
             return;
         }
-        boolean sparesSome = bytes <= heapBytes / 2;
         List<Load> loads = new ArrayList<>();
         for (Client client : node.clients().all()) {
             loads.add(new Load(client, client.memoryBytes()));
         }
+        long bytes = MemoryFigures.countSharedOnce(
+                node, loads.stream().mapToLong(Load::bytes).sum());
+        long excess = bytes - limitBytes();
+        boolean sparesSome = bytes <= heapBytes / 2;
         loads.sort(Comparator.comparing(Load::isUnauthenticated)
                 .thenComparingLong(Load::bytes)
                 .reversed());

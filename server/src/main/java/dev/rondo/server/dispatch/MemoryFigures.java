@@ -22,7 +22,7 @@ public record MemoryFigures(long data, long tables, long clients, long scripts) 
                 Footprint.ofEntries(node.databases().existing().stream()
                         .mapToLong(Keyspace::keysAndCopies)
                         .sum()),
-                clientBytes(node),
+                countSharedOnce(node, node.clients().memoryBytes()),
                 scriptBytes(node));
     }
 
@@ -32,15 +32,20 @@ public record MemoryFigures(long data, long tables, long clients, long scripts) 
         return lanes.memoryBytes() + functions.memoryBytes() + lanes.cache().bytes() + functions.codeBytes();
     }
 
-    /** Bytes of all clients. A large value that is being sent to several clients counts once. */
-    static long clientBytes(Node node) {
-        return node.clients().memoryBytes() - node.network().shared.savedBytes();
+    /** Bytes of all clients at the last call of {@link #measure}. */
+    static long measuredClientBytes(Node node) {
+        return countSharedOnce(node, node.clients().memory().bytes());
+    }
+
+    /** A large value that is being sent to several clients takes its memory only once. */
+    static long countSharedOnce(Node node, long clientBytes) {
+        return Math.max(0, clientBytes - node.network().shared.savedBytes());
     }
 
     /** Adds the use of clients and scripts, which no slot reports, to the memory account. Must be called regularly. */
     public static void measure(Node node) {
-        node.clients().noteBuffers();
-        node.databases().memory().other(clientBytes(node) + scriptBytes(node));
+        node.clients().memory().measure();
+        node.databases().memory().other(measuredClientBytes(node) + scriptBytes(node));
     }
 
     public long used() {

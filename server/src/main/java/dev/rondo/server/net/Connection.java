@@ -1,17 +1,10 @@
 package dev.rondo.server.net;
 
-import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.resp.RequestDecoder;
 import dev.rondo.server.stats.Guard;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -19,9 +12,6 @@ import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.util.Arrays;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -32,73 +22,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of one client. It decodes requests, passes them to the {@link RequestHandler} one after the other and
- * sends the replies in order, when {@link Flushes} decides. It processes no requests while one is suspended, and while
- * the client does not take its replies. So the memory for replies stays bounded.
- *
- * <p>Many clients write a whole pipeline before they read. Both sides would wait for ever if the connection did not
- * read then. So it reads ahead while its socket is full or a command blocks, up to {@code client-query-buffer-limit}.
+ * The connection of one client. Its {@link ClientInput} passes requests to the {@link RequestHandler}, and its {@link
+ * ClientOutput} sends the replies. This class has the state on which both depend: whether a request is suspended, and
+ * whether the connection closes.
  *
  * <p>Confined to its event loop, apart from {@link #resume}, {@link #push}, {@link #close} and the getters, which any
  * thread may call.
  *
- * <p>The class is long because reading, waiting and writing depend on one state: what may be read next depends on which
- * replies are still due.
+ * <p>The class is long because commands reach a connection only through it, so it has a short method for each need.
  */
 public final class Connection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(Connection.class);
-    private static final byte[] NOTHING = {};
-    /** Size at which the replies of a batch are handed to the socket, even if the batch goes on. */
-    private static final int SPILL_BYTES = 64 * 1024;
-    /**
-     * Maximum size of replies that go to the socket in one piece. The last reply usually goes beyond {@link
-     * #SPILL_BYTES}.
-     */
-    private static final int MAX_DIRECT_BYTES = 2 * SPILL_BYTES;
-    /** Maximum number of chunks of held output in a row. Then it is the turn of other clients. */
-    private static final int CHUNKS_AT_ONCE = 4;
     /** At the limit of waiting input, a client is disconnected after this time without reading. */
     private static final long STANDSTILL_MS = 5000;
 
     private Worker worker;
     private final Listener listener;
-    private final RequestDecoder decoder;
-    private final Runnable finishRead = this::finishRead;
-    private final Balancer.Movable movable = this::tryMove;
+    private final Activity activity = new Activity();
     private ChannelHandlerContext context;
     private ConnectionTasks tasks;
-    private SocketOutput output;
+    private ClientInput input;
+    private ClientOutput output;
     private Object session;
-    private byte[] leftover = NOTHING; // the rest of the input that was processed last
-    private final WaitingInput waiting = new WaitingInput(); // what comes after that
-    private boolean isTurnDue; // whether a task will go on with the waiting input
-    private volatile long movedAtNs = System.nanoTime(); // see stillMs
-    private boolean processing;
-    private int processedBytes; // size of the input that is being processed
+    private boolean processing; // between beginBatch and endBatch
     private boolean suspended;
     private boolean isBlocked; // it is suspended, and nothing says that this will end
     private boolean mustStay; // it was suspended, and objects of its event loop may still have tasks for it
-    private int lastRead; // for Moderation
     private boolean pushesWait;
     private volatile @Nullable Runnable whenGone; // cancels what the suspended request waits for
     private volatile boolean closing;
-    private boolean halfClosed;
-    private final PushQueue pushes = new PushQueue();
-    private final HeldOutput held;
-    private boolean chunkUnderWay;
-    private int undeliveredReads; // how many of its reads wait in SmallInputs
-    private volatile OutputLimit outputLimit = OutputLimit.NONE;
-    private long overSoftLimitSinceNs;
     private boolean usesTls;
-    private boolean collectsInput; // whether it uses SmallInputs
     private String remoteAddress = "?:0";
     private String localAddress = "?:0";
 
     Connection(Worker worker, Listener listener) {
         this.worker = worker;
         this.listener = listener;
-        this.held = new HeldOutput(listener.stats().shared);
-        this.decoder = new RequestDecoder(worker.spares);
     }
 
     /** The object that {@link RequestHandler#opened} returned. */
@@ -121,44 +80,27 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Whether the client runs on the same machine. */
     public boolean isFromThisHost() {
-        return isFromThisHost(context.channel());
-    }
-
-    static boolean isFromThisHost(Channel channel) {
-        return channel.remoteAddress() instanceof InetSocketAddress inet
-                && inet.getAddress() != null
-                && inet.getAddress().isLoopbackAddress();
-    }
-
-    static String text(SocketAddress address) {
-        return address instanceof InetSocketAddress inet && inet.getAddress() != null
-                ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
-                : "?:0";
+        return Addresses.isFromThisHost(context.channel());
     }
 
     /** Sets whether the client has authenticated. Until then, the decoder accepts only small requests. */
     public void authenticated(boolean yes) {
-        decoder.authenticated(yes);
+        input.authenticated(yes);
     }
 
     /** Sets the output limit. A client that leaves more output unread is disconnected. */
     public void outputLimit(OutputLimit limit) {
-        outputLimit = limit;
+        output.limit(limit);
     }
 
     /** Bytes of replies and messages that the client has not taken yet. */
     public long pendingOutputBytes() {
-        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
-        return pushes.bytes()
-                + held.bytes()
-                + output.shortBytes()
-                + (buffer == null ? 0 : buffer.totalPendingWriteBytes());
+        return output.pendingBytes();
     }
 
     /** The number of buffers that wait in the socket's queue. */
     public int pendingOutputPieces() {
-        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
-        return buffer == null ? 0 : buffer.size();
+        return output.pendingPieces();
     }
 
     /** The socket's file descriptor, or -1 if the transport does not provide it. */
@@ -170,7 +112,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Bytes of received requests that have no reply yet. A batch counts in full until all of it is answered. */
     public long pendingInputBytes() {
-        return processedBytes + leftover.length + waiting.bytes() + decoder.pendingBytes();
+        return input.pendingBytes();
+    }
+
+    /** Notes every read, every batch of requests, and every reply or message that is added to the output. */
+    public Activity activity() {
+        return activity;
     }
 
     /** Creates a connection to another server, which belongs to the same event loop. */
@@ -186,13 +133,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         context = ctx;
         tasks = new ConnectionTasks(ctx.executor());
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
-        collectsInput = !usesTls && worker.handler.wantsUpcomingKeys();
-        output = new SocketOutput(ctx, worker.shortReplies, usesTls);
+        output = new ClientOutput(ctx, worker, listener.stats(), usesTls, () -> executeAfterOthers(this::chunkSent));
+        input = new ClientInput(this, output, ctx, listener, worker);
         if (!usesTls) {
             ctx.channel().config().setRecvByteBufAllocator(SocketBuffers.forReads(() -> worker.buffers, 1));
         }
-        remoteAddress = text(ctx.channel().remoteAddress());
-        localAddress = text(ctx.channel().localAddress());
+        remoteAddress = Addresses.text(ctx.channel().remoteAddress());
+        localAddress = Addresses.text(ctx.channel().localAddress());
         session = worker.handler.opened(this);
         listener.opened(this);
         ctx.read();
@@ -201,18 +148,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (session != null) {
-            if (!closing && !suspended && !waiting.isEmpty()) {
-                log.warn(
-                        "{} has gone without reading. {} bytes of its requests did not run",
-                        remoteAddress,
-                        waiting.bytes());
+            long lostBytes = input.waitingBytes();
+            if (!closing && !suspended && lostBytes > 0) {
+                log.warn("{} has gone without reading. {} bytes of its requests did not run", remoteAddress, lostBytes);
             }
             closing = true;
-            leftover = NOTHING;
-            waiting.clear();
-            pushes.clear();
-            held.clear();
-            output.dropShortReply();
+            input.clear();
+            output.clear();
             listener.closed(this);
             giveUpRequest();
             worker.handler.closed(this);
@@ -221,305 +163,92 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        ByteBuf bytes = (ByteBuf) message;
-        int received = bytes.readableBytes();
-        listener.stats().received(received);
-        lastRead = worker.moderation.read(lastRead);
-        byte[] input;
-        try {
-            if (received <= SmallInputs.MAX_BYTES && collectsInput) {
-                worker.smallInputs.add(this, bytes, ctx.executor());
-                undeliveredReads++;
-                return;
-            }
-            worker.smallInputs.deliver(); // they were read first
-            input = worker.input(received);
-            bytes.readBytes(input, 0, received);
-        } finally {
-            bytes.release();
-        }
-        take(input, 0, received);
+        input.read((ByteBuf) message);
+        activity.note();
     }
 
-    /** Called by {@link SmallInputs} when it is the turn of this input. */
-    void takeSmallInput(byte[] input, int from, int to) {
-        undeliveredReads--;
-        try {
-            take(input, from, to);
-            worker.flushes.add(finishRead, context.executor());
-        } catch (RuntimeException | Error e) {
-            closing = true; // even if there is no memory for closing, since a part of the input is lost
-            exceptionCaught(context, e);
-        }
-    }
-
-    /** Processes new input, or keeps it for later. */
-    private void take(byte[] input, int from, int to) {
-        if (closing) { // input after the last request that gets a reply
-            return;
-        }
-        if (mustWait() || !waiting.isEmpty()) {
-            keepWaiting(input, from, to);
-        } else if (leftover.length == 0) {
-            process(input, from, to);
-        } else {
-            int kept = leftover.length;
-            leftover = Arrays.copyOf(leftover, kept + to - from);
-            System.arraycopy(input, from, leftover, kept, to - from);
-            processLeftover();
-        }
-    }
-
-    private boolean mustWait() {
-        return suspended || !context.channel().isWritable();
-    }
-
-    private void keepWaiting(byte[] input, int from, int to) {
-        waiting.add(input, from, to);
-        movedAtNs = System.nanoTime();
-        updateReading();
-    }
-
-    /**
-     * Whether requests wait for something that may need the client to finish writing first. Waits for replicas, the
-     * disk or a moving slot end by themselves, so they don't count.
-     */
-    private boolean readsAhead() {
-        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
-        boolean isSocketFull = buffer != null && !buffer.isWritable() && !buffer.isEmpty();
-        return (isSocketFull || isBlocked) && decoder.isAuthenticated();
-    }
-
-    private boolean hasRoomForInput() {
-        return waiting.bytes() <= listener.settings().maxQueryBytes();
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        input.readComplete();
     }
 
     /** The time since waiting input last grew, or a piece of held output was sent. Any thread may call it. */
     public long stillMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - movedAtNs);
+        long nowNs = System.nanoTime();
+        return TimeUnit.NANOSECONDS.toMillis(Math.min(nowNs - input.waitingGrewAtNs(), nowNs - output.chunkSentAtNs()));
     }
 
     /** Closes the connection if its client and this node wait for each other. Call it regularly, from any thread. */
     public void enforceInputLimit() {
-        if (hasRoomForInput()) {
+        if (!input.isFull()) {
             return;
         }
         execute(() -> {
-            if (!closing && !hasRoomForInput() && readsAhead() && stillMs() > STANDSTILL_MS) {
+            if (!closing && input.isFull() && input.readsAhead() && stillMs() > STANDSTILL_MS) {
                 listener.stats().queryLimitDisconnections.increment();
-                log.warn(
-                        "Closing {}: {} bytes of its requests wait, and it does not read",
-                        remoteAddress,
-                        waiting.bytes());
+                long bytes = input.waitingBytes();
+                log.warn("Closing {}: {} bytes of its requests wait, and it does not read", remoteAddress, bytes);
                 close();
             }
         });
     }
 
-    private void processLeftover() {
-        byte[] input = leftover;
-        leftover = NOTHING;
-        process(input, 0, input.length);
-    }
-
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (undeliveredReads == 0) { // otherwise takeSmallInput does this
-            worker.flushes.add(finishRead, ctx.executor());
-        }
-    }
-
-    /** Sends the replies to what was read, and reads on if the client takes them. */
-    private void finishRead() {
-        try {
-            if (isOpen()) {
-                flush();
-                updateReading();
-            }
-        } catch (RuntimeException | Error e) { // the caller goes on with other connections
-            exceptionCaught(context, e);
-        }
-    }
-
-    private void process(byte[] input, int from, int limit) {
-        ReplyWriter reply = worker.reply;
-        reply.reset();
+    /** Returns the writer for the replies of a batch. {@link #endBatch} and {@link #send} must follow. */
+    ReplyWriter beginBatch() {
         processing = true;
-        processedBytes = limit - from;
         worker.handler.beginBatch();
-        ListenerSettings settings = listener.settings();
-        decoder.limits(settings.maxBulkBytes(), settings.maxQueryBytes());
-        decoder.position(from);
-        try {
-            RequestBatch batch = worker.batch;
-            boolean goesOn = !closing;
-            while (goesOn && batch.fill(decoder, input, limit)) {
-                worker.handler.upcoming(this, batch.requests(), batch.size());
-                try {
-                    if (worker.handler.couldUseHelp()) {
-                        worker.balancer.willAnswer(movable, batch.size());
-                    }
-                    worker.flushes.willAnswer(batch.size());
-                    goesOn = answer(batch, reply);
-                } finally {
-                    worker.handler.upcomingEnded();
-                }
-            }
-        } catch (ProtocolException e) {
-            refuse(e, reply);
-        } finally {
-            processing = false;
-            processedBytes = 0;
-        }
-        if (!closing) {
-            keep(input, decoder.position(), limit);
-        }
-        send(reply);
-        if (closing) {
-            closeWhenSent();
-        }
+        worker.reply.reset();
+        return worker.reply;
     }
 
-    /** Answers requests one after the other. Returns false if no further request can be answered now. */
-    private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
-        RequestHandler handler = worker.handler;
-        boolean isWritable = context.channel().isWritable(); // in this loop, only sending changes it
-        for (int i = 0; i < batch.size(); i++) {
-            byte[][] request = batch.take(i);
-            handler.request(this, request, reply);
-            if (handler.tryReclaim(request)) {
-                worker.spares.add(request);
-            }
-            if (reply.size() >= SPILL_BYTES) {
-                send(reply);
-                output.flush();
-                isWritable = context.channel().isWritable();
-            }
-            if (suspended || closing || !isWritable) {
-                batch.stopBehind(i, decoder);
-                return false;
-            }
-        }
-        batch.rethrow();
-        return true;
+    void endBatch() {
+        processing = false;
     }
 
-    /** As in Redis, a malformed request gets an error reply, but one above the query buffer limit does not. */
-    private void refuse(ProtocolException e, ReplyWriter reply) {
-        if (e.isTooLarge()) {
-            listener.stats().queryLimitDisconnections.increment();
-        } else {
-            listener.stats().protocolErrors.increment();
-            reply.error("ERR " + e.getMessage());
-        }
-        log.info("Closing {}: {}", remoteAddress, e.getMessage());
-        closing = true;
-    }
-
-    private void keep(byte[] input, int from, int to) {
-        leftover = from == to ? NOTHING : Arrays.copyOfRange(input, from, to);
-    }
-
-    private void send(ReplyWriter reply) {
+    /** Moves the replies to the output. */
+    void send(ReplyWriter reply) {
         Hold hold = worker.handler.hold(this, reply);
         if (hold != null) {
-            held.add(hold);
+            output.hold(hold);
             releaseHeld();
-        } else if (reply.size() == 0) {
-            return;
-        } else if (reply.size() <= MAX_DIRECT_BYTES && !reply.hasReferences() && held.isEmpty() && isKeepingUp()) {
-            listener.stats().sent(reply.size());
-            output.write(reply.array(), reply.size());
-        } else {
-            reply.pieces().forEach(held::add);
+        } else if (reply.size() > 0 && !output.tryWrite(reply)) {
+            reply.pieces().forEach(output::hold);
             releaseHeld();
         }
         reply.reset();
-    }
-
-    /** Whether the socket has taken almost all output so far. */
-    private boolean isKeepingUp() {
-        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
-        return buffer == null || buffer.totalPendingWriteBytes() <= SPILL_BYTES;
+        activity.note();
     }
 
     /** Sends the held output that may leave now, as far as the client takes it. Event loop only. */
     public void releaseHeld() {
-        for (int chunks = 1; !chunkUnderWay && isOpen(); chunks++) {
-            ByteBuf chunk = held.next(worker.buffers::forWrite);
-            if (chunk == null) {
-                break;
-            }
-            listener.stats().sent(chunk.readableBytes());
-            ChannelFuture sent = output.writeAndFlush(chunk);
-            if (!sent.isDone() || chunks == CHUNKS_AT_ONCE) {
-                chunkUnderWay = true;
-                sent.addListener(done -> executeAfterOthers(this::chunkSent));
-            }
-        }
-        held.limit(context.channel());
-        if (readsAhead()) {
-            updateReading();
+        output.release();
+        if (input.readsAhead()) {
+            input.updateReading();
         }
         enforceOutputLimit();
-        if (closing && !processing && held.isEmpty()) {
+        if (closing && !processing && !output.hasHeld()) {
             closeWhenSent();
         }
     }
 
     private void chunkSent() {
-        chunkUnderWay = false;
-        movedAtNs = System.nanoTime();
+        output.chunkSent();
         releaseHeld();
     }
 
-    private void updateReading() {
-        boolean read;
-        if (closing) {
-            read = !halfClosed; // the input is dropped, but the client may take its last replies only after writing it
-        } else {
-            read = mustWait() ? readsAhead() && hasRoomForInput() : waiting.isEmpty();
-        }
-        if (context.channel().config().isAutoRead() != read) {
-            context.channel().config().setAutoRead(read);
-        }
-    }
-
     /** Processes requests that arrived while the connection was suspended or the client did not take its replies. */
-    private void continueReading() {
+    void continueReading() {
         if (closing || processing) {
             return;
         }
         if (!suspended) {
-            if (leftover.length > 0 && !mustWait()) {
-                processLeftover();
-            }
-            if (canTakeTurn() && !isTurnDue) {
-                takeTurn();
-            }
+            input.processWaiting();
             flush();
         }
-        if (halfClosed && !closing) {
+        if (input.hasEnded() && !closing) {
             endHalfClosed();
         }
-        updateReading();
-    }
-
-    private boolean canTakeTurn() {
-        return !waiting.isEmpty() && !mustWait() && !closing;
-    }
-
-    /** Processes a part of the waiting input. The next part comes after the requests of other clients. */
-    private void takeTurn() {
-        leftover = waiting.takeBehind(leftover);
-        processLeftover();
-        if (!waiting.isEmpty()) {
-            isTurnDue = true;
-            executeAfterOthers(() -> {
-                isTurnDue = false;
-                continueReading();
-            });
-        }
+        input.updateReading();
     }
 
     /**
@@ -533,12 +262,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
                 giveUpRequest();
                 closeAfterReply(); // earlier replies may still wait for replicas
             }
-        } else if (!mustWait() && waiting.isEmpty()) {
+        } else if (!input.mustWait() && input.waitingBytes() == 0) {
             closeAfterReply();
         }
     }
 
-    private void flush() {
+    void flush() {
         output.flush();
         enforceOutputLimit();
     }
@@ -610,6 +339,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return suspended;
     }
 
+    boolean isBlocked() {
+        return isBlocked;
+    }
+
     /** Ends a suspension: {@code late} writes the missing reply, then the next requests are processed. */
     public void resume(Consumer<ReplyWriter> late) {
         // Always a task of its own, since the caller may hold a slot's lock or be in the middle of another request.
@@ -636,15 +369,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     private void answerLate(Consumer<ReplyWriter> late) {
         endSuspension();
-        processing = true;
-        worker.handler.beginBatch();
-        worker.reply.reset();
+        ReplyWriter reply = beginBatch();
         try {
-            late.accept(worker.reply);
+            late.accept(reply);
         } finally {
-            processing = false;
+            endBatch();
         }
-        send(worker.reply);
+        send(reply);
         if (pushesWait && !suspended) {
             pushesWait = false;
             sendPushes();
@@ -667,48 +398,38 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (closing) {
             return;
         }
-        if (pushes.add(message, isWanted)) {
+        if (output.pushes.add(message, isWanted)) {
             execute(this::sendPushes);
-        } else if (outputLimit.isOverHard(pushes.bytes())) {
+        } else if (output.arePushesOverLimit()) {
             // The event loop lags behind, so its own check of the limit would come too late.
             closing = true;
-            tasks.execute(() -> closeOverLimit(pushes.bytes()));
+            tasks.execute(() -> closeOverLimit(output.pushes.bytes()));
         }
+        activity.note();
     }
 
     private void sendPushes() {
         if (pushesWait) {
             return;
         }
-        pushes.begin();
+        output.pushes.begin();
         if (closing) {
-            pushes.clear();
+            output.pushes.clear();
             return;
         }
-        pushes.drainTo(held::add); // behind the replies that come first
+        output.pushes.drainTo(output::hold); // behind the replies that come first
         releaseHeld();
     }
 
     /** Writes the messages pushed so far into {@code reply}, before anything else is added to it. Event loop only. */
     public void takePushes(ReplyWriter reply) {
-        pushes.drainTo(reply::raw);
+        output.pushes.drainTo(reply::raw);
     }
 
     /** Closes the connection if its client leaves too much output unread for too long. Event loop only. */
     public void enforceOutputLimit() {
-        OutputLimit limit = outputLimit;
-        if (limit.isNone() || closing) {
-            return;
-        }
-        long pending = pendingOutputBytes();
-        long now = System.nanoTime();
-        if (!limit.isOverSoft(pending)) {
-            overSoftLimitSinceNs = 0;
-        } else if (overSoftLimitSinceNs == 0) {
-            overSoftLimitSinceNs = now;
-        }
-        if (limit.isOver(pending, overSoftLimitSinceNs == 0 ? 0 : now - overSoftLimitSinceNs)) {
-            closeOverLimit(pending);
+        if (!closing && output.isOverLimit()) {
+            closeOverLimit(output.pendingBytes());
         }
     }
 
@@ -717,7 +438,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         closing = true;
         listener.stats().outputLimitDisconnections.increment();
         log.warn("Closing {}: it left {} bytes of output unread", remoteAddress, pendingBytes);
-        pushes.clear();
+        output.pushes.clear();
         // Deferred, since this call may come from the middle of a request.
         tasks.execute(context::close);
     }
@@ -730,12 +451,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void closeWhenSent() {
-        updateReading();
-        if (!held.isEmpty()) {
-            return; // releaseHeld closes once that has been sent
+    void closeWhenSent() {
+        input.updateReading();
+        if (!output.hasHeld()) { // otherwise releaseHeld closes once that has been sent
+            output.closeWhenSent();
         }
-        output.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    boolean isClosing() {
+        return closing;
     }
 
     /** Closes the connection at once. Any thread may call it. */
@@ -761,7 +485,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         tasks.execute(() -> runOrClose(task));
     }
 
-    private void executeAfterOthers(Runnable task) {
+    void executeAfterOthers(Runnable task) {
         tasks.executeAfterOthers(() -> runOrClose(task));
     }
 
@@ -788,12 +512,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** See {@link Balancer.Movable#tryMove}. A connection moves only while nothing on its loop refers to it. */
     boolean tryMove(EventLoop target, Runnable whenLeft) {
         boolean mayMove = !usesTls && !suspended && !mustStay;
-        boolean isAnswered = undeliveredReads == 0 && waiting.isEmpty() && worker.flushes.isEmpty();
-        boolean isSent = held.isEmpty() && !chunkUnderWay && output.isEmpty();
+        boolean isAnswered = !input.hasUndelivered() && input.waitingBytes() == 0 && worker.flushes.isEmpty();
         return mayMove
                 && isAnswered
-                && isSent
-                && !halfClosed
+                && output.isSent()
+                && !input.hasEnded()
                 && isServed()
                 && new Move(context.channel(), tasks, this::adopt, () -> channelInactive(context), listener.stats())
                         .tryBegin(target, whenLeft);
@@ -802,18 +525,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Replaces everything that belongs to an event loop. Called on that loop, before it reads. */
     private void adopt(EventLoop loop) {
         worker = worker.sibling(loop);
-        decoder.spares(worker.spares);
-        output = new SocketOutput(context, worker.shortReplies, usesTls);
+        input.adopt(worker);
+        output.adopt(worker);
         worker.handler.adopt(this);
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {
-            if (undeliveredReads > 0) {
-                worker.smallInputs.deliver(); // Netty may close the channel next
-            }
-            halfClosed = true;
+            input.end();
             // Deferred, since requests that waited for the client to take its replies may be about to continue.
             execute(this::continueReading);
         } else if (event instanceof ChannelOutputShutdownEvent) {
@@ -821,9 +541,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Ends the connection because a part of its input is lost. */
+    void inputLost(Throwable cause) {
+        closing = true; // even if there is no memory for closing
+        exceptionCaught(context, cause);
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (undeliveredReads > 0 && cause instanceof IOException) {
+        if (input != null && input.hasUndelivered() && cause instanceof IOException) {
             tasks.execute(ctx::close); // requests that have arrived before a reset still run
         } else {
             ctx.close(); // first, since there may be no memory left for logging

@@ -239,7 +239,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private void letIn(Channel channel, Door door) {
-        if (!Connection.isFromThisHost(channel) && isProtected.getAsBoolean()) {
+        if (!Addresses.isFromThisHost(channel) && isProtected.getAsBoolean()) {
             reject(channel, DENIED);
         } else {
             channel.pipeline().addLast(new Connection(door.workerOf(channel.eventLoop()), this));

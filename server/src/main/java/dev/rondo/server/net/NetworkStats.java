@@ -24,6 +24,8 @@ public final class NetworkStats {
     public final LongAdder queryLimitDisconnections = new LongAdder();
     /** Clients disconnected because their buffers took too much memory. */
     public final LongAdder clientsEvicted = new LongAdder();
+    /** Connections that MIGRATE keeps at present. A reset does not change it. */
+    public final LongAdder idleMigrateConnections = new LongAdder();
     /** Large strings in the output that clients have not taken yet. */
     public final SharedBytes shared = new SharedBytes();
 

@@ -31,7 +31,7 @@ final class SmallInputs {
     private final Runnable announcement = this::announceKeys;
     private final byte[] bytes = new byte[MAX_READS * MAX_BYTES];
     private final int[] starts = new int[MAX_READS + 1]; // offsets; each read ends where the next one starts
-    private final @Nullable Connection[] connections = new Connection[MAX_READS];
+    private final @Nullable ClientInput[] readers = new ClientInput[MAX_READS];
     private final byte[] @Nullable [] keys = new byte[MAX_READS][];
     private int size;
     private boolean isScheduled;
@@ -41,7 +41,7 @@ final class SmallInputs {
     }
 
     /** Copies an input of at most {@link #MAX_BYTES}. It is delivered before {@code loop} waits for input again. */
-    void add(Connection connection, ByteBuf input, Executor loop) {
+    void add(ClientInput reader, ByteBuf input, Executor loop) {
         if (!isScheduled) {
             loop.execute(endOfRound);
             isScheduled = true;
@@ -51,7 +51,7 @@ final class SmallInputs {
         }
         starts[size + 1] = starts[size] + input.readableBytes();
         input.readBytes(bytes, starts[size], input.readableBytes());
-        connections[size++] = connection;
+        readers[size++] = reader;
     }
 
     private void endRound() {
@@ -67,10 +67,10 @@ final class SmallInputs {
         int count = size;
         size = 0;
         for (int i = 0; i < count; i++) {
-            Connection connection = connections[i];
-            connections[i] = null;
+            ClientInput reader = readers[i];
+            readers[i] = null;
             try {
-                connection.takeSmallInput(bytes, starts[i], starts[i + 1]);
+                reader.takeSmallInput(bytes, starts[i], starts[i + 1]);
             } catch (RuntimeException | Error e) { // the other clients must not lose their input
                 Guard.tell(log, "A connection can't be closed after an error", e);
             }
@@ -85,6 +85,6 @@ final class SmallInputs {
                 keys[found++] = key;
             }
         }
-        handler.upcomingKeys(connections[0], keys, found);
+        handler.upcomingKeys(readers[0].connection(), keys, found);
     }
 }

@@ -128,7 +128,7 @@ final class TlsEntrance implements AutoCloseable {
         if (nowNs - dueNs >= 0 && nextTellNs.compareAndSet(dueNs, nowNs + SILENCE_NS)) {
             log.warn(
                     "TLS handshake with {} failed: {} ({} failures so far)",
-                    Connection.text(channel.remoteAddress()),
+                    Addresses.text(channel.remoteAddress()),
                     reason(cause),
                     stats.tlsHandshakesFailed.sum());
         }

@@ -16,8 +16,7 @@ final class WaitingInput {
     private static final int OVERHEAD_BYTES = 24;
 
     private final Deque<byte[]> pieces = new ArrayDeque<>(0);
-    private long heldBytes;
-    private volatile long bytes; // copy of heldBytes for other threads
+    private volatile long bytes;
 
     boolean isEmpty() {
         return pieces.isEmpty();
@@ -31,7 +30,7 @@ final class WaitingInput {
     /** Adds a copy of {@code input[from..to)}. */
     void add(byte[] input, int from, int to) {
         pieces.add(Arrays.copyOfRange(input, from, to));
-        resize(heldBytes + to - from + OVERHEAD_BYTES);
+        resize(bytes + to - from + OVERHEAD_BYTES);
     }
 
     /** Removes the oldest input, and returns it behind the bytes of {@code start}. */
@@ -41,7 +40,7 @@ final class WaitingInput {
         while (!pieces.isEmpty() && joined.size() - start.length < TURN_BYTES) {
             byte[] piece = pieces.remove();
             joined.writeBytes(piece);
-            resize(heldBytes - piece.length - OVERHEAD_BYTES);
+            resize(bytes - piece.length - OVERHEAD_BYTES);
         }
         return joined.toByteArray();
     }
@@ -51,8 +50,7 @@ final class WaitingInput {
         resize(0);
     }
 
-    private void resize(long newBytes) {
-        heldBytes = newBytes;
+    private void resize(long newBytes) { // only the event loop writes, so no change is lost
         bytes = newBytes;
     }
 }

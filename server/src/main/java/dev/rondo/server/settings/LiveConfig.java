@@ -156,7 +156,7 @@ public final class LiveConfig {
     /** Closes clients that are idle, or leave their output unread, for too long. Must be called about every second. */
     public void checkClients(long nowMs) {
         long timeoutMs = config.get(Config.TIMEOUT) * 1000L;
-        for (Client client : clients.all()) {
+        for (Client client : timeoutMs > 0 ? clients.all() : clients.memory().active()) {
             client.connection().enforceInputLimit();
             boolean idle = timeoutMs > 0
                     && nowMs - client.lastRequestMs() > timeoutMs

@@ -40,6 +40,66 @@ class ClientEvictorTest {
         }
     }
 
+    /** Each change of a setting measures the clients. One that is not used between two measurements is idle. */
+    private static void letOthersBecomeIdle(WireClient client) {
+        for (String limit : List.of("3mb", "2mb", "1mb")) {
+            assertEquals("OK", client.call("CONFIG", "SET", "maxmemory-clients", limit));
+        }
+    }
+
+    private static void awaitEviction(WireClient client) {
+        await().until(() -> info(client, "evicted_clients").equals("evicted_clients:1"));
+    }
+
+    private static WireClient withLargeList(PlainNode node) {
+        WireClient client = node.connect();
+        client.call("CLIENT", "NO-EVICT", "ON");
+        client.call("RPUSH", "large", "v".repeat(2 * VALUE_BYTES));
+        return client;
+    }
+
+    @Test
+    void anIdleClientIsMeasuredAgainWhenItGetsAMessage() {
+        try (PlainNode node = new PlainNode()) {
+            WireClient admin = withLargeList(node);
+            node.connect().call("SUBSCRIBE", "news");
+            letOthersBecomeIdle(admin);
+
+            admin.call("EVAL", "return redis.call('PUBLISH', 'news', redis.call('LPOP', KEYS[1]))", "1", "large");
+
+            awaitEviction(admin);
+        }
+    }
+
+    @Test
+    void anIdleClientIsMeasuredAgainWhenItsCommandStopsBlocking() {
+        try (PlainNode node = new PlainNode()) {
+            WireClient admin = withLargeList(node);
+            node.connect().send("BLPOP", "queue", "0");
+            await().until(() -> info(admin, "blocked_clients").equals("blocked_clients:1"));
+            letOthersBecomeIdle(admin);
+
+            admin.call("RENAME", "large", "queue");
+
+            awaitEviction(admin);
+        }
+    }
+
+    @Test
+    void anIdleClientIsMeasuredAgainWhenItsRequestsPileUp() {
+        try (PlainNode node = new PlainNode()) {
+            WireClient admin = node.connect();
+            WireClient blocked = node.connect();
+            blocked.send("BLPOP", "queue", "0");
+            await().until(() -> info(admin, "blocked_clients").equals("blocked_clients:1"));
+            letOthersBecomeIdle(admin);
+
+            blocked.send("ECHO", "v".repeat((1 << 20) + 1000));
+
+            awaitEviction(admin);
+        }
+    }
+
     @Test
     void oneValueForManyClientsTakesItsMemoryOnce() {
         try (PlainNode node = new PlainNode("maxmemory-clients", "30mb")) {

@@ -210,7 +210,7 @@ public final class ClientCommands {
                 ? ClientFilter.ofAddress(call.argument(2))
                 : ClientFilter.parse(call, 2, parts.node().get().access().users());
         int killed = 0;
-        for (Client client : clients().all()) {
+        for (Client client : filter.candidates(clients())) {
             if (filter.matches(client, caller)) {
                 killed++;
                 if (client == caller) {
@@ -286,7 +286,7 @@ public final class ClientCommands {
         if (on && call.client().protocol() != 3) {
             throw new CommandException("ERR CLIENT MAINT_NOTIFICATIONS needs RESP3. Send HELLO 3 first.");
         }
-        call.client().hearsMoves(on);
+        clients().hearsMoves(call.client(), on);
         call.reply().ok();
     }
 

@@ -3,10 +3,13 @@ package dev.rondo.server.command.connection;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Client;
+import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.security.Account;
 import dev.rondo.server.security.Users;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +93,15 @@ final class ClientFilter {
             return false;
         }
         throw CommandException.syntax();
+    }
+
+    /** The clients that may match. An ID needs no pass over all of them. */
+    Collection<Client> candidates(Clients clients) {
+        if (id == 0) {
+            return clients.all();
+        }
+        Client client = clients.find(id);
+        return client == null ? List.of() : List.of(client);
     }
 
     boolean matches(Client client, Client caller) {

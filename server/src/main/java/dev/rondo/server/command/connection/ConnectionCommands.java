@@ -184,7 +184,7 @@ public final class ConnectionCommands {
         client.transaction().close();
         client.endSubscriptions();
         client.endCaching();
-        client.hearsMoves(false);
+        parts.node().get().clients().hearsMoves(client, false);
         client.endMonitoring();
         outputPolicy.apply(client);
         client.database(0);

@@ -14,6 +14,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.persistence.DumpPayload;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class MigrateCommand {
     private static final int IDLE_SECONDS = 10;
 
     private final NodeParts parts;
+    private final IdleTargets idleTargets;
     private final ThreadPoolExecutor senders = new ThreadPoolExecutor(
             MAX_AT_ONCE,
             MAX_AT_ONCE,
@@ -50,7 +52,12 @@ public final class MigrateCommand {
 
     public MigrateCommand(NodeParts parts) {
         this.parts = parts;
+        this.idleTargets = new IdleTargets(MAX_AT_ONCE, Duration.ofSeconds(IDLE_SECONDS), this::countIdle);
         senders.allowCoreThreadTimeOut(true);
+    }
+
+    private void countIdle(int more) {
+        parts.node().get().network().idleMigrateConnections.add(more);
     }
 
     private static Thread newSender(Runnable task) {
@@ -102,7 +109,7 @@ public final class MigrateCommand {
         try {
             byte[][] request = call.arguments();
             Runnable sending = () -> {
-                migration.run(parts.outgoingTls().get());
+                migration.run(parts.outgoingTls().get(), idleTargets);
                 connection.retry(request);
             };
             senders.execute(sending);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,15 +95,14 @@ final class Migration {
     }
 
     /** Sends the keys, with TLS unless {@code tls} is null. Throws nothing: errors are in {@link #error}. */
-    void run(@Nullable ClientTls tls) {
-        try (RespClient target = RespClient.connect(options.host(), options.port(), options.timeoutMs(), tls)) {
-            try {
-                logIn(target);
-                sendAll(target);
-            } catch (RespClient.ReplyException e) {
-                refused(e);
-            } catch (IOException e) {
-                failed("reading to target instance", e);
+    void run(@Nullable ClientTls tls, IdleTargets idle) {
+        boolean hasLogin = options.password() != null;
+        IdleTargets.Route route =
+                new IdleTargets.Route(options.host(), options.port(), options.timeoutMs(), hasLogin, tls);
+        try {
+            RespClient kept = idle.take(route);
+            if (kept == null || !sendOver(kept, true, route, idle)) {
+                sendOver(RespClient.connect(route.host(), route.port(), route.timeoutMs(), tls), false, route, idle);
             }
         } catch (ConnectException e) { // Redis notices that nobody listens only when it writes
             failed("writing to target instance", e);
@@ -110,6 +110,36 @@ final class Migration {
             failed("connecting to the client", e);
         }
         items = List.of(); // frees the values, because this object may be kept for a while
+    }
+
+    /**
+     * Sends the keys. Then keeps the connection for the next MIGRATE, or closes it after an error.
+     *
+     * @return false if the target has closed a kept connection. No key was sent then, so a new one can be tried
+     */
+    private boolean sendOver(RespClient target, boolean wasKept, IdleTargets.Route route, IdleTargets idle) {
+        boolean isLoggedIn = false;
+        boolean isReusable = false;
+        try {
+            logIn(target);
+            isLoggedIn = true;
+            sendAll(target);
+            isReusable = error == null;
+        } catch (RespClient.ReplyException e) {
+            refused(e);
+        } catch (IOException e) {
+            if (wasKept && !isLoggedIn && !(e.getCause() instanceof TimeoutException)) {
+                return false;
+            }
+            failed("reading to target instance", e);
+        } finally {
+            if (isReusable) {
+                idle.keep(route, target);
+            } else {
+                target.close();
+            }
+        }
+        return true;
     }
 
     private void refused(RespClient.ReplyException e) {

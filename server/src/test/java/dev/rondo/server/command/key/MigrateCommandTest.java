@@ -182,6 +182,31 @@ class MigrateCommandTest {
     }
 
     @Test
+    void aConnectionIsUsedAgainAndReplacedIfTheTargetHasClosedIt() {
+        try (PlainNode target = new PlainNode()) {
+            WireClient there = target.connect();
+            call("MSET a 1 b 2 c 3");
+            assertEquals("OK", call(migrate(target.port(), "a 1 5000")));
+            assertEquals("OK", call(migrate(target.port(), "b 0 5000")));
+            assertEquals(1L, there.call("CLIENT", "KILL", "TYPE", "normal"));
+            assertEquals("OK", call(migrate(target.port(), "c 0 5000")));
+            assertEquals(2L, there.call("EXISTS", "a", "b", "c"));
+            assertTrue(call("INFO stats").toString().contains("migrate_cached_sockets:1\r\n"));
+        }
+    }
+
+    @Test
+    void aLoginDoesNotServeLaterRequests() {
+        try (PlainNode target = new PlainNode("requirepass", "secret")) {
+            call("MSET a 1 b 2");
+            assertEquals("OK", call(migrate(target.port(), "a 0 5000 AUTH secret")));
+            assertTrue(call(migrate(target.port(), "b 0 5000")).toString().contains("NOAUTH"));
+            Object wrong = call(migrate(target.port(), "b 0 5000 AUTH wrong"));
+            assertTrue(wrong.toString().contains("WRONGPASS"), wrong.toString());
+        }
+    }
+
+    @Test
     void malformedRequestsAreRefused() {
         call("SET a 1");
         call("SET keys 1");

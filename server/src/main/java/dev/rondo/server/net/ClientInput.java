@@ -1,0 +1,322 @@
+package dev.rondo.server.net;
+
+import dev.rondo.server.resp.ProtocolException;
+import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.resp.RequestDecoder;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.Arrays;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns the bytes of one client into requests, and passes them to the {@link RequestHandler} one after the other. It
+ * passes none while a request is suspended, or while the client does not take its replies. So the memory for replies
+ * stays bounded.
+ *
+ * <p>Many clients write a whole pipeline before they read. Both sides would wait for ever if nothing were read then. So
+ * it reads ahead while the socket is full or a command blocks, up to {@code client-query-buffer-limit}.
+ *
+ * <p>Confined to the connection's event loop, unless a method says otherwise.
+ */
+final class ClientInput {
+    private static final Logger log = LoggerFactory.getLogger(ClientInput.class);
+    private static final byte[] NOTHING = {};
+
+    private final Connection connection;
+    private final ClientOutput output;
+    private final ChannelHandlerContext context;
+    private final Channel channel;
+    private final Listener listener;
+    private final RequestDecoder decoder;
+    private final boolean collects; // whether it uses SmallInputs
+    private final Runnable finishRead = this::finishRead;
+    private final Balancer.Movable movable;
+    private Worker worker;
+    private byte[] leftover = NOTHING; // the rest of the input that was processed last
+    private final WaitingInput waiting = new WaitingInput(); // what comes after that
+    private volatile long waitingGrewAtNs = System.nanoTime();
+    private boolean isTurnDue; // whether a task will go on with the waiting input
+    private int processedBytes; // size of the input that is being processed
+    private int lastRead; // for Moderation
+    private int undeliveredReads; // how many of its reads wait in SmallInputs
+    private boolean hasEnded; // whether the client has closed its side
+
+    ClientInput(
+            Connection connection,
+            ClientOutput output,
+            ChannelHandlerContext context,
+            Listener listener,
+            Worker worker) {
+        this.connection = connection;
+        this.output = output;
+        this.context = context;
+        this.channel = context.channel();
+        this.listener = listener;
+        this.worker = worker;
+        this.decoder = new RequestDecoder(worker.spares);
+        this.collects = !connection.usesTls() && worker.handler.wantsUpcomingKeys();
+        this.movable = connection::tryMove;
+    }
+
+    /** Uses the objects of another event loop from now on. */
+    void adopt(Worker newWorker) {
+        worker = newWorker;
+        decoder.spares(newWorker.spares);
+    }
+
+    /** Until the client has authenticated, only small requests are accepted, and nothing is read ahead. */
+    void authenticated(boolean yes) {
+        decoder.authenticated(yes);
+    }
+
+    // ---- reading ----
+
+    /** Takes what was read from the socket, and releases the buffer. */
+    void read(ByteBuf bytes) {
+        int received = bytes.readableBytes();
+        listener.stats().received(received);
+        lastRead = worker.moderation.read(lastRead);
+        byte[] input;
+        try {
+            if (received <= SmallInputs.MAX_BYTES && collects) {
+                worker.smallInputs.add(this, bytes, context.executor());
+                undeliveredReads++;
+                return;
+            }
+            worker.smallInputs.deliver(); // they were read first
+            input = worker.input(received);
+            bytes.readBytes(input, 0, received);
+        } finally {
+            bytes.release();
+        }
+        take(input, 0, received);
+    }
+
+    /** Called when the socket has nothing more to read for now. */
+    void readComplete() {
+        if (undeliveredReads == 0) { // otherwise takeSmallInput does this
+            worker.flushes.add(finishRead, context.executor());
+        }
+    }
+
+    /** Called by {@link SmallInputs} when it is the turn of this input. */
+    void takeSmallInput(byte[] input, int from, int to) {
+        undeliveredReads--;
+        try {
+            take(input, from, to);
+            worker.flushes.add(finishRead, context.executor());
+        } catch (RuntimeException | Error e) {
+            connection.inputLost(e);
+        }
+    }
+
+    /** Sends the replies to what was read, and reads on if the client takes them. */
+    private void finishRead() {
+        try {
+            if (connection.isOpen()) {
+                connection.flush();
+                updateReading();
+            }
+        } catch (RuntimeException | Error e) { // the caller goes on with other connections
+            connection.exceptionCaught(context, e);
+        }
+    }
+
+    /** Called when the client has closed its side of the connection. */
+    void end() {
+        if (undeliveredReads > 0) {
+            worker.smallInputs.deliver(); // Netty may close the channel next
+        }
+        hasEnded = true;
+    }
+
+    /** Starts or stops reading from the socket, as the present state requires. */
+    void updateReading() {
+        boolean read;
+        if (connection.isClosing()) {
+            read = !hasEnded; // the input is dropped, but the client may take its last replies only after writing it
+        } else {
+            read = mustWait() ? readsAhead() && !isFull() : waiting.isEmpty();
+        }
+        if (channel.config().isAutoRead() != read) {
+            channel.config().setAutoRead(read);
+        }
+    }
+
+    /** Whether no request may be processed now. */
+    boolean mustWait() {
+        return connection.isSuspended() || !channel.isWritable();
+    }
+
+    /**
+     * Whether requests wait for something that may need the client to finish writing first. Waits for replicas, the
+     * disk or a moving slot end by themselves, so they don't count.
+     */
+    boolean readsAhead() {
+        return (output.isSocketFull() || connection.isBlocked()) && decoder.isAuthenticated();
+    }
+
+    // ---- processing ----
+
+    /** Processes new input, or keeps it for later. */
+    private void take(byte[] input, int from, int to) {
+        if (connection.isClosing()) { // input after the last request that gets a reply
+            return;
+        }
+        if (mustWait() || !waiting.isEmpty()) {
+            waiting.add(input, from, to);
+            waitingGrewAtNs = System.nanoTime();
+            updateReading();
+        } else if (leftover.length == 0) {
+            process(input, from, to);
+        } else {
+            int kept = leftover.length;
+            leftover = Arrays.copyOf(leftover, kept + to - from);
+            System.arraycopy(input, from, leftover, kept, to - from);
+            processLeftover();
+        }
+    }
+
+    /** Processes a part of the input that had to wait, if possible. The next part comes after other clients. */
+    void processWaiting() {
+        if (leftover.length > 0 && !mustWait()) {
+            processLeftover();
+        }
+        if (waiting.isEmpty() || mustWait() || connection.isClosing() || isTurnDue) {
+            return;
+        }
+        leftover = waiting.takeBehind(leftover);
+        processLeftover();
+        if (!waiting.isEmpty()) {
+            isTurnDue = true;
+            connection.executeAfterOthers(() -> {
+                isTurnDue = false;
+                connection.continueReading();
+            });
+        }
+    }
+
+    private void processLeftover() {
+        byte[] input = leftover;
+        leftover = NOTHING;
+        process(input, 0, input.length);
+    }
+
+    private void process(byte[] input, int from, int limit) {
+        ReplyWriter reply = connection.beginBatch();
+        processedBytes = limit - from;
+        ListenerSettings settings = listener.settings();
+        decoder.limits(settings.maxBulkBytes(), settings.maxQueryBytes());
+        decoder.position(from);
+        try {
+            RequestBatch batch = worker.batch;
+            boolean goesOn = !connection.isClosing();
+            while (goesOn && batch.fill(decoder, input, limit)) {
+                worker.handler.upcoming(connection, batch.requests(), batch.size());
+                try {
+                    if (worker.handler.couldUseHelp()) {
+                        worker.balancer.willAnswer(movable, batch.size());
+                    }
+                    worker.flushes.willAnswer(batch.size());
+                    goesOn = answer(batch, reply);
+                } finally {
+                    worker.handler.upcomingEnded();
+                }
+            }
+        } catch (ProtocolException e) {
+            refuse(e, reply);
+        } finally {
+            connection.endBatch();
+            processedBytes = 0;
+        }
+        if (!connection.isClosing()) {
+            int rest = decoder.position();
+            leftover = rest == limit ? NOTHING : Arrays.copyOfRange(input, rest, limit);
+        }
+        connection.send(reply);
+        if (connection.isClosing()) {
+            connection.closeWhenSent();
+        }
+    }
+
+    /** Answers requests one after the other. Returns false if no further request can be answered now. */
+    private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
+        Connection client = connection;
+        RequestHandler handler = worker.handler;
+        boolean isWritable = channel.isWritable(); // in this loop, only sending changes it
+        for (int i = 0; i < batch.size(); i++) {
+            byte[][] request = batch.take(i);
+            handler.request(client, request, reply);
+            if (handler.tryReclaim(request)) {
+                worker.spares.add(request);
+            }
+            if (reply.size() >= ClientOutput.SPILL_BYTES) {
+                client.send(reply);
+                output.flush();
+                isWritable = channel.isWritable();
+            }
+            if (client.isSuspended() || client.isClosing() || !isWritable) {
+                batch.stopBehind(i, decoder);
+                return false;
+            }
+        }
+        batch.rethrow();
+        return true;
+    }
+
+    /** As in Redis, a malformed request gets an error reply, but one above the query buffer limit does not. */
+    private void refuse(ProtocolException e, ReplyWriter reply) {
+        if (e.isTooLarge()) {
+            listener.stats().queryLimitDisconnections.increment();
+        } else {
+            listener.stats().protocolErrors.increment();
+            reply.error("ERR " + e.getMessage());
+        }
+        log.info("Closing {}: {}", connection.remoteAddress(), e.getMessage());
+        connection.closeAfterReply();
+    }
+
+    /** Drops all input. Must be called when the connection has ended. */
+    void clear() {
+        leftover = NOTHING;
+        waiting.clear();
+    }
+
+    // ---- what is left to process ----
+
+    /** Whether the client has closed its side of the connection. */
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Whether {@link SmallInputs} still has input of this client. */
+    boolean hasUndelivered() {
+        return undeliveredReads > 0;
+    }
+
+    /** Bytes that were read ahead. Any thread may call it. */
+    long waitingBytes() {
+        return waiting.bytes();
+    }
+
+    /** When input was last read ahead, by {@link System#nanoTime}. Any thread may call it. */
+    long waitingGrewAtNs() {
+        return waitingGrewAtNs;
+    }
+
+    /** Whether nothing more may be read ahead. Any thread may call it. */
+    boolean isFull() {
+        return waiting.bytes() > listener.settings().maxQueryBytes();
+    }
+
+    /** Bytes of received requests that have no reply yet. Any thread may call it. */
+    long pendingBytes() {
+        return processedBytes + leftover.length + waiting.bytes() + decoder.pendingBytes();
+    }
+
+    Connection connection() {
+        return connection;
+    }
+}

@@ -1,0 +1,198 @@
+package dev.rondo.server.net;
+
+import dev.rondo.server.resp.ReplyWriter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replies and messages that one client has not taken yet, in order. They pass up to three places:
+ *
+ * <ol>
+ *   <li>Messages from other threads wait in a {@link PushQueue}.
+ *   <li>{@link HeldOutput} keeps what may not leave yet, and what the socket has no room for.
+ *   <li>{@link SocketOutput} writes to the socket.
+ * </ol>
+ *
+ * <p>Confined to the connection's event loop, unless a method says otherwise.
+ */
+final class ClientOutput {
+    /** Size at which the replies of a batch are handed to the socket, even if the batch goes on. */
+    static final int SPILL_BYTES = 64 * 1024;
+    /** Maximum size of replies that go to the socket in one piece. The last reply usually crosses the size above. */
+    private static final int MAX_DIRECT_BYTES = 2 * SPILL_BYTES;
+    /** Maximum number of chunks of held output in a row. Then it is the turn of other clients. */
+    private static final int CHUNKS_AT_ONCE = 4;
+
+    final PushQueue pushes = new PushQueue();
+
+    private final ChannelHandlerContext context;
+    private final NetworkStats stats;
+    private final boolean usesTls;
+    private final Runnable whenChunkLeft;
+    private final HeldOutput held;
+    private SocketBuffers buffers;
+    private SocketOutput socket;
+    private boolean chunkUnderWay;
+    private volatile long chunkSentAtNs = System.nanoTime();
+    private volatile OutputLimit limit = OutputLimit.NONE;
+    private long overSoftLimitSinceNs;
+
+    /** @param whenChunkLeft must see to it that {@link #chunkSent} and {@link #release} are called later */
+    ClientOutput(
+            ChannelHandlerContext context, Worker worker, NetworkStats stats, boolean usesTls, Runnable whenChunkLeft) {
+        this.context = context;
+        this.stats = stats;
+        this.usesTls = usesTls;
+        this.whenChunkLeft = whenChunkLeft;
+        this.held = new HeldOutput(stats.shared);
+        adopt(worker);
+    }
+
+    /** Uses the buffers of this event loop from now on. Nothing may wait to be sent. */
+    void adopt(Worker worker) {
+        buffers = worker.buffers;
+        socket = new SocketOutput(context, worker.shortReplies, usesTls);
+    }
+
+    // ---- sending ----
+
+    /** Copies replies to the socket, unless they are large or other output waits. They leave with the next flush. */
+    boolean tryWrite(ReplyWriter reply) {
+        if (reply.size() > MAX_DIRECT_BYTES || reply.hasReferences() || !held.isEmpty() || !isKeepingUp()) {
+            return false;
+        }
+        stats.sent(reply.size());
+        socket.write(reply.array(), reply.size());
+        return true;
+    }
+
+    /** Whether the socket has taken almost all output so far. */
+    private boolean isKeepingUp() {
+        ChannelOutboundBuffer queue = queue();
+        return queue == null || queue.totalPendingWriteBytes() <= SPILL_BYTES;
+    }
+
+    void flush() {
+        socket.flush();
+    }
+
+    /** Adds replies that {@link #release} sends once their hold is settled. */
+    void hold(Hold hold) {
+        held.add(hold);
+    }
+
+    /** Adds output that {@link #release} sends behind all earlier output. The array must not change. */
+    void hold(byte[] bytes) {
+        held.add(bytes);
+    }
+
+    /** Sends the held output that may leave now, as far as the client takes it. */
+    void release() {
+        for (int chunks = 1; !chunkUnderWay && context.channel().isActive(); chunks++) {
+            ByteBuf chunk = held.next(buffers::forWrite);
+            if (chunk == null) {
+                break;
+            }
+            stats.sent(chunk.readableBytes());
+            ChannelFuture sent = socket.writeAndFlush(chunk);
+            if (!sent.isDone() || chunks == CHUNKS_AT_ONCE) {
+                chunkUnderWay = true;
+                sent.addListener(done -> whenChunkLeft.run());
+            }
+        }
+        held.limit(context.channel());
+    }
+
+    /** Lets {@link #release} go on with the next chunk. */
+    void chunkSent() {
+        chunkUnderWay = false;
+        chunkSentAtNs = System.nanoTime();
+    }
+
+    /** Closes the socket after it has taken what was written. Held output is not waited for. */
+    void closeWhenSent() {
+        socket.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /** Drops all output. Must be called when the connection has ended. */
+    void clear() {
+        pushes.clear();
+        held.clear();
+        socket.dropShortReply();
+    }
+
+    // ---- what is left to send ----
+
+    boolean hasHeld() {
+        return !held.isEmpty();
+    }
+
+    /** Whether the socket has taken everything but the messages in {@link #pushes}. */
+    boolean isSent() {
+        return held.isEmpty() && !chunkUnderWay && socket.isEmpty();
+    }
+
+    /** Whether much output waits, and only the client's reading can change that. */
+    boolean isSocketFull() {
+        ChannelOutboundBuffer queue = queue();
+        return queue != null && !queue.isWritable() && !queue.isEmpty();
+    }
+
+    /** When {@link #chunkSent} was last called, by {@link System#nanoTime}. Any thread may call it. */
+    long chunkSentAtNs() {
+        return chunkSentAtNs;
+    }
+
+    /** Bytes in all three places. Any thread may call it. */
+    long pendingBytes() {
+        ChannelOutboundBuffer queue = queue();
+        return pushes.bytes()
+                + held.bytes()
+                + socket.shortBytes()
+                + (queue == null ? 0 : queue.totalPendingWriteBytes());
+    }
+
+    /** The number of buffers that wait in Netty's queue. Any thread may call it. */
+    int pendingPieces() {
+        ChannelOutboundBuffer queue = queue();
+        return queue == null ? 0 : queue.size();
+    }
+
+    /** Netty's queue; null once the socket is closed. */
+    private @Nullable ChannelOutboundBuffer queue() {
+        return context.channel().unsafe().outboundBuffer();
+    }
+
+    // ---- the limit ----
+
+    /** Any thread may call it. */
+    void limit(OutputLimit newLimit) {
+        limit = newLimit;
+    }
+
+    /** Whether the messages in {@link #pushes} alone are too much. Any thread may call it. */
+    boolean arePushesOverLimit() {
+        return limit.isOverHard(pushes.bytes());
+    }
+
+    /** Whether the client has left too much output unread for too long. That time begins with a call of this method. */
+    boolean isOverLimit() {
+        OutputLimit present = limit;
+        if (present.isNone()) {
+            return false;
+        }
+        long pending = pendingBytes();
+        long nowNs = System.nanoTime();
+        if (!present.isOverSoft(pending)) {
+            overSoftLimitSinceNs = 0;
+        } else if (overSoftLimitSinceNs == 0) {
+            overSoftLimitSinceNs = nowNs;
+        }
+        return present.isOver(pending, overSoftLimitSinceNs == 0 ? 0 : nowNs - overSoftLimitSinceNs);
+    }
+}

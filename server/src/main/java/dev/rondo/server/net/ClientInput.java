@@ -58,6 +58,7 @@ final class ClientInput {
         this.decoder = new RequestDecoder(worker.spares);
         this.collects = !connection.usesTls() && worker.handler.wantsUpcomingKeys();
         this.movable = connection::tryMove;
+        this.lastRead = worker.moderation.opened();
     }
 
     /** Uses the objects of another event loop from now on. */

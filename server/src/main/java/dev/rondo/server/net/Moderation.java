@@ -55,9 +55,17 @@ final class Moderation {
     private int windowsInARow; // with naps, including the present one
 
     /**
+     * Returns the value for the first {@link #read} of a new connection. A client that connects for each request sends
+     * at once, so it counts as fast.
+     */
+    int opened() {
+        return reads;
+    }
+
+    /**
      * Counts a read from a client.
      *
-     * @param previous what this method has returned for the previous read from this client
+     * @param previous what this method has returned for the previous read from this client, or else {@link #opened}
      */
     int read(int previous) {
         reads++;

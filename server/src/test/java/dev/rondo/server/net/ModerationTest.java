@@ -58,6 +58,17 @@ class ModerationTest {
     }
 
     @Test
+    void aClientThatConnectsForEachRequestIsAnsweredAtOnce() {
+        clientsTakeTurns(50, 0.7);
+        for (int i = 0; i < READS; i++) {
+            moderation.read(moderation.opened());
+        }
+        moderation.windowEnded(LoopLoad.WINDOW_NS, 0.7);
+
+        assertFalse(napsAfterRound(SHORT_ROUND_NS));
+    }
+
+    @Test
     void oneFastClientAmongManyEndsTheNaps() {
         clientsTakeTurns(50, 0.7);
         for (int i = 0; i < READS; i++) {

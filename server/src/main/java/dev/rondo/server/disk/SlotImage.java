@@ -5,7 +5,6 @@ import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.StringValue;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,10 @@ final class SlotImage implements Image {
     /** Steps under one hold of the lock. Keys that are copied already add no bytes, but they take time. */
     private static final int PART_STEPS = 8 * ScanPrefetcher.STEPS;
 
-    /** A longer string is compressed without the lock. For 100 MB, this takes about a second. */
+    /**
+     * A longer string is compressed without the lock, since 100 MB take about a second. That is not done for strings
+     * that change in place, such as bitmaps. They would need a copy, for which the heap may have no room.
+     */
     private static final int MAX_LOCKED_STRING_BYTES = 1 << 16;
 
     private final int keys;
@@ -201,9 +203,9 @@ final class SlotImage implements Image {
             return;
         }
         Object value = entry.value();
-        if (StringValue.isString(value) && StringValue.length(value) > MAX_LOCKED_STRING_BYTES) {
+        if (value instanceof byte[] bytes && bytes.length > MAX_LOCKED_STRING_BYTES) {
             copies.accept(EncodedKeys.Copy.of(entry));
-            hasDeferred = true; // the copy may need memory until the output takes it
+            hasDeferred = true; // ends the part, so that the output writes this string before the next one
         } else {
             to.add(entry, value);
         }

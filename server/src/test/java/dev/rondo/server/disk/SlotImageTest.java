@@ -9,6 +9,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.RdbFileReader;
 import dev.rondo.server.persistence.RdbFileWriter;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.type.StringValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -78,6 +79,14 @@ class SlotImageTest {
         new SlotImage(slot, copies::add).write(encoded, () -> {});
         assertEquals(0, encoded.size());
         assertEquals(List.of(0, 1, 2), writtenKeys());
+    }
+
+    @Test
+    void aLongBitmapIsNotCopied() throws IOException {
+        slot.add(key(0), new StringValue.RawString(new byte[100_000]));
+        new SlotImage(slot, copies::add).write(encoded, () -> {});
+        assertEquals(List.of(), copies);
+        assertTrue(encoded.size() > 0);
     }
 
     @Test

@@ -115,7 +115,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return input.pendingBytes();
     }
 
-    /** Notes every read, every batch of requests, and every reply or message that is added to the output. */
+    /** Notes every read, every batch of requests, and all output that is added or released. */
     public Activity activity() {
         return activity;
     }
@@ -222,6 +222,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Sends the held output that may leave now, as far as the client takes it. Event loop only. */
     public void releaseHeld() {
         output.release();
+        activity.note(); // while output moves from one place to the next, a measurement can see none of it
         if (input.readsAhead()) {
             input.updateReading();
         }

@@ -128,6 +128,15 @@ class ConnectionTest {
     }
 
     @Test
+    void releasingHeldOutputCountsAsAUse() throws Exception {
+        connect().call("echo", "x");
+        Connection connection = connections.element();
+        connection.loop().submit(connection.activity()::takeUse).get();
+        connection.loop().submit(connection::releaseHeld).get();
+        assertTrue(connection.activity().takeUse());
+    }
+
+    @Test
     void aClientThatDoesNotReadIsNotServedAhead() {
         WireClient client = connect();
         int requests = 2000; // 200 MB of replies

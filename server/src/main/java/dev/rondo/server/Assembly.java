@@ -275,7 +275,7 @@ final class Assembly {
         return new Lull(() -> node.get().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
     }
 
-    /** The Raft log can fail on its own thread while the constructor still runs. The stop then waits for all parts. */
+    /** A part can fail on a thread of its own while the constructor still runs. The stop then waits for all parts. */
     private void stopRefused(String sentence) {
         if (assembled.isDone()) {
             stopSequence.stopRefused(sentence);

@@ -45,7 +45,9 @@ final class Checkpointer {
     private final AtomicLongArray withinLimitAtNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray pausedUntilNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray logBytes = new AtomicLongArray(SlotGroups.GROUPS); // at the last tick
-    private final AtomicLongArray fileBytes = new AtomicLongArray(SlotGroups.GROUPS); // of the last one written here
+    /** The size of each group's last checkpoint that this process has written. */
+    private final AtomicLongArray fileBytes = new AtomicLongArray(SlotGroups.GROUPS);
+
     private final CheckpointFolder folder;
     private final CheckpointCopies copies;
     private final Keyspace keyspace;

@@ -24,7 +24,7 @@ record Packet(List<GroupMessage> messages, long sizeBytes, boolean isQueued) {
      *
      * <ul>
      *   <li>All entries go through the queue. If a small one overtook a large one, the follower would reject it, and
-     *       the leader would send both again.
+     *       the leader would send both again. A small entry of a later call can still cause this.
      *   <li>Heartbeats, votes and answers do not. Waiting behind entries, they could cause elections.
      * </ul>
      */

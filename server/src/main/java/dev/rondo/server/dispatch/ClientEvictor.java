@@ -48,7 +48,7 @@ public final class ClientEvictor {
         return chosen == 0 ? heapBytes / 2 : chosen;
     }
 
-    /** Disconnects clients if necessary. Must be called after each {@link MemoryFigures#measure}. */
+    /** Disconnects clients if necessary. Uses the last measurement. Must be called several times a second. */
     public void run() {
         if (MemoryFigures.measuredClientBytes(node) <= limitBytes()) {
             return;

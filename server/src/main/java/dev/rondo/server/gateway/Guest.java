@@ -225,7 +225,7 @@ final class Guest {
 
     /** Called when a request has its reply. {@link #goOn} must follow. */
     void finished(Request request) {
-        attempts = 0; // the others may wait only because a link was full, so their delay must not grow
+        attempts = 0; // a reply shows progress, so waiting requests start again with the shortest delay
         leave(request);
     }
 

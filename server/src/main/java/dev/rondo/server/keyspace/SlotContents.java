@@ -14,7 +14,10 @@ final class SlotContents {
     /** For each slot in {@link #expiries}: a search is useless until this Unix time in milliseconds. */
     private final long[] earliestExpiryMs = new long[KeySlot.SLOTS];
 
-    /** Must be called if something in the locked slot got an expiry. After a search, it spares further visits. */
+    /**
+     * Must be called if something in the locked slot got an expiry. Call it also after a search, so that the slot is
+     * skipped until its next expiry.
+     */
     void noteExpiry(Slot slot) {
         long atMs = slot.expiry().earliestMs();
         if (earliestExpiryMs[slot.index()] != atMs) { // a write would take the cache line from other threads

@@ -42,7 +42,7 @@ public final class SlotSet {
         return next(from, index -> true, slots, hasProperty);
     }
 
-    /** The same among the slots whose index is wanted. The others are not touched, which saves waits for memory. */
+    /** Like the method above, but skips unwanted indexes without loading their slots, which avoids cache misses. */
     @Nullable Slot next(int from, IntPredicate isWanted, IntFunction<Slot> slots, Predicate<Slot> hasProperty) {
         for (int index = next(from, isWanted); index >= 0; index = next(index + 1, isWanted)) {
             Slot slot = slots.apply(index);

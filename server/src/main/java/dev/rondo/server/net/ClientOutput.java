@@ -61,7 +61,11 @@ final class ClientOutput {
 
     // ---- sending ----
 
-    /** Copies replies to the socket, unless they are large or other output waits. They leave with the next flush. */
+    /**
+     * Copies replies to the socket. They leave with the next flush.
+     *
+     * @return false if nothing was written, because the replies are large or other output waits
+     */
     boolean tryWrite(ReplyWriter reply) {
         if (reply.size() > MAX_DIRECT_BYTES || reply.hasReferences() || !held.isEmpty() || !isKeepingUp()) {
             return false;
@@ -180,7 +184,7 @@ final class ClientOutput {
         return limit.isOverHard(pushes.bytes());
     }
 
-    /** Whether the client has left too much output unread for too long. That time begins with a call of this method. */
+    /** Whether too much output is unread. The time of the soft limit starts at the first call that sees too much. */
     boolean isOverLimit() {
         OutputLimit present = limit;
         if (present.isNone()) {

@@ -12,7 +12,7 @@ public final class RaftThread implements AutoCloseable {
     private final RaftNode node;
     private final Thread thread = new Thread(this::work, "raft");
 
-    /** The node does nothing before {@link #start}. */
+    /** The node handles no messages or tasks before {@link #start}. */
     public RaftThread(RaftNode node) {
         this.node = node;
         thread.setDaemon(true);

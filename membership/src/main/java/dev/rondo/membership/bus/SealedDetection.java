@@ -61,6 +61,7 @@ public final class SealedDetection extends FD_SOCK2 {
 
     @Override
     public void start() throws Exception {
+        members.clear(); // JGroups keeps those from before the node has left
         isLeaving = false;
         super.start();
     }
@@ -108,15 +109,25 @@ public final class SealedDetection extends FD_SOCK2 {
         public void refused(IpAddress called, Refusal refusal) {}
     }
 
+    /**
+     * Believes only members of the view. A node that has just left reports the sockets that the others have closed to
+     * it. This node can even get such a report from its own old address.
+     */
     @Override
-    protected void suspect(@Nullable Collection<Address> members) {
+    protected @Nullable Object handle(FdHeader report, Address sender) {
+        return members.contains(sender) ? super.handle(report, sender) : null;
+    }
+
+    @Override
+    protected void suspect(@Nullable Collection<Address> suspects) {
         if (isLeaving) {
             return;
         }
-        super.suspect(members);
+        super.suspect(suspects);
         Listener told = listener;
-        if (told != null && members != null) {
-            members.forEach(told::closed);
+        if (told != null && suspects != null) {
+            // A late report about an old address must not count against a node that has joined again.
+            suspects.stream().filter(members::contains).forEach(told::closed);
         }
     }
 

@@ -39,10 +39,12 @@ import org.jgroups.EmptyMessage;
 import org.jgroups.Message;
 import org.jgroups.ObjectMessage;
 import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.FD_SOCK2.FdHeader;
 import org.jgroups.protocols.UNICAST4;
 import org.jgroups.protocols.UnicastHeader;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.IpAddress;
+import org.jgroups.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -214,6 +216,16 @@ class UntrustedPeersTest {
         }
 
         assertEquals(List.of(), List.copyOf(node.closed));
+    }
+
+    @Test
+    void aNodeOutsideOfTheViewCannotMakeOthersSuspects() {
+        SealedDetection detection = new SealedDetection();
+        FdHeader report = new FdHeader(FdHeader.SUSPECT).mbrs(new ArrayList<>(List.of(UUID.randomUUID())));
+
+        detection.handle(report, UUID.randomUUID());
+
+        assertEquals(0, detection.getNumSuspectedMembers());
     }
 
     @Test

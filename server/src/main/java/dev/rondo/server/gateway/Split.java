@@ -35,8 +35,8 @@ record Split(List<Part> parts, int[] partOfKey, Kind kind) {
     record Part(int slot, byte[][] arguments) {}
 
     /**
-     * Splits a command whose arguments are all keys, or keys with values. Most keys are alone in their slots, so this
-     * uses arrays of numbers, and no collection for each part.
+     * Splits a command by slot. Its arguments must be keys, or pairs of a key and a value. Most parts have only one
+     * key, so a list for each part would be wasteful. Arrays of numbers describe the parts instead.
      */
     static Split of(Kind kind, byte[][] arguments) {
         int keys = (arguments.length - 1) / kind.step;

@@ -68,7 +68,7 @@ public final class FunctionLibraries {
     private volatile Consumer<LibraryNews> announcement = news -> {};
     /** The latest change of each name. Changes, and reads by other threads, hold its lock. */
     private final Map<String, LibraryNews> history = new LinkedHashMap<>();
-    /** The names whose latest change is a deletion, the oldest first. */
+    /** The names of deleted libraries. The oldest deletion comes first. */
     private final Set<String> deleted = new LinkedHashSet<>();
     /** All libraries, including overruled ones. */
     private final Map<String, Known> known = new HashMap<>();

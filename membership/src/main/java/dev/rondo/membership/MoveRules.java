@@ -122,7 +122,40 @@ public final class MoveRules {
         if (first == primary || hasStarted || !mayHaveOldData(first, primary, slot)) {
             return wanted;
         }
-        List<NodeId> target = new ArrayList<>(List.of(id(primary)));
+        return withFirst(primary, wanted);
+    }
+
+    /**
+     * The target for a slot whose primary may be leaving. Such a primary hands the slot to a member that has a copy,
+     * even if {@code wanted} begins with another one. A new copy could take longer than the primary stays. Later tables
+     * restore the balance.
+     */
+    public List<NodeId> withReadySuccessor(int slot, int primary, List<NodeId> wanted) {
+        if (!isLeaving(primary) || isReadyToLeave(slot, primary, wanted)) {
+            return wanted;
+        }
+        int successor = NOBODY;
+        for (int i = 0; i < succession.members().size(); i++) {
+            if (!isLeaving(i) && hasCopy(i, primary, slot) && (successor == NOBODY || wanted.contains(id(i)))) {
+                successor = i;
+            }
+        }
+        return successor == NOBODY ? wanted : withFirst(successor, wanted);
+    }
+
+    /** Whether the primary is leaving, and can hand the slot to the first member of the target without a new copy. */
+    boolean isReadyToLeave(int slot, int primary, List<NodeId> target) {
+        int successor = succession.indexOf(target.get(0));
+        return isLeaving(primary) && successor != primary && hasCopy(successor, primary, slot);
+    }
+
+    private boolean isLeaving(int index) {
+        return succession.members().get(index).weight() == 0;
+    }
+
+    /** A target of the same size that begins with the given member. */
+    private List<NodeId> withFirst(int index, List<NodeId> wanted) {
+        List<NodeId> target = new ArrayList<>(List.of(id(index)));
         wanted.forEach(id -> addOnce(target, id));
         return target.subList(0, wanted.size());
     }

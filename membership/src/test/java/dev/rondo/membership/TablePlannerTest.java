@@ -104,6 +104,23 @@ class TablePlannerTest {
     }
 
     @Test
+    void aLeavingMemberHandsOverAllSlotsAtOnceWhileOtherMovesKeepToTheLimit() {
+        int limit = 100;
+        SlotTable table = bornTable();
+        List<SlotReport> reports = List.of(faithful(a, table), faithful(b.withWeight(0), table), faithful(c, table));
+        SlotTable next = TablePlanner.plan(11, table, reports, new TablePlanner.Config(1, LostSlots.WAIT, limit));
+        int otherMoves = 0;
+        for (int slot = 0; slot < SLOTS; slot++) {
+            if (table.isPrimary(b.id(), slot)) {
+                assertTrue(next.isHandover(b.id(), table.owners(slot).get(1).id(), slot), "slot " + slot);
+            } else if (next.isMoving(slot)) {
+                otherMoves++;
+            }
+        }
+        assertEquals(limit, otherMoves);
+    }
+
+    @Test
     void theFreshestCopyIsPromoted() {
         SlotTable table = allTo(List.of(b.id(), a.id(), c.id()));
         SlotReport stale = new SlotReport(a, 10, SlotTable.NONE, holdings(s -> false, s -> true, 5));

@@ -78,6 +78,32 @@ class LeaveIT {
         }
     }
 
+    /** Otherwise a node with more data than it can copy within leave-timeout would end as if it had crashed. */
+    @Test
+    void aLeavingNodeServesNoSlotLongBeforeItsCopiesAreReplaced() {
+        try (RondoCluster cluster = RondoCluster.start(3, "--leave-timeout", "600")) {
+            ServerProcess leaver = cluster.primaryOf("key");
+            for (ServerProcess node : cluster.nodes()) {
+                assertEquals(Reply.status("OK"), node.ask("CONFIG", "SET", "copy-rate", "1"));
+            }
+            leaver.ask("SET", "key", "value");
+            for (int i = 0; i < 100; i++) {
+                cluster.primaryOf("key" + i).ask("SET", "key" + i, "x".repeat(1000));
+            }
+            leaver.terminate();
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> leaver.ask("INFO", "cluster").asText().contains("cluster_slots_primary:0\r"));
+            assertEquals("value", cluster.primaryOf("key").ask("GET", "key").asText());
+            try (RespConnection impatient = leaver.connect()) {
+                impatient.queue(List.of("SHUTDOWN", "NOW"));
+                impatient.flush();
+                assertEquals(0, leaver.awaitExit(AT_ONCE));
+            }
+            assertTrue(leaver.output().contains("before the copies of this node are replaced"), leaver.tail());
+        }
+    }
+
     @Test
     void leaveTimeoutZeroLeavesAtOnce() {
         try (RondoCluster cluster = RondoCluster.start(3, "--leave-timeout", "0")) {

@@ -1,7 +1,6 @@
 package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Member;
-import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import java.util.concurrent.CountDownLatch;
@@ -14,7 +13,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The node announces that it takes no more slots.
- *   <li>It continues to serve until it has no slots and no slot depends on its copies.
+ *   <li>It hands its slots to their replicas, and continues to serve each slot until then.
+ *   <li>It stays a replica until no slot depends on its copies.
  *   <li>It continues to redirect clients until they know the new primaries. Clients take a closed connection for a
  *       failure, and wait before they try again.
  * </ol>
@@ -71,13 +71,17 @@ public final class Departure {
         try {
             String outcome = await(startNs, timeoutMs * 1_000_000L);
             long tookMs = (System.nanoTime() - startNs) / 1_000_000L;
+            if (served() > 0) {
+                log.warn("Leaving after {} ms with {} slots still served here: {}", tookMs, served(), outcome);
+                return;
+            }
             if (isFree()) {
                 log.info("Everything is handed over after {} ms", tookMs);
-                cluster.announceMoves();
-                linger();
             } else {
-                log.warn("Leaving after {} ms with {} slots still served here: {}", tookMs, served(), outcome);
+                log.warn("Leaving after {} ms, before the copies of this node are replaced: {}", tookMs, outcome);
             }
+            cluster.announceMoves();
+            linger();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             log.warn("Leaving with {} slots still served here: interrupted", served());
@@ -96,7 +100,7 @@ public final class Departure {
             }
             if (nowNs - reportedNs > REPORT_NS) {
                 reportedNs = nowNs;
-                log.info("Leaving the cluster: {} slots still to hand over", served());
+                log.info("Leaving the cluster: {} slots still to hand over, {} still to copy", served(), held());
             }
             if (hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
                 return "told to leave now";
@@ -130,11 +134,15 @@ public final class Departure {
      * on.
      */
     private boolean isFree() {
-        SlotTable table = cluster.table();
-        return served() == 0
-                && !cluster.isMerging()
-                && table.ranges().stream()
-                        .allMatch(range -> range.owners().stream().noneMatch(this::isSelf));
+        return served() == 0 && !cluster.isMerging() && held() == 0;
+    }
+
+    /** The number of slots for which the table names this node as an owner. */
+    private int held() {
+        return cluster.table().ranges().stream()
+                .filter(range -> range.owners().stream().anyMatch(this::isSelf))
+                .mapToInt(range -> range.last() - range.first() + 1)
+                .sum();
     }
 
     private int served() {

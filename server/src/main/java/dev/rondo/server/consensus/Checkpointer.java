@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
-    /** The time without a further attempt after the disk has refused a checkpoint. */
+    /** The time without a further attempt after a checkpoint has failed. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
     /** How long writes go on while a log is far too large. A single large write must not cause errors for others. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
@@ -170,7 +170,7 @@ final class Checkpointer {
             folder.finish(temporary, group, checkpoint.snapshot());
             failed.remove(group);
             return true;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException | Error e) { // the future would hide a lack of memory
             log.error("The checkpoint of group {} can't be written; it is tried again later: {}", group, e.toString());
             pausedUntilNs.set(group, nanoTime.getAsLong() + PAUSE_NS);
             failed.add(group);

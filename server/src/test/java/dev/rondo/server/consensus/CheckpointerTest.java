@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.command.IdleScript;
 import dev.rondo.server.raft.RaftGroup;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,6 +102,20 @@ class CheckpointerTest {
 
     private boolean refusesWrites() {
         return node.commits.refusesWrite(node.databases.get(0).slot(SlotGroups.first(MemoryCluster.GROUP)));
+    }
+
+    /** A lack of memory is the likely cause. A closed file system throws an unchecked exception too. */
+    @Test
+    void aCheckpointThatFailsWithoutAnIoErrorCountsAsFailed() throws IOException {
+        CheckpointFolder closed;
+        try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("closed.zip"), Map.of("create", "true"))) {
+            closed = new CheckpointFolder(zip.getPath("checkpoints"));
+        }
+        Checkpointer checkpointer = node.checkpointer(closed, BUDGET, Runnable::run);
+        fill();
+        node.tick(checkpointer);
+        node.tick(checkpointer);
+        assertTrue(refusesWrites());
     }
 
     @Test

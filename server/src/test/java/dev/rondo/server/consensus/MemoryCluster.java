@@ -257,7 +257,11 @@ final class MemoryCluster {
         }
 
         Checkpointer checkpointer(LogBudget budget, Executor writer) {
-            return new Checkpointer(checkpoints, copies, databases.get(0), writer, budget, served, () -> nowNs);
+            return checkpointer(checkpoints, budget, writer);
+        }
+
+        Checkpointer checkpointer(CheckpointFolder target, LogBudget budget, Executor writer) {
+            return new Checkpointer(target, copies, databases.get(0), writer, budget, served, () -> nowNs);
         }
 
         void tick(Checkpointer checkpointer) {

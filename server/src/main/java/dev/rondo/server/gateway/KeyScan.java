@@ -2,7 +2,6 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.server.command.ScanCursor;
 import dev.rondo.server.resp.Ascii;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -38,18 +37,15 @@ final class KeyScan {
             answer.accept(reply);
             return;
         }
-        List<byte[]> halves = Replies.elements(reply);
-        long next = ScanCursor.unguided(Replies.number(halves.get(0)));
-        List<byte[]> keys = Replies.elements(halves.get(1));
-        if (keys.isEmpty() && next != 0 && steps < MOST_STEPS) {
+        int cursorAt = Replies.lineEnd(reply, Replies.headerEnd(reply)); // its digits, behind their length
+        int keysAt = Replies.lineEnd(reply, cursorAt);
+        long next = ScanCursor.unguided(Replies.number(reply, cursorAt));
+        boolean hasKeys = Replies.number(reply, keysAt + 1) > 0;
+        if (!hasKeys && next != 0 && steps < MOST_STEPS) {
             start(next);
         } else {
-            answer.accept(Replies.array(List.of(cursor(next), Replies.array(keys))));
+            String digits = Long.toString(next);
+            answer.accept(Replies.withHead("*2\r\n$" + digits.length() + "\r\n" + digits + "\r\n", reply, keysAt));
         }
-    }
-
-    private static byte[] cursor(long next) {
-        byte[] digits = Ascii.decimal(next);
-        return Ascii.bytes("$" + digits.length + "\r\n" + Ascii.string(digits) + "\r\n");
     }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.server.resp.Ascii;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -46,9 +47,18 @@ enum Merge {
     ALL_ELEMENTS {
         @Override
         byte[] of(List<byte[]> replies) {
-            return Replies.array(replies.stream()
-                    .flatMap(reply -> Replies.elements(reply).stream())
-                    .toList());
+            long count = replies.stream().mapToLong(Replies::number).sum();
+            byte[] header = Ascii.bytes("*" + count + "\r\n");
+            long elementBytes = replies.stream()
+                    .mapToLong(reply -> reply.length - Replies.headerEnd(reply))
+                    .sum();
+            ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(header.length + elementBytes));
+            whole.put(header);
+            for (byte[] reply : replies) {
+                int from = Replies.headerEnd(reply);
+                whole.put(reply, from, reply.length - from);
+            }
+            return whole.array();
         }
     },
     /** The reply of any node that has something. */

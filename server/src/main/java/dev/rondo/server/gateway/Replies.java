@@ -37,6 +37,13 @@ final class Replies {
         return elements;
     }
 
+    /** A reply with a new beginning, followed by the bytes of another reply from an index on. */
+    static byte[] withHead(String head, byte[] reply, int from) {
+        byte[] whole = Arrays.copyOf(Ascii.bytes(head), head.length() + reply.length - from);
+        System.arraycopy(reply, from, whole, head.length(), reply.length - from);
+        return whole;
+    }
+
     /** An array with these encoded elements. */
     static byte[] array(List<byte[]> elements) {
         int size = elements.stream().mapToInt(element -> element.length).sum();
@@ -46,18 +53,19 @@ final class Replies {
         return writer.toByteArray();
     }
 
-    /** The number in an integer reply, or in a bulk string of digits. */
+    /** The number in an integer reply, or the number of elements of an array. */
     static long number(byte[] reply) {
-        byte[] text = reply[0] == ':' ? line(reply) : text(reply);
-        return Ascii.isLong(text) ? Ascii.toLong(text) : 0;
+        return number(reply, 1);
+    }
+
+    /** The number from an index to the end of its line; 0 if there is none. */
+    static long number(byte[] reply, int from) {
+        int to = lineEnd(reply, from) - 2;
+        return Ascii.isLong(reply, from, to) ? Ascii.toLong(reply, from, to) : 0;
     }
 
     static byte[] integer(long value) {
         return Ascii.bytes(":" + value + "\r\n");
-    }
-
-    private static byte[] line(byte[] reply) {
-        return Arrays.copyOfRange(reply, 1, headerEnd(reply) - 2);
     }
 
     /** The content of a bulk string, or of text with a format (RESP3). Empty for null. */
@@ -91,7 +99,8 @@ final class Replies {
         return end + length + 2;
     }
 
-    private static int headerEnd(byte[] reply) {
+    /** The index after the first line. */
+    static int headerEnd(byte[] reply) {
         return lineEnd(reply, 0);
     }
 

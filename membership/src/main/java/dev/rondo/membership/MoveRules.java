@@ -127,11 +127,11 @@ public final class MoveRules {
 
     /**
      * The target for a slot whose primary may be leaving. Such a primary hands the slot to a member that has a copy,
-     * even if {@code wanted} begins with another one. A new copy could take longer than the primary stays. Later tables
+     * even if {@code wanted} begins with another one. The primary may exit before a new copy is complete. Later tables
      * restore the balance.
      */
-    public List<NodeId> withReadySuccessor(int slot, int primary, List<NodeId> wanted) {
-        if (!isLeaving(primary) || isReadyToLeave(slot, primary, wanted)) {
+    List<NodeId> withReadySuccessor(int slot, int primary, List<NodeId> wanted) {
+        if (!isLeaving(primary) || hasCopy(succession.indexOf(wanted.get(0)), primary, slot)) {
             return wanted;
         }
         int successor = NOBODY;
@@ -143,13 +143,7 @@ public final class MoveRules {
         return successor == NOBODY ? wanted : withFirst(successor, wanted);
     }
 
-    /** Whether the primary is leaving, and can hand the slot to the first member of the target without a new copy. */
-    boolean isReadyToLeave(int slot, int primary, List<NodeId> target) {
-        int successor = succession.indexOf(target.get(0));
-        return isLeaving(primary) && successor != primary && hasCopy(successor, primary, slot);
-    }
-
-    private boolean isLeaving(int index) {
+    boolean isLeaving(int index) {
         return succession.members().get(index).weight() == 0;
     }
 

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  *       become the target when all its members are in sync and its first one is the primary. Until then, no complete
  *       copy is given up. While there are too few copies, no copy in progress is given up either, because it may be
  *       complete when the table arrives. While the current primary is alive, no other member hands the slot over.
- *   <li>Missing copies are made at once, and a leaving member hands slots over at once to members that have copies.
- *       Apart from that, at most {@link Config#maxMovingSlots} slots move at a time. Other slots stay where they are
- *       until a later plan.
+ *   <li>Missing copies are made at once, and all slots that a leaving member serves begin to move at once. Apart from
+ *       these, at most {@link Config#maxMovingSlots} slots move at a time. Other slots stay where they are until a
+ *       later plan.
  * </ol>
  */
 public final class TablePlanner {
@@ -281,7 +281,7 @@ public final class TablePlanner {
             List<NodeId> target = target(first, ideal);
             if (isBorn(first, target) || isReached(first, target)) {
                 table.owners(first, end, target, target);
-            } else if (isRefill(first, target) || moves.isReadyToLeave(first, real[first], target)) {
+            } else if (isRefill(first, target) || moves.isLeaving(real[first])) {
                 table.owners(first, end, moving(first, target), target);
             } else if (newest.isMoving(first)) {
                 budget -= end - first;

@@ -120,6 +120,18 @@ class TablePlannerTest {
         assertEquals(limit, otherMoves);
     }
 
+    /** These slots would be lost if both members exited before a copy was made. */
+    @Test
+    void slotsWhosePrimaryAndReplicaAreBothLeavingDoNotWaitForOtherMoves() {
+        SlotTable table = bornTable();
+        List<SlotReport> reports =
+                List.of(faithful(a.withWeight(0), table), faithful(b.withWeight(0), table), faithful(c, table));
+        SlotTable next = TablePlanner.plan(11, table, reports, new TablePlanner.Config(1, LostSlots.WAIT, 100));
+        for (int slot = 0; slot < SLOTS; slot++) {
+            assertEquals(c, next.target(slot).get(0), "slot " + slot);
+        }
+    }
+
     @Test
     void theFreshestCopyIsPromoted() {
         SlotTable table = allTo(List.of(b.id(), a.id(), c.id()));

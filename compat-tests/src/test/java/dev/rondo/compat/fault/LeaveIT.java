@@ -80,7 +80,7 @@ class LeaveIT {
 
     /** Otherwise a node with more data than it can copy within leave-timeout would end as if it had crashed. */
     @Test
-    void aLeavingNodeServesNoSlotLongBeforeItsCopiesAreReplaced() {
+    void aLeavingNodeHandsOverItsSlotsWithoutWaitingForCopies() {
         try (RondoCluster cluster = RondoCluster.start(3, "--leave-timeout", "600")) {
             ServerProcess leaver = cluster.primaryOf("key");
             for (ServerProcess node : cluster.nodes()) {
@@ -100,7 +100,7 @@ class LeaveIT {
                 impatient.flush();
                 assertEquals(0, leaver.awaitExit(AT_ONCE));
             }
-            assertTrue(leaver.output().contains("before the copies of this node are replaced"), leaver.tail());
+            assertTrue(leaver.output().contains("leave now: 0 slots are still served here"), leaver.tail());
         }
     }
 

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>The node announces that it takes no more slots.
- *   <li>It hands its slots to their replicas, and continues to serve each slot until then.
+ *   <li>It hands its slots over, to their replicas if possible. It serves each slot until then.
  *   <li>It stays a replica until no slot depends on its copies.
  *   <li>It continues to redirect clients until they know the new primaries. Clients take a closed connection for a
  *       failure, and wait before they try again.
@@ -71,20 +71,18 @@ public final class Departure {
         try {
             String outcome = await(startNs, timeoutMs * 1_000_000L);
             long tookMs = (System.nanoTime() - startNs) / 1_000_000L;
-            if (served() > 0) {
-                log.warn("Leaving after {} ms with {} slots still served here: {}", tookMs, served(), outcome);
-                return;
-            }
             if (isFree()) {
                 log.info("Everything is handed over after {} ms", tookMs);
             } else {
-                log.warn("Leaving after {} ms, before the copies of this node are replaced: {}", tookMs, outcome);
+                log.warn("Leaving after {} ms, because {}: {}", tookMs, outcome, remainder());
             }
-            cluster.announceMoves();
-            linger();
+            if (served() == 0) {
+                cluster.announceMoves();
+                linger(Math.min(LONGEST_LINGER_NS, (timeoutMs - tookMs) * 1_000_000L));
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            log.warn("Leaving with {} slots still served here: interrupted", served());
+            log.warn("Leaving after an interrupt: {}", remainder());
         }
     }
 
@@ -93,27 +91,34 @@ public final class Departure {
         while (!isFree()) {
             long nowNs = System.nanoTime();
             if (!hasSuccessors()) {
-                return "nobody is there to take them";
+                return "no other node stays";
             }
             if (nowNs - startNs > timeoutNs) {
                 return "leave-timeout is over";
             }
             if (nowNs - reportedNs > REPORT_NS) {
                 reportedNs = nowNs;
-                log.info("Leaving the cluster: {} slots still to hand over, {} still to copy", served(), held());
+                log.info("Leaving the cluster: {}", remainder());
             }
             if (hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
-                return "told to leave now";
+                return "it was told to leave now";
             }
         }
         return "done";
     }
 
+    /** What still depends on this node, for the log. */
+    private String remainder() {
+        int served = served();
+        return served + " slots are still served here, " + Math.max(0, held() - served) + " others rely on copies here"
+                + (cluster.isMerging() ? ", and writes from a network split are not merged yet" : "");
+    }
+
     /** Waits until no client was redirected for a while. */
-    private void linger() throws InterruptedException {
+    private void linger(long longestNs) throws InterruptedException {
         long startNs = System.nanoTime();
         long nowNs = startNs;
-        while (nowNs - startNs < LONGEST_LINGER_NS
+        while (nowNs - startNs < longestNs
                 && nowNs - cluster.redirectedAtNs() < QUIET_NS
                 && !hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
             nowNs = System.nanoTime();

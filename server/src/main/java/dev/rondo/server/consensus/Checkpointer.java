@@ -170,7 +170,7 @@ final class Checkpointer {
             folder.finish(temporary, group, checkpoint.snapshot());
             failed.remove(group);
             return true;
-        } catch (IOException | RuntimeException | Error e) { // the future would hide a lack of memory
+        } catch (IOException | RuntimeException | Error e) { // the CompletableFuture would swallow them
             log.error("The checkpoint of group {} can't be written; it is tried again later: {}", group, e.toString());
             pausedUntilNs.set(group, nanoTime.getAsLong() + PAUSE_NS);
             failed.add(group);

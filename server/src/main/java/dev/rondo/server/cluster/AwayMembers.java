@@ -2,6 +2,7 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.TombstoneBudget;
@@ -54,6 +55,19 @@ final class AwayMembers {
         table = next;
         look(nowMs);
         return missing;
+    }
+
+    /**
+     * The last table of this node's side, if a split ends with the next table: a member that was away is back.
+     * Otherwise {@link SlotTable#NONE}. Call {@link #tableChanged} first.
+     *
+     * <p>A node that the previous table lacks has no side. Its copies may be of any age.
+     */
+    synchronized SlotTable sideOf(NodeId self, SlotTable previous, SlotTable next) {
+        boolean hasReturn = next.members().stream()
+                .filter(member -> previous.member(member.id()) == null)
+                .anyMatch(member -> missedUntilMs.containsKey(Identity.of(member)));
+        return hasReturn && previous.member(self) != null ? previous : SlotTable.NONE;
     }
 
     /** A member with weight 0 is leaving, and holds nothing once no table counts on it. But it may hang before that. */

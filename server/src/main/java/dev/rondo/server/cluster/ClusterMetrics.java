@@ -67,7 +67,7 @@ public final class ClusterMetrics {
                 .counter("rondo_slots_handed_over", "Slots handed over to other nodes", replication.slotsHandedOver())
                 .counter(
                         "rondo_slots_taken_outdated",
-                        "Slots that this node took over from a copy without the last writes",
+                        "Slots that this node took over from a copy that was not in sync",
                         cluster.slotsTakenOutdated());
     }
 

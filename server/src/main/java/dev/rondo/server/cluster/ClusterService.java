@@ -476,7 +476,7 @@ public final class ClusterService implements AutoCloseable {
             if (named) {
                 acceptance.prepare();
             }
-            roles.apply(next);
+            roles.apply(next, awayMembers.sideOf(self.id(), previous, next));
             if (named) {
                 acceptance.accepted();
             }

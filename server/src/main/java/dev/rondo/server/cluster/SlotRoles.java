@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
@@ -64,7 +65,8 @@ final class SlotRoles {
     private final Consumer<Slot> slotLeft;
     private final SlotStates states;
     /**
-     * Slots that this node has served from an outdated copy since the start. Such a copy may lack acknowledged writes.
+     * Slots that this node has served from an outdated copy since the start. This node can't tell whether such a copy
+     * lacks writes, or whether another node has a complete one.
      */
     final LongAdder takenOutdated = new LongAdder();
 
@@ -87,6 +89,7 @@ final class SlotRoles {
         final boolean isSettled;
         final Map<NodeId, BitSet> requests = new HashMap<>();
         final Map<NodeId, List<Slot>> merges = new HashMap<>();
+        SlotTable ownSide = SlotTable.NONE;
         int promoted;
         int outdated;
         int restored;
@@ -111,10 +114,12 @@ final class SlotRoles {
     /**
      * Applies the table to this node's slots. May be called again with the same table.
      *
+     * @param ownSide the last table of this node's side if a split ends now; otherwise {@link SlotTable#NONE}
      * @throws IllegalStateException if this fails for a slot, but only after it was done for all others
      */
-    void apply(SlotTable next) {
+    void apply(SlotTable next, SlotTable ownSide) {
         PendingWork pendingWork = new PendingWork(isSettled(next));
+        pendingWork.ownSide = ownSide;
         List<Throwable> failures = new ArrayList<>();
         states.forEachLocked(state -> {
             try {
@@ -136,8 +141,9 @@ final class SlotRoles {
         }
         if (pendingWork.outdated > 0) {
             log.warn(
-                    "Of {} slots nobody has a complete copy; this node serves them from what it has: the last writes"
-                            + " before their primary was lost may be missing",
+                    "{} slots are served here from copies that were not in sync. If their last primary is alive, as in"
+                            + " a network split, its newer writes are merged later. If it has died, its last writes may"
+                            + " be lost; in commit mode replica, confirmed writes only after a second failure",
                     pendingWork.outdated);
         }
         if (pendingWork.restored > 0) {
@@ -192,6 +198,8 @@ final class SlotRoles {
             occupant.hurry();
         } else if (serving && primary != null) {
             giveUp(state, primary, pendingWork);
+        } else if (primary != null && isCopyOfLoser(state, primary, pendingWork.ownSide)) {
+            mergeCopy(state, primary, pendingWork);
         } else if (index > 0) {
             follow(state, primary, pendingWork);
         } else if (state.phase().isCopy() && primary != null && next.member(self) != null) {
@@ -263,6 +271,29 @@ final class SlotRoles {
         state.hasOldEntries(true);
         slotLeft.accept(state.slot());
         pendingWork.demoted++;
+        merge(state, winner, pendingWork);
+    }
+
+    /**
+     * Whether this node's copy is or was complete, and comes from the primary of its own side, which is not the winner.
+     * A copy from an earlier primary does not count: it may have keys whose deletion is forgotten.
+     */
+    private static boolean isCopyOfLoser(SlotState state, Member winner, SlotTable ownSide) {
+        Identity origin = state.origin();
+        return state.phase().isCopy()
+                && state.slot().wasComplete()
+                && origin != null
+                && ownSide.lastOwners(state.slot().index()).primaries().contains(origin)
+                && !origin.equals(Identity.of(winner));
+    }
+
+    /**
+     * Sends a copy to the winner before the winner's data replaces it. The primary of this node's side does the same,
+     * but it may die first, or be dead already. Then only its replicas have the writes that it has confirmed.
+     */
+    private void mergeCopy(SlotState state, Member winner, PendingWork pendingWork) {
+        state.settle();
+        state.hasOldEntries(true);
         merge(state, winner, pendingWork);
     }
 

@@ -73,7 +73,8 @@ public final class SlotState {
         boolean leadsTo(Phase next) {
             return switch (this) {
                 case ABSENT -> next == MISSING || next == PRIMARY;
-                case MISSING, COPYING, IN_SYNC, ORPHANED -> next.isCopy() || next == PRIMARY || next == ABSENT;
+                case MISSING, COPYING, IN_SYNC, ORPHANED ->
+                    next.isCopy() || next == PRIMARY || next == ABSENT || next == MERGING;
                 case PRIMARY -> next == HANDING_OVER || next == MERGING;
                 case HANDING_OVER -> next == PRIMARY || next == IN_SYNC || next == MISSING || next == MERGING;
                 case LOST -> next == MERGING || next == MISSING || next == ABSENT || next == PRIMARY;
@@ -204,7 +205,7 @@ public final class SlotState {
             endChanges();
         }
         if (next == Phase.MERGING) {
-            origin = null; // this node has counted its own writes since, so its position is not one of that primary's
+            origin = null; // this node may have counted its own writes since, so its position is not that primary's
         }
         phase(next);
         source = newSource;

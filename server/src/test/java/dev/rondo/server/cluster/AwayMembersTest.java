@@ -43,6 +43,38 @@ class AwayMembersTest {
         table = next;
     }
 
+    /** The side of the first member when a table with these members comes. */
+    private SlotTable sideAt(Member... members) {
+        SlotTable previous = table;
+        next(members);
+        return awayMembers.sideOf(ONE.id(), previous, table);
+    }
+
+    @Test
+    void aSplitEndsWithTheFirstTableThatHasTheMissedMemberAgain() {
+        assertEquals(SlotTable.NONE, sideAt(ONE));
+        SlotTable side = table;
+        assertEquals(side, sideAt(ONE, TWO));
+        assertEquals(SlotTable.NONE, sideAt(ONE, TWO));
+    }
+
+    @Test
+    void noSplitEndsIfAMemberHasRestartedOrTheDeletionsAreForgotten() {
+        next(ONE);
+        Member restarted = member(2, 2, 1);
+        assertEquals(SlotTable.NONE, sideAt(ONE, restarted));
+
+        next(ONE);
+        nowMs += KEPT_MS;
+        assertEquals(SlotTable.NONE, sideAt(ONE, restarted));
+    }
+
+    @Test
+    void aNodeThatFollowsTheTablesOfTheOthersWithoutBeingInThemHasNoSide() {
+        next(TWO);
+        assertEquals(SlotTable.NONE, sideAt(ONE, TWO));
+    }
+
     @Test
     void whileAllAreThereLittleIsRemembered() {
         next(ONE, TWO);

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * key or deletes one.
  *
  * <p>Only one node at a time has a fault: it crashes, hangs, or is excluded while it still serves clients and knows
- * nothing of the exclusion. The next fault comes only after all slots have their copies again. A node that is taken
+ * nothing of the exclusion. An excluded node may also make slot tables for itself. The next fault comes only after all
+ * slots have their copies again. So another node may crash just as an excluded one is taken back. A node that is taken
  * back may get the slot tables late. That is no fault, so another node may crash meanwhile. In half of the schedules,
  * the nodes report their copies as if they had append-only logs.
  */
@@ -52,17 +53,24 @@ final class CommitSimulation {
     private final SimulatedMembers cluster;
     private final CopyCensus copies;
     private final boolean haveLogs;
+    private final boolean hasSpareNode;
     private final Map<NodeId, CommitLedger> ledgers = new HashMap<>();
     private final Map<Integer, NavigableSet<String>> confirmed = new HashMap<>();
     private final Map<Integer, Set<String>> deleted = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
     private Trouble trouble = Trouble.NONE;
     private @Nullable SimulatedNode odd;
+    /** Whether an excluded node is taken back only when the other nodes have all their copies again. */
+    private boolean staysAway;
+    /** Whether confirmed writes may be only on nodes that must still merge them. */
+    private boolean awaitsMerges;
+
     private long nowNs = 1;
     private int writes;
     /** Figures for the test, which fails if too little has happened. */
     int faults;
 
+    int overlaps;
     int confirmations;
     int deletions;
     int lost;
@@ -75,6 +83,7 @@ final class CommitSimulation {
         this.cluster = new SimulatedMembers(random, SLOTS, wanted, () -> nowNs, trace);
         this.copies = new CopyCensus(cluster, SLOTS, wanted);
         this.haveLogs = random.nextBoolean();
+        this.hasSpareNode = count > wanted;
         for (int slot : SLOTS) {
             confirmed.put(slot, new TreeSet<>());
             deleted.put(slot, new TreeSet<>());
@@ -244,6 +253,21 @@ final class CommitSimulation {
     // ---- faults ----
 
     private void next() {
+        if (trouble == Trouble.EXCLUDED && staysAway) {
+            if (copies.areEnough() && members().stream().allMatch(node -> node.table.member(odd.id()) == null)) {
+                takeBackDuringCrash();
+            } else if (random.nextInt(8) == 0) {
+                goOnAlone();
+            }
+            return;
+        }
+        if (awaitsMerges) {
+            if (copies.areComplete() && running().stream().noneMatch(node -> node.roles.isMerging())) {
+                quiet(); // the merged entries reach the replicas
+                awaitsMerges = false;
+            }
+            return;
+        }
         if (trouble != Trouble.NONE && random.nextInt(4) == 0) { // a node with a fault can't hand anything over
             look();
             crash(odd);
@@ -266,7 +290,13 @@ final class CommitSimulation {
                 }
             }
             case STOPPED_AND_EXCLUDED -> resume(Trouble.EXCLUDED);
-            case EXCLUDED -> takeBack();
+            case EXCLUDED -> {
+                if (random.nextInt(3) == 0) {
+                    goOnAlone();
+                } else {
+                    takeBack();
+                }
+            }
         }
     }
 
@@ -330,6 +360,10 @@ final class CommitSimulation {
     private void exclude(Trouble next) {
         cluster.note("exclusion of " + SimulatedMembers.number(odd));
         trouble = next;
+        // A node that was never in a table would found another cluster, and nobody would miss it.
+        boolean isKnown =
+                cluster.nodes.values().stream().allMatch(node -> odd.member.equals(node.table.member(odd.id())));
+        staysAway = hasSpareNode && isKnown && random.nextBoolean();
         planOnView();
         if (random.nextBoolean()) {
             odd.nextView = Set.of(odd.member); // the node will notice the exclusion
@@ -343,13 +377,53 @@ final class CommitSimulation {
         odd = next == Trouble.NONE ? null : odd;
     }
 
+    /** The excluded node serves what it has. It may have heard the table of the others before, over a one-way link. */
+    private void goOnAlone() {
+        if (random.nextBoolean()) {
+            odd.nextTable = cluster.newest;
+        }
+        cluster.planAlone(odd);
+    }
+
     private void takeBack() {
+        cluster.adoptTableOf(odd);
         cluster.note(SimulatedMembers.number(odd) + " is taken back");
         odd.getsNoTables = random.nextBoolean();
         trouble = Trouble.NONE;
         odd = null;
         viewChanged();
         plan(false);
+    }
+
+    /**
+     * The other nodes have all their copies again, so one of them may crash. It does so shortly before or after the
+     * excluded node is taken back, which may have the newest table.
+     */
+    private void takeBackDuringCrash() {
+        overlaps++;
+        awaitsMerges = true;
+        SimulatedNode victim = cluster.any(members());
+        boolean diesFirst = random.nextBoolean();
+        look();
+        if (diesFirst) {
+            cluster.note("crash of " + SimulatedMembers.number(victim));
+            cluster.remove(victim);
+            if (random.nextBoolean()) {
+                viewChanged();
+                plan(false);
+            }
+        }
+        if (random.nextBoolean()) {
+            cluster.planAlone(odd);
+        }
+        takeBack();
+        if (diesFirst) {
+            start(SimulatedMembers.number(victim));
+            viewChanged();
+        } else {
+            running().forEach(SimulatedNode::hear);
+            crash(victim);
+        }
     }
 
     // ---- the checks ----
@@ -377,6 +451,7 @@ final class CommitSimulation {
 
     private void settle() {
         while (trouble != Trouble.NONE) {
+            staysAway = false;
             next();
         }
         members().forEach(node -> node.getsNoTables = false);

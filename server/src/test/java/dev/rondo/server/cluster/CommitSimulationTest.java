@@ -13,6 +13,7 @@ class CommitSimulationTest {
     @Test
     void noConfirmedWriteIsLostWithAnyOneNode() {
         int faults = 0;
+        int overlaps = 0;
         int confirmations = 0;
         int deletions = 0;
         int lost = 0;
@@ -24,6 +25,7 @@ class CommitSimulationTest {
                         new CommitSimulation(seed, new SimulationTrace(Boolean.getBoolean("rondo.trace")));
                 simulation.run(4000);
                 faults += simulation.faults;
+                overlaps += simulation.overlaps;
                 confirmations += simulation.confirmations;
                 deletions += simulation.deletions;
                 lost += simulation.lost;
@@ -34,6 +36,7 @@ class CommitSimulationTest {
             }
         }
         assertTrue(faults > SCHEDULES / 2, "only " + faults + " faults");
+        assertTrue(overlaps > SCHEDULES / 20, "only " + overlaps + " crashes while a node was taken back");
         assertTrue(confirmations > 10 * SCHEDULES, "only " + confirmations + " writes were confirmed");
         assertTrue(deletions > SCHEDULES, "only " + deletions + " deletions were confirmed");
         assertTrue(partialCopies > SCHEDULES, "only " + partialCopies + " copies of differences");

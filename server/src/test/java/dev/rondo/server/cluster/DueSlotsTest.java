@@ -36,7 +36,7 @@ class DueSlotsTest {
 
     private void apply(SlotTable.Builder table) {
         node.table = table.build();
-        node.roles.apply(node.table);
+        node.roles.apply(node.table, SlotTable.NONE);
     }
 
     private SlotTable.Builder withCopyHere(long epoch) {
@@ -57,7 +57,7 @@ class DueSlotsTest {
                 .build();
         assertFalse(clientRouting.isAnyoneGone(node.table));
         assertEquals(COPIED_HERE, dueSlots.next(0), "the table is not applied yet");
-        node.roles.apply(node.table);
+        node.roles.apply(node.table, SlotTable.NONE);
         assertEquals(-1, dueSlots.next(0));
     }
 

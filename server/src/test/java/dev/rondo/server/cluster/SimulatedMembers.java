@@ -164,6 +164,25 @@ final class SimulatedMembers {
         return publish(planner.plan(++epoch, newest, known, false, false), members);
     }
 
+    /** Lets an excluded node notice that it is alone, and make a table for itself, as one side of a split does. */
+    void planAlone(SimulatedNode node) {
+        node.getsNoTables = false;
+        node.nextView = Set.of(node.member);
+        node.hear();
+        SlotReport report = new SlotReport(node.member, node.table.epoch(), SlotTable.NONE, node.holdings());
+        SlotTable own = planner.plan(++epoch, node.table, List.of(report), false, true);
+        note(number(node) + " alone: " + describe(own));
+        node.nextTable = own;
+        node.hear();
+    }
+
+    /** Lets the coordinator continue from the table of a node that returns, if the node has made a newer one. */
+    void adoptTableOf(SimulatedNode node) {
+        if (node.table.epoch() > newest.epoch()) {
+            newest = node.table;
+        }
+    }
+
     private boolean publish(SlotTable next, List<SimulatedNode> members) {
         boolean same = newest.members().equals(next.members());
         for (int slot : slots) {

@@ -236,7 +236,7 @@ final class SimulatedNode {
                 replication.announceAway();
             }
             handovers.tableChanged(previous, next);
-            roles.apply(next);
+            roles.apply(next, awayMembers.sideOf(id(), previous, next));
             hasNews = true;
         }
         return view != null || next != null;

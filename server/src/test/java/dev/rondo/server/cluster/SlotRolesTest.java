@@ -46,7 +46,7 @@ class SlotRolesTest {
         assertFalse(isDue());
         node.table = next;
         assertTrue(isDue());
-        node.roles.apply(next);
+        node.roles.apply(next, SlotTable.NONE);
         assertFalse(isDue());
         assertEquals(Slot.Role.PRIMARY, slot.role());
     }
@@ -59,7 +59,7 @@ class SlotRolesTest {
         slot.lock();
         slot.park(() -> retried[0]++);
         slot.unlock();
-        node.roles.apply(next);
+        node.roles.apply(next, SlotTable.NONE);
         assertEquals(1, retried[0]);
         assertFalse(isDue());
         assertEquals(Slot.Role.ABSENT, slot.role());
@@ -87,13 +87,13 @@ class SlotRolesTest {
         slot.lock();
         slot.observe(broken);
         slot.unlock();
-        assertThrows(IllegalStateException.class, () -> node.roles.apply(next));
+        assertThrows(IllegalStateException.class, () -> node.roles.apply(next, SlotTable.NONE));
         assertEquals(Slot.Role.PRIMARY, node.keyspace.slot(SLOT + 1).role());
 
         slot.lock();
         slot.unobserve(broken);
         slot.unlock();
-        node.roles.apply(next);
+        node.roles.apply(next, SlotTable.NONE);
         assertFalse(isDue());
         assertEquals(Slot.Role.PRIMARY, slot.role());
     }
@@ -108,14 +108,14 @@ class SlotRolesTest {
     @Test
     void alsoAnEmptySlotIsKeptUntilItsWinnerServesIt() {
         node.table = table(1, List.of(self.id()), true, self);
-        node.roles.apply(node.table);
+        node.roles.apply(node.table, SlotTable.NONE);
         node.table = table(2, List.of(other.id()), false, self, other);
-        node.roles.apply(node.table);
+        node.roles.apply(node.table, SlotTable.NONE);
         assertFalse(slot.isPrimary());
         assertTrue(node.holdings().isUnmerged(SLOT));
 
         node.table = table(3, List.of(self.id()), false, self, other);
-        node.roles.apply(node.table);
+        node.roles.apply(node.table, SlotTable.NONE);
         assertTrue(slot.isPrimary());
     }
 }

@@ -67,8 +67,8 @@ public final class Succession {
         /** The member has another copy. */
         COPY,
         /**
-         * The member has lost the slot to another primary. It will still send its entries to the member that serves the
-         * slot.
+         * The member or its primary has lost the slot to another primary. The member will still send its entries to the
+         * one that serves the slot.
          */
         UNMERGED,
         /** The member has restarted, and has loaded a copy from its disk. */

@@ -65,6 +65,11 @@ final class SlotRoles {
     private final Consumer<Slot> slotLeft;
     private final SlotStates states;
     /**
+     * For each slot, the last table of this node's side of a split. It stays from the end of the split until a table
+     * names a primary, which can take long if the slot waits for an owner's disk. Guarded by the slot's lock.
+     */
+    private final @Nullable SlotTable[] sides = new SlotTable[SlotTable.SLOTS];
+    /**
      * Slots that this node has served from an outdated copy since the start. This node can't tell whether such a copy
      * lacks writes, or whether another node has a complete one.
      */
@@ -89,7 +94,6 @@ final class SlotRoles {
         final boolean isSettled;
         final Map<NodeId, BitSet> requests = new HashMap<>();
         final Map<NodeId, List<Slot>> merges = new HashMap<>();
-        SlotTable ownSide = SlotTable.NONE;
         int promoted;
         int outdated;
         int restored;
@@ -119,9 +123,13 @@ final class SlotRoles {
      */
     void apply(SlotTable next, SlotTable ownSide) {
         PendingWork pendingWork = new PendingWork(isSettled(next));
-        pendingWork.ownSide = ownSide;
         List<Throwable> failures = new ArrayList<>();
+        boolean endsSplit = !ownSide.equals(SlotTable.NONE);
         states.forEachLocked(state -> {
+            int slot = state.slot().index();
+            if (endsSplit && sides[slot] == null) {
+                sides[slot] = ownSide;
+            }
             try {
                 apply(next, state, pendingWork);
                 state.appliedEpoch(next.epoch());
@@ -171,12 +179,16 @@ final class SlotRoles {
 
     private void apply(SlotTable next, SlotState state, PendingWork pendingWork) {
         Slot slot = state.slot();
+        Member primary = next.primary(slot.index());
+        SlotTable ownSide = sides[slot.index()];
+        if (ownSide != null && primary != null) {
+            sides[slot.index()] = null;
+        }
         int index = next.ownerIndex(self, slot.index());
         if (index == 0) {
             beOwner(next, state, pendingWork);
             return;
         }
-        Member primary = next.primary(slot.index());
         if (slot.isPrimary() && state.isTakenSince(next, self)) {
             return; // the table was made before this node reported the handover
         }
@@ -198,7 +210,7 @@ final class SlotRoles {
             occupant.hurry();
         } else if (serving && primary != null) {
             giveUp(state, primary, pendingWork);
-        } else if (primary != null && isCopyOfLoser(state, primary, pendingWork.ownSide)) {
+        } else if (primary != null && ownSide != null && isCopyOfLoser(state, primary, ownSide)) {
             mergeCopy(state, primary, pendingWork);
         } else if (index > 0) {
             follow(state, primary, pendingWork);
@@ -276,12 +288,15 @@ final class SlotRoles {
 
     /**
      * Whether this node's copy is or was complete, and comes from the primary of its own side, which is not the winner.
-     * A copy from an earlier primary does not count: it may have keys whose deletion is forgotten.
+     * A copy from an earlier primary does not count: it may have keys whose deletion is forgotten. Nor does an outdated
+     * copy if the winner is on the own side, as after each handover.
      */
     private static boolean isCopyOfLoser(SlotState state, Member winner, SlotTable ownSide) {
         Identity origin = state.origin();
         return state.phase().isCopy()
-                && state.slot().wasComplete()
+                && (ownSide.member(winner.id()) == null
+                        ? state.slot().wasComplete()
+                        : state.slot().isInSync())
                 && origin != null
                 && ownSide.lastOwners(state.slot().index()).primaries().contains(origin)
                 && !origin.equals(Identity.of(winner));

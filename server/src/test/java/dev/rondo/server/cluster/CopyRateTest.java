@@ -77,13 +77,7 @@ class CopyRateTest {
 
     /** Processes everything that is possible at the present time. */
     private void settle() {
-        boolean more = true;
-        while (more) {
-            more = bus.deliverOne();
-            for (SimulatedNode node : both) {
-                more |= node.stepAll();
-            }
-        }
+        bus.runUntilQuiet(both);
     }
 
     /**

@@ -55,13 +55,7 @@ class ForgottenDeletionTest {
     private void pass(long ms) {
         nowNs += ms * MS;
         for (int round = 0; round < 5; round++) {
-            boolean more = true;
-            while (more) {
-                more = bus.deliverOne();
-                for (SimulatedNode node : List.of(first, absent, newcomer)) {
-                    more |= node.stepAll();
-                }
-            }
+            bus.runUntilQuiet(List.of(first, absent, newcomer));
             nowNs += 1000 * MS;
             Stream.of(first, absent, newcomer).forEach(SimulatedNode::tick);
         }

@@ -120,6 +120,18 @@ class OutdatedCopyTest {
         assertFirstGetsTheWritesOfTheOthers();
     }
 
+    /** With data on disk, a slot has no primary while it waits for an owner that has died. */
+    @Test
+    void aReplicaMergesItsCopyIfOnlyALaterTableNamesTheWinner() {
+        cutOffFirst();
+        bus.disconnect(second.id());
+        view(first, third);
+        publish(table(5, first, third).lost(SLOT, third.table.lastOwners(SLOT)).build(), third);
+        publish(table(6, first, third).owners(SLOT, ids(first, third)).build(), first, third);
+
+        assertFirstGetsTheWritesOfTheOthers();
+    }
+
     @Test
     void aReplicaMergesItsCopyIfItHasMissedTheTableThatPromotedIt() {
         cutOffFirst();
@@ -317,13 +329,7 @@ class OutdatedCopyTest {
     /** Lets a second pass, and processes everything that is possible. Nobody repeats a request for a copy. */
     private void pass() {
         nowNs += 1_000_000_000L;
-        boolean more = true;
-        while (more) {
-            more = bus.deliverOne();
-            for (SimulatedNode node : all) {
-                more |= node.stepAll();
-            }
-        }
+        bus.runUntilQuiet(List.of(all));
     }
 
     /** Lets all replicas get their copies. */

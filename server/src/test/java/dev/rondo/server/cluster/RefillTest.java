@@ -98,12 +98,6 @@ class RefillTest {
     }
 
     private void settle() {
-        boolean more = true;
-        while (more) {
-            more = bus.deliverOne();
-            for (SimulatedNode node : all) {
-                more |= node.stepAll();
-            }
-        }
+        bus.runUntilQuiet(all);
     }
 }

@@ -113,13 +113,7 @@ class ReplacedPrimaryTest {
 
     /** Processes everything that is possible without time passing. */
     private void quiet() {
-        boolean more = true;
-        while (more) {
-            more = bus.deliverOne();
-            for (SimulatedNode node : all) {
-                more |= node.stepAll();
-            }
-        }
+        bus.runUntilQuiet(all);
     }
 
     private void settle() {

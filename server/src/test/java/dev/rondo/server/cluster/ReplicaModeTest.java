@@ -124,13 +124,7 @@ class ReplicaModeTest {
     /** Processes everything that is possible within some seconds. */
     private void settle() {
         for (int second = 0; second < 5; second++) {
-            boolean more = true;
-            while (more) {
-                more = bus.deliverOne();
-                for (SimulatedNode node : all) {
-                    more |= node.stepAll();
-                }
-            }
+            bus.runUntilQuiet(all);
             nowNs += 1_000_000_000L;
             all.forEach(node -> node.roles.requestMissing());
         }

@@ -103,6 +103,17 @@ final class SimulatedBus {
         };
     }
 
+    /** Delivers messages and lets the nodes work until nothing more is possible. No time passes. */
+    void runUntilQuiet(List<SimulatedNode> nodes) {
+        boolean more = true;
+        while (more) {
+            more = deliverOne();
+            for (SimulatedNode node : nodes) {
+                more |= node.stepAll();
+            }
+        }
+    }
+
     /** Delivers one message of a random link. Returns false if there is none. */
     boolean deliverOne() {
         ordered.values().removeIf(Deque::isEmpty);

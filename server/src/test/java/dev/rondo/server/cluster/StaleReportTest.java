@@ -199,13 +199,7 @@ class StaleReportTest {
     /** Lets 200 ms pass, and processes everything that is possible. Nobody repeats a request for a copy. */
     private void pass() {
         nowNs += 200_000_000;
-        boolean more = true;
-        while (more) {
-            more = bus.deliverOne();
-            for (SimulatedNode node : all) {
-                more |= node.stepAll();
-            }
-        }
+        bus.runUntilQuiet(all);
     }
 
     /** Lets all replicas get their copies. */

@@ -44,9 +44,8 @@ final class Comparison {
             for (int i = 0; i < servers.size(); i++) {
                 int next = (round + turn + i) % servers.size();
                 rounds.get(next).takeTurn();
-                if (turns > 1) { // work that is left over would slow down much of the next server's turn
-                    ProcessorTime.awaitIdleBriefly(servers.get(next).processes());
-                }
+                // Work that is left over, such as a rewrite of the log, would slow down the next turn.
+                ProcessorTime.awaitIdleBriefly(servers.get(next).processes());
                 if (turn == turns) {
                     add(servers.get(next), rounds.get(next).end());
                 }

@@ -22,6 +22,7 @@ final class ProcessorTime {
 
     private static final Duration IDLE_PERIOD = Duration.ofMillis(500);
     private static final Duration BRIEF_PERIOD = Duration.ofMillis(80);
+    private static final Duration BRIEF_TIMEOUT = Duration.ofSeconds(2);
     /** Servers are idle if they use less than this share of one core. */
     private static final double IDLE_SHARE = 0.15;
 
@@ -34,9 +35,23 @@ final class ProcessorTime {
         }
     }
 
-    /** Like {@link #awaitIdle}, but faster and less sure. It gives up after two seconds, since some servers spin. */
+    /**
+     * Like {@link #awaitIdle}, but faster and less sure. It gives up after two seconds, since some servers spin. It
+     * also waits for children, because their time shows only when they have ended.
+     */
     static void awaitIdleBriefly(List<ServerProcess> servers) {
-        becomesIdle(servers, BRIEF_PERIOD, Duration.ofSeconds(2));
+        long endNs = System.nanoTime() + BRIEF_TIMEOUT.toNanos();
+        boolean isIdle = false;
+        while (!isIdle && System.nanoTime() - endNs < 0) {
+            isIdle = becomesIdle(servers, BRIEF_PERIOD, BRIEF_PERIOD)
+                    && servers.stream().noneMatch(ProcessorTime::hasChildren);
+        }
+    }
+
+    private static boolean hasChildren(ServerProcess server) {
+        return ProcessHandle.of(server.pid())
+                .flatMap(process -> process.children().findAny())
+                .isPresent();
     }
 
     /** Whether the servers stay busy without load for longer than a JVM needs to compile and to collect garbage. */

@@ -55,18 +55,18 @@ public final class ClusterLettuceApp {
         }
     }
 
-    /** Sends many commands at once. Nothing is sent before the flush, so that the commands share packets. */
+    /**
+     * Sends many commands without waiting for replies. It does not flush by hand: Lettuce connects to nodes in the
+     * background, so a flush could miss commands that still wait for their connection.
+     */
     private static void pipeline(StatefulRedisClusterConnection<String, String> connection) {
         RedisAdvancedClusterAsyncCommands<String, String> redis = connection.async();
         List<RedisFuture<?>> replies = new ArrayList<>();
-        connection.setAutoFlushCommands(false);
         for (int i = 0; i < COMMANDS; i++) {
             replies.add(redis.set("reading:" + i, Integer.toString(i), SetArgs.Builder.ex(300)));
         }
         RedisFuture<String> last = redis.get("reading:" + (COMMANDS - 1));
         replies.add(last);
-        connection.flushCommands();
-        connection.setAutoFlushCommands(true);
         boolean all = LettuceFutures.awaitAll(PATIENCE, replies.toArray(RedisFuture[]::new));
         long nodes = connection.getPartitions().stream()
                 .filter(node -> !node.getSlots().isEmpty())

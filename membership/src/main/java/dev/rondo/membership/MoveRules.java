@@ -126,7 +126,7 @@ public final class MoveRules {
     }
 
     /**
-     * The target for a slot whose primary may be leaving. Such a primary hands the slot to a member that has a copy,
+     * Returns the target of a slot. If the primary is leaving, the target begins with a member that has a copy,
      * even if {@code wanted} begins with another one. The primary may exit before a new copy is complete. Later tables
      * restore the balance.
      */

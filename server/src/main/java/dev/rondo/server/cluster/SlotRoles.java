@@ -288,8 +288,8 @@ final class SlotRoles {
 
     /**
      * Whether this node's copy is or was complete, and comes from the primary of its own side, which is not the winner.
-     * A copy from an earlier primary does not count: it may have keys whose deletion is forgotten. Nor does an outdated
-     * copy if the winner is on the own side, as after each handover.
+     * A copy from an earlier primary does not count: it may have keys whose deletion is forgotten. If the winner is on
+     * this node's side, the copy must still be complete. Otherwise a plain handover would cause a merge.
      */
     private static boolean isCopyOfLoser(SlotState state, Member winner, SlotTable ownSide) {
         Identity origin = state.origin();

@@ -317,13 +317,8 @@ class OutdatedCopyTest {
         return SimulatedCommands.commit(ledger, node.keyspace.slot(SLOT), NOW_MS, command);
     }
 
-    /** The state of a write when all replicas have answered, also to a request for a new confirmation. */
     private State outcome(ReplicaCondition commit) {
-        for (int round = 0; round < 2; round++) {
-            pass();
-            commit.reconsider();
-        }
-        return commit.state(0);
+        return SimulatedCommands.outcome(commit, this::pass);
     }
 
     /** Lets a second pass, and processes everything that is possible. Nobody repeats a request for a copy. */

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.ReplicaCondition;
+import dev.rondo.server.commit.ReplicaCondition.State;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
@@ -197,5 +198,18 @@ final class SimulatedCommands {
         slot.forEach(entry -> contents.put(
                 Ascii.string(entry.key()), text(entry) + " until " + entry.expireAtMs() + " of " + entry.version()));
         return contents;
+    }
+
+    /**
+     * The state of a write when all replicas have answered, also to a request for a new confirmation.
+     *
+     * @param pass lets time pass, and processes everything that is possible
+     */
+    static State outcome(ReplicaCondition commit, Runnable pass) {
+        for (int round = 0; round < 2; round++) {
+            pass.run();
+            commit.reconsider();
+        }
+        return commit.state(0);
     }
 }

@@ -187,13 +187,8 @@ class StaleReportTest {
         return SimulatedCommands.commit(ledger, slot, NOW_MS, Ascii.bytes("SET"), Ascii.bytes(key), Ascii.bytes("x"));
     }
 
-    /** The state of a write when all replicas have answered, also to a request for a new confirmation. */
     private State outcome(ReplicaCondition commit) {
-        for (int round = 0; round < 2; round++) {
-            pass();
-            commit.reconsider();
-        }
-        return commit.state(0);
+        return SimulatedCommands.outcome(commit, this::pass);
     }
 
     /** Lets 200 ms pass, and processes everything that is possible. Nobody repeats a request for a copy. */

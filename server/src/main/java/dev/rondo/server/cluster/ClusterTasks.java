@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +19,16 @@ import org.slf4j.LoggerFactory;
 final class ClusterTasks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterTasks.class);
     private static final String THREAD = "cluster-retry";
+    private static final long LAST_TASK_MS = 2000;
 
-    private final ScheduledExecutorService executor =
+    private final ScheduledThreadPoolExecutor executor =
             new ScheduledThreadPoolExecutor(1, ClusterTasks::newThread, new ThreadPoolExecutor.DiscardPolicy());
     private final Map<Long, List<Runnable>> byPeriodMs = new HashMap<>(); // guarded by this
+    private volatile boolean isClosed;
+
+    ClusterTasks() {
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
 
     private static Thread newThread(Runnable task) {
         Thread thread = new Thread(task, THREAD);
@@ -38,8 +43,7 @@ final class ClusterTasks implements AutoCloseable {
 
     private List<Runnable> newGroup(long periodMs) {
         List<Runnable> group = new CopyOnWriteArrayList<>();
-        executor.scheduleWithFixedDelay(
-                () -> group.forEach(ClusterTasks::run), periodMs, periodMs, TimeUnit.MILLISECONDS);
+        executor.scheduleWithFixedDelay(() -> group.forEach(this::run), periodMs, periodMs, TimeUnit.MILLISECONDS);
         return group;
     }
 
@@ -48,16 +52,31 @@ final class ClusterTasks implements AutoCloseable {
         executor.schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS);
     }
 
-    private static void run(Runnable task) {
-        Guard.run(log, "A task of the cluster failed", task);
+    private void run(Runnable task) {
+        if (!isClosed) {
+            Guard.run(log, "A task of the cluster failed", task);
+        }
     }
 
     void watchBy(Watchdog watchdog) {
         watchdog.watch(THREAD, executor);
     }
 
+    /**
+     * Lets the running task end, and drops all others. An interrupt would break a task that writes a file, so only a
+     * task that takes longer than two seconds gets one.
+     */
     @Override
     public void close() {
+        isClosed = true;
+        executor.shutdown();
+        try {
+            if (!executor.awaitTermination(LAST_TASK_MS, TimeUnit.MILLISECONDS)) {
+                log.warn("A task of the cluster does not end, and is interrupted");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         executor.shutdownNow();
     }
 }

@@ -11,13 +11,17 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -41,7 +45,8 @@ final class Checkpointer {
     private final LongSupplier nanoTime;
     private final RareWarning fullLogs =
             new RareWarning(log, "Raft logs too full for writes, because a script or the disk delays checkpoints");
-    private final Set<Integer> failed = ConcurrentHashMap.newKeySet(); // groups whose last attempt has left no file
+    private final Set<Integer> failed = ConcurrentHashMap.newKeySet(); // groups whose last attempt has failed
+    private final LongAdder failures = new LongAdder();
     private final AtomicLongArray withinLimitAtNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray pausedUntilNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray logBytes = new AtomicLongArray(SlotGroups.GROUPS); // at the last tick
@@ -92,6 +97,11 @@ final class Checkpointer {
                 }
             }
         });
+    }
+
+    /** The number of attempts that have ended with an error. */
+    long failures() {
+        return failures.sum();
     }
 
     /** Stops the writes of a group whose log is far too large, if its checkpoint has failed or takes long. */
@@ -154,10 +164,30 @@ final class Checkpointer {
                 .thenCompose(written -> written == null
                         ? CompletableFuture.completedFuture(true)
                         : node.endCheckpoint(written).thenApplyAsync(counts -> counts || delete(written), writer))
-                .whenComplete((done, failure) -> end(group));
+                .whenComplete((done, failure) -> {
+                    try {
+                        if (failure != null && !node.isStopped()) { // a node that stops says why
+                            fail(group, failure);
+                        }
+                    } finally {
+                        end(group);
+                    }
+                });
     }
 
-    /** Returns false if there is no file. */
+    /** Handles the failure of any step. A file that has its name stays, because a restart may need it. */
+    private void fail(int group, Throwable failure) {
+        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure); // a future wraps it
+        if (cause instanceof CancellationException) {
+            return; // the node has left the group
+        }
+        pausedUntilNs.set(group, nanoTime.getAsLong() + PAUSE_NS);
+        failed.add(group);
+        failures.increment();
+        log.error("The checkpoint of group {} can't be written; it is tried again later: {}", group, cause.toString());
+    }
+
+    /** Returns false if a script prevents the checkpoint. */
     private boolean write(Checkpoint checkpoint) {
         int group = checkpoint.group();
         Path temporary = folder.temporary(group, "own");
@@ -170,12 +200,9 @@ final class Checkpointer {
             folder.finish(temporary, group, checkpoint.snapshot());
             failed.remove(group);
             return true;
-        } catch (IOException | RuntimeException | Error e) { // the CompletableFuture would swallow them
-            log.error("The checkpoint of group {} can't be written; it is tried again later: {}", group, e.toString());
-            pausedUntilNs.set(group, nanoTime.getAsLong() + PAUSE_NS);
-            failed.add(group);
+        } catch (IOException | RuntimeException | Error e) {
             delete(temporary); // it may have taken the last free space
-            return false;
+            throw new CompletionException(e);
         }
     }
 

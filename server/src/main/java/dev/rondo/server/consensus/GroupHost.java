@@ -196,12 +196,15 @@ final class GroupHost implements AutoCloseable {
                         .count());
         text.field("raft_leaderships_ended", served.endedTerms());
         text.field("raft_refused_log_full", served.refusals());
+        text.field("raft_checkpoints_failed", checkpointer.failures());
         figures.describe(text);
     }
 
     /** Adds the metrics of the groups that this node is a member of. */
     void addTo(Metrics metrics) {
         figures.addTo(metrics);
+        metrics.counter(
+                "rondo_raft_checkpoints_failed_total", "Checkpoints that ended with an error", checkpointer.failures());
         metrics.times(
                 "rondo_raft_fsync_duration_seconds",
                 "Time until the disk has confirmed writes of the Raft log",

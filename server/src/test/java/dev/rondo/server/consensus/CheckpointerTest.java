@@ -1,5 +1,6 @@
 package dev.rondo.server.consensus;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,62 @@ class CheckpointerTest {
         cluster.pass(Duration.ofSeconds(5));
         node.tick(checkpointer);
         assertTrue(isCut());
+        assertEquals(1, checkpointer.failures());
+    }
+
+    @Test
+    void aCheckpointThatGetsNoThreadIsCountedAndRepeatedAfterAPause() {
+        AtomicBoolean hasThreads = new AtomicBoolean();
+        Checkpointer checkpointer = node.checkpointer(BUDGET, task -> {
+            if (!hasThreads.get()) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            task.run();
+        });
+        fill();
+        node.tick(checkpointer);
+        node.tick(checkpointer);
+        assertEquals(1, checkpointer.failures());
+        assertTrue(refusesWrites());
+        hasThreads.set(true);
+        cluster.pass(Duration.ofSeconds(5));
+        node.tick(checkpointer);
+        assertTrue(isCut());
+        assertFalse(refusesWrites());
+    }
+
+    @Test
+    void leavingTheGroupBeforeTheTurnOfItsCheckpointIsNoFailure() {
+        Queue<Runnable> writer = new ArrayDeque<>();
+        Checkpointer checkpointer = node.checkpointer(BUDGET, writer::add);
+        for (int group = 0; group < 2; group++) { // these come first
+            node.found(group);
+            node.pad(group, MEGABYTE);
+        }
+        fill();
+        node.tick(checkpointer);
+        node.leave();
+        runAll(writer);
+        assertEquals(0, checkpointer.failures());
+    }
+
+    @Test
+    void leavingTheGroupBeforeItsCheckpointCountsIsNoFailure() {
+        Queue<Runnable> writer = new ArrayDeque<>();
+        Checkpointer checkpointer = node.checkpointer(BUDGET, writer::add);
+        fill();
+        node.tick(checkpointer);
+        writer.remove().run();
+        node.leave();
+        cluster.run();
+        assertEquals(0, checkpointer.failures());
+    }
+
+    private void runAll(Queue<Runnable> writer) {
+        while (!writer.isEmpty()) {
+            writer.remove().run();
+            cluster.run();
+        }
     }
 
     @Test
@@ -72,10 +130,7 @@ class CheckpointerTest {
         Queue<Runnable> writer = new ArrayDeque<>();
         node.tick(node.checkpointer(BUDGET, writer::add));
         fill();
-        while (!writer.isEmpty()) {
-            writer.remove().run();
-            cluster.run();
-        }
+        runAll(writer);
         assertTrue(isCut());
     }
 

@@ -143,9 +143,11 @@ final class MemoryCluster {
         private final ServedGroups served = new ServedGroups();
         private final CheckpointCopies copies;
         private final CommitLedger ledger;
+        private MemberId identity;
 
         Node(int number) throws IOException {
             this.member = new MemberId(number, 1);
+            this.identity = member;
             this.id = new NodeId(Integer.toHexString(number).repeat(40));
             this.checkpoints = new CheckpointFolder(folder.resolve(member.toString()));
             this.copies = new CheckpointCopies(
@@ -157,7 +159,7 @@ final class MemoryCluster {
             this.ledger = commits.newLedger(() -> {});
             this.commands = new CommandRunner(table, databases, ledger);
             this.raft = new RaftNode(
-                    group -> member,
+                    group -> identity,
                     NodeOptions.DEFAULT,
                     new Surroundings(
                             new NoStore(),
@@ -269,6 +271,12 @@ final class MemoryCluster {
                 checkpointer.tick(raft);
                 MemoryCluster.this.run();
             }
+        }
+
+        /** Leaves the group, without asking its other members. */
+        void leave() {
+            identity = new MemberId(member.node(), 2);
+            raft.forget(GROUP);
         }
 
         /** Passes the leadership of the group to another node. */

@@ -122,11 +122,10 @@ final class Checkpoints {
         return !storing.isEmpty();
     }
 
-    /** The node leaves the group. The answers are errors, since a crash could still undo that. */
+    /** The node leaves the group. The answers are cancelled and not false, since a crash could still undo that. */
     void abandon() {
         for (List<Written> some : List.of(news, waiting, storing)) {
-            some.forEach(each ->
-                    each.answer.completeExceptionally(new IllegalStateException("the node leaves group " + number)));
+            some.forEach(each -> each.answer.cancel(false));
         }
     }
 }

@@ -201,19 +201,23 @@ public final class RaftNode {
      * Begins a checkpoint of a group. The machine then writes the state, part by part, while commands go on. It must
      * make one checkpoint of a group at a time.
      *
-     * @return null if the machine has no state, or if nothing was committed since the last checkpoint
+     * @return null if the node has left the group, if the machine has no state, or if nothing was committed since the
+     *     last checkpoint
      */
     public CompletableFuture<@Nullable Checkpoint> beginCheckpoint(int group) {
-        return ask(
-                group, (driver, answer) -> answer.complete(driver.checkpoints().begin()));
+        Objects.checkIndex(group, groups.length);
+        return ask(answer -> {
+            GroupDriver driver = groups[group];
+            answer.complete(driver == null ? null : driver.checkpoints().begin());
+        });
     }
 
     /**
      * Ends a checkpoint whose content is on disk.
      *
      * @return true as soon as the checkpoint counts. False if it never will, for example because the node has left the
-     *     group, so that its content can be deleted. An error if the node stops or leaves the group before that is
-     *     known. A restart may then need the content
+     *     group, so that its content can be deleted. An error if the node stops before that is known, and cancelled
+     *     if it leaves the group. A restart may then need the content
      */
     public CompletableFuture<Boolean> endCheckpoint(Checkpoint checkpoint) {
         return ask(answer -> {

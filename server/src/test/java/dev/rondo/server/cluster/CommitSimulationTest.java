@@ -2,7 +2,15 @@ package dev.rondo.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.cluster.ReplicationSimulation.Faults;
+import dev.rondo.server.process.SeparateJvm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CommitSimulationTest {
     private static final int SCHEDULES = Integer.getInteger("rondo.schedules", 100);
@@ -42,5 +50,31 @@ class CommitSimulationTest {
         assertTrue(partialCopies > SCHEDULES, "only " + partialCopies + " copies of differences");
         assertTrue(outdated > SCHEDULES / 10, "only " + outdated + " outdated copies were the last resort");
         assertTrue(lost > SCHEDULES / 10, "only " + lost + " writes were told to be lost to another primary");
+    }
+
+    /** Otherwise nobody could examine a schedule that has failed. */
+    @Test
+    void aScheduleReplaysInAnotherJvm(@TempDir Path folder) throws IOException, InterruptedException {
+        SeparateJvm.assertSucceeds(Replay.class, System.getProperty("java.class.path"), folder);
+        assertTrue(
+                Files.readAllLines(folder.resolve("output")).contains(Replay.digest()),
+                "the events differ: does this JVM lack -Drondo.hash-seed=1, or does a node depend on the real clock, on"
+                        + " identity hashes or on the order of Set.of?");
+    }
+
+    /** Plays a schedule of both simulations of this package, and prints a digest of the events. */
+    public static final class Replay {
+        private Replay() {}
+
+        public static void main(String[] arguments) {
+            System.out.println(digest());
+        }
+
+        static String digest() {
+            List<String> events = new ArrayList<>();
+            new CommitSimulation(1, new SimulationTrace(events::add)).run(4000);
+            new ReplicationSimulation(1, Faults.SPLITS, new SimulationTrace(events::add)).run(4000);
+            return events.size() + " events with the digest " + events.hashCode();
+        }
     }
 }

@@ -24,6 +24,12 @@ import java.util.function.LongSupplier;
  * present members. The simulation decides which nodes are members, and when something happens.
  */
 final class SimulatedMembers {
+    static {
+        // The key of SeededHash decides in which order a slot's entries are copied, so a schedule replays only with the
+        // same key. Maven fixes it for all tests. This line fixes it if a simulation is started in another way.
+        System.getProperties().putIfAbsent("rondo.hash-seed", "1");
+    }
+
     private static final int FIRST_PORT = 7000;
 
     final Map<NodeId, SimulatedNode> nodes = new TreeMap<>();

@@ -3,6 +3,8 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Collection;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the events of a simulation, to find out why a schedule fails. Run that schedule with these options:
@@ -17,22 +19,27 @@ import java.util.Collection;
  * </ul>
  */
 final class SimulationTrace {
-    private final boolean enabled;
+    private final @Nullable Consumer<String> lines;
     private String last = "";
 
     SimulationTrace(boolean enabled) {
-        this.enabled = enabled;
+        this.lines = enabled ? System.out::println : null;
+    }
+
+    /** Passes the lines on instead of printing them. */
+    SimulationTrace(Consumer<String> lines) {
+        this.lines = lines;
     }
 
     void event(String text) {
-        if (enabled) {
-            System.out.println(text.stripTrailing());
+        if (lines != null) {
+            lines.accept(text.stripTrailing());
         }
     }
 
     /** Prints the states of the slots if they have changed. */
     void states(long nowNs, int[] slots, Collection<SimulatedNode> nodes) {
-        if (!enabled) {
+        if (lines == null) {
             return;
         }
         StringBuilder line = new StringBuilder();

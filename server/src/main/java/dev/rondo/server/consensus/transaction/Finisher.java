@@ -36,7 +36,8 @@ final class Finisher {
 
     /** Finishes the transactions whose decisions are among the notes of a slot. A majority must have these notes. */
     void finish(Map<String, byte[]> notes) {
-        notes.forEach((name, content) -> {
+        // Sorted, because the order of the map differs between processes, and simulations must replay.
+        new TreeMap<>(notes).forEach((name, content) -> {
             if (Decision.isNote(name)) {
                 finish(Codec.decodeDecision(content));
             }

@@ -283,6 +283,14 @@ public final class SlotTable {
         return members.equals(other.members) && lost.equals(other.lost) && !anyRun(first -> differsInRun(other, first));
     }
 
+    /**
+     * Whether the members need this table although they have the previous one. A slot that starts empty is news even
+     * with the same owners: its primary has no data, and serves the slot only when it learns this.
+     */
+    public boolean isNewsAfter(SlotTable previous) {
+        return !sameOwners(previous) || born.stream().anyMatch(slot -> !previous.isBorn(slot));
+    }
+
     private boolean differsInRun(SlotTable other, int first) {
         return runEnd(first) != other.runEnd(first)
                 || !owners[first].equals(other.owners[first])

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  *       become the target when all its members are in sync and its first one is the primary. Until then, no complete
  *       copy is given up. While there are too few copies, no copy in progress is given up either, because it may be
  *       complete when the table arrives. While the current primary is alive, no other member hands the slot over.
- *   <li>Missing copies are made at once, and all slots that a leaving member serves begin to move at once. Apart from
- *       these, at most {@link Config#maxMovingSlots} slots move at a time. Other slots stay where they are until a
- *       later plan.
+ *   <li>Missing copies are made at once, and all slots that a leaving member serves begin to move at once. So do slots
+ *       that only trade places with their one missing replica. Apart from these, at most {@link Config#maxMovingSlots}
+ *       slots move at a time. Other slots stay where they are until a later plan.
  * </ol>
  */
 public final class TablePlanner {
@@ -351,10 +351,14 @@ public final class TablePlanner {
         return moves.isReached(slot, real[slot], target);
     }
 
-    /** Whether copies are missing and the primary stays the same. */
+    /**
+     * Whether copies are missing, and the primary stays the same or trades places with its only replica. Such a trade
+     * needs no further copy. With two replicas it stays limited, because after a handover the second one misses writes
+     * until the next table.
+     */
     private boolean isRefill(int slot, List<NodeId> target) {
-        return moves.lacksCopies(slot, real[slot], target.size())
-                && members.get(real[slot]).id().equals(target.get(0));
+        int place = target.indexOf(members.get(real[slot]).id());
+        return (place == 0 || place == 1 && target.size() == 2) && moves.lacksCopies(slot, real[slot], target.size());
     }
 
     private boolean hasCopy(int index, int slot) {

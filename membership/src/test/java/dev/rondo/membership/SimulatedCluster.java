@@ -191,7 +191,7 @@ public final class SimulatedCluster {
 
     void plan() {
         SlotTable next = TablePlanner.plan(++epoch, newest, lastReports.values(), config);
-        if (!next.sameOwners(newest)) {
+        if (next.isNewsAfter(newest)) {
             newest = next;
         }
     }
@@ -281,6 +281,7 @@ public final class SimulatedCluster {
             plan();
             quiet = newest.epoch() == before && isAtRest() ? quiet + 1 : 0;
         }
+        assertEquals(Map.of(), newest.lost(), "slots without any copy, which can't reach the ideal");
         List<Member> members = live.stream().map(n -> n.member).toList();
         Assignment reached = Assignment.of(
                 slot -> newest.owners(slot).stream().map(Member::id).toList());

@@ -318,6 +318,22 @@ class TablePlannerTest {
     @Test
     void movesAreLimitedButMissingCopiesAreNot() {
         SlotTable alone = SlotTable.ofOne(5, a);
+        TablePlanner.Config few = new TablePlanner.Config(2, LostSlots.WAIT, 10);
+        SlotTable next = TablePlanner.plan(11, alone, List.of(faithful(a, alone), empty(b), empty(c)), few);
+        int moving = 0;
+        for (int slot = 0; slot < SLOTS; slot++) {
+            assertEquals(a, next.primary(slot));
+            assertEquals(3, next.owners(slot).size());
+            moving += next.isMoving(slot) ? 1 : 0;
+        }
+        assertEquals(10, moving);
+        SlotTable later = TablePlanner.plan(12, next, List.of(faithful(a, next), empty(b), empty(c)), few);
+        assertTrue(later.sameOwners(next), "the same ten go on");
+    }
+
+    @Test
+    void slotsThatTradePlacesWithTheirOneMissingReplicaAreNotLimited() {
+        SlotTable alone = SlotTable.ofOne(5, a);
         TablePlanner.Config few = new TablePlanner.Config(1, LostSlots.WAIT, 10);
         SlotTable next = TablePlanner.plan(11, alone, List.of(faithful(a, alone), empty(b)), few);
         int moving = 0;
@@ -325,9 +341,9 @@ class TablePlannerTest {
             assertEquals(List.of(a, b), next.owners(slot));
             moving += next.isMoving(slot) ? 1 : 0;
         }
-        assertEquals(10, moving);
+        assertEquals(SLOTS / 2, moving);
         SlotTable later = TablePlanner.plan(12, next, List.of(faithful(a, next), empty(b)), few);
-        assertTrue(later.sameOwners(next), "the same ten go on");
+        assertTrue(later.sameOwners(next), "the same ones go on");
     }
 
     @Test

@@ -246,7 +246,7 @@ final class Coordinator {
                 .with(settings);
         noteAwaiting(isPatient, next);
         boolean someBehind = !planned && admitted.stream().anyMatch(r -> r.epoch() != newest.epoch());
-        boolean news = someBehind || !next.sameOwners(newest) || !settings.equals(newest.settings());
+        boolean news = someBehind || next.isNewsAfter(newest) || !settings.equals(newest.settings());
         planned = true;
         plannedNs = nowNs;
         dirty = false;

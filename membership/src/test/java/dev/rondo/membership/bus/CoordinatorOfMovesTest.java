@@ -61,7 +61,7 @@ class CoordinatorOfMovesTest extends CoordinatorFixture {
 
     @Test
     void whenOnlyReplicasOfHandedOverSlotsAreMissingTheTableFollowsAtOnce() {
-        Coordinator coordinator = coordinatorOfMoves(1);
+        Coordinator coordinator = coordinatorOfMoves(2);
         SlotTable table = coordinator.newest();
         List<Integer> handovers = handovers(table);
         handedOver(coordinator, handovers, 1 * MS);

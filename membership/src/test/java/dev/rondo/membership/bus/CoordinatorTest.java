@@ -186,6 +186,24 @@ class CoordinatorTest extends CoordinatorFixture {
         }
     }
 
+    /** A table can name a member whose copy is gone, because the member's report was older. */
+    @Test
+    void aSlotWhosePrimaryHasNoDataIsResetAlthoughItsOwnersStay() {
+        Coordinator coordinator = coordinator(alone().withReplicas(0).withLostSlots(LostSlots.RESET), halves());
+        coordinator.lead(9, both, 0);
+        answer(coordinator, a, halves(), 0);
+        SlotReport empty = new SlotReport(b, halves().epoch(), halves(), Holdings.NONE);
+        coordinator.report(Identity.of(b), empty, coordinator.round(), ++number, 0);
+
+        SlotTable reset = published(coordinator.step(20 * MS));
+        assertEquals(b, reset.primary(16383));
+        assertTrue(reset.isBorn(16383));
+        answer(coordinator, a, reset, 20 * MS);
+        assertNull(coordinator.step(40 * MS).publish(), "b has not seen the table yet");
+        answer(coordinator, b, reset, 40 * MS);
+        assertNull(coordinator.step(60 * MS).publish(), "b serves the slot");
+    }
+
     @Test
     void aClusterIsBornOnlyAfterAQuietMomentWhenOthersAreExpected() {
         BusConfig config = BusConfig.of("127.0.0.1", 17001, List.of("127.0.0.1:17002"));

@@ -35,8 +35,9 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>{@linkplain Copy#isRefill Refills} go first. While a node with clients sends any, it pauses after each group of
- * handovers. The requests for these few slots let the JVM of a new node compile its code. There are no pauses while a
- * node is leaving.
+ * handovers. The requests for these few slots let the JVM of a new node compile its code. Thousands of slots can be
+ * ready after the refills. Their groups keep a short distance, so that the clients move gradually. There are no pauses
+ * while a node is leaving.
  *
  * <p>A parked slot is released by the new primary's answer, by its first effect, or by a slot table without the new
  * primary. If a table names the new primary, and no answer comes for 5 s, that table releases the slot.
@@ -57,6 +58,10 @@ final class Handovers {
     private static final long GATHER_NS = 100_000_000;
     /** The time between two groups of handovers while refills go first. */
     private static final long PAUSE_NS = 2_000_000_000L;
+    /** The time between two groups while more than {@link #MANY_GROUPS} are ready. */
+    private static final long SPREAD_NS = 25_000_000;
+
+    private static final int MANY_GROUPS = 16;
     /** The time between two checks of all parked slots. */
     private static final long CHECK_NS = 5_000_000;
     /** Without clients, this many times the usual number of slots may be parked. */
@@ -182,13 +187,15 @@ final class Handovers {
      */
     boolean step(boolean isCopying, boolean isRefilling) {
         long nowNs = settings.nanoTime().getAsLong();
+        // Asks even if there is no work, because the check looks at all requests since its last call. Otherwise the
+        // next copies would begin slowly, because of clients that have long gone.
+        boolean isIdle = hasNoClients.getAsBoolean();
         if (size == 0) {
             lastGroupNs = nowNs;
             return false;
         }
-        boolean isIdle = hasNoClients.getAsBoolean();
         pause(isRefilling && !isIdle && nowNs - lastGroupNs < PAUSE_NS && !isAnyoneLeaving(), nowNs);
-        boolean mustWait = isPaused || isCopying && isGathering(isIdle, nowNs);
+        boolean mustWait = isPaused || !isIdle && isSpreading(nowNs) || isCopying && isGathering(isIdle, nowNs);
         boolean progress = !mustWait && handOverReady(isIdle, nowNs);
         if (progress) {
             lastGroupNs = nowNs;
@@ -201,6 +208,13 @@ final class Handovers {
         askedOver.clear();
         size = ready.size() + asked.size();
         return progress;
+    }
+
+    /** Whether the next group must keep its distance from the last one, because very many slots are ready. */
+    private boolean isSpreading(long nowNs) {
+        return ready.size() > MANY_GROUPS * settings.maxParked()
+                && nowNs - lastGroupNs < SPREAD_NS
+                && !isAnyoneLeaving();
     }
 
     /** Whether the ready slots should wait for more. A handover takes several messages, for one slot as for many. */

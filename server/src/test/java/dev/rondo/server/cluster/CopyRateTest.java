@@ -11,11 +11,13 @@ import dev.rondo.membership.SlotTable;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.ReplicaCondition;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.net.Lull;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -139,6 +141,20 @@ class CopyRateTest {
         bus.resume(taker.id());
         settle();
         assertTrue(areCopiedFrom(0));
+    }
+
+    @Test
+    void clientsThatHaveGoneDoNotSlowDownTheFirstCopies() {
+        AtomicLong commands = new AtomicLong();
+        Lull lull = new Lull(commands::get, () -> nowNs);
+        oldOwner.hasNoClientsWhile(lull);
+        begin();
+        commands.set(1_000_000);
+        for (int wakeUps = 0; wakeUps < 2; wakeUps++) {
+            nowNs += 200 * MS;
+            settle();
+        }
+        assertTrue(lull.getAsBoolean());
     }
 
     private void requestCopiesAndHang() {

@@ -41,8 +41,17 @@ class RefillsFirstTest {
         join();
         runUntilCopied(SLOTS * 9 / 10);
         assertTrue(handedOver() > 0 && handedOver() < MOVING / 4, handedOver() + " slots were handed over");
+    }
+
+    @Test
+    void afterTheRefillsTheClientsMoveGradually() {
+        join();
         runUntilCopied(SLOTS);
         step();
+        assertTrue(handedOver() < MOVING / 2, handedOver() + " slots were handed over");
+        for (int steps = 0; steps < 3 * MOVING; steps++) {
+            step();
+        }
         assertEquals(MOVING, handedOver());
     }
 

@@ -22,10 +22,13 @@ final class DataSender {
     /** Each stall doubles the patience up to this, for slow links and receivers. Prompt receipts lower it again. */
     private static final int MAX_PATIENCE_LOOKS = 64;
 
-    /** The sender asks for a receipt after this many messages, bytes or nanoseconds. */
+    /**
+     * The sender asks for a receipt after this many messages, or after {@link #ASK_NS}. Even the largest messages then
+     * fill less than half of the backlog, so the sender never waits for a receipt that it has not asked for. The copy
+     * of a slot needs no questions: it gets answers more often, and each answer is also a receipt.
+     */
     private static final int ASK_MESSAGES = 16;
 
-    private static final int ASK_BYTES = 1 << 20;
     private static final long ASK_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final byte[] QUESTION = {};
 
@@ -55,7 +58,6 @@ final class DataSender {
     private boolean isWriting;
     private long asked; // the receiver owes a receipt for this number of messages
     private long askedNs;
-    private long unaskedBytes;
     private int silentLooks;
     private int unconnectedLooks;
     private int patienceLooks = MIN_PATIENCE_LOOKS;
@@ -105,7 +107,7 @@ final class DataSender {
                 if (message == null || used == null) {
                     return;
                 }
-                asks = asksAfter(message);
+                asks = asksNow();
                 isWriting = true;
             }
             write(used, message, asks);
@@ -128,10 +130,9 @@ final class DataSender {
         }
     }
 
-    private boolean asksAfter(Message message) {
+    private boolean asksNow() {
         long nowNs = System.nanoTime();
-        unaskedBytes += message.length();
-        if (backlog.position() - asked < ASK_MESSAGES && unaskedBytes < ASK_BYTES && nowNs - askedNs < ASK_NS) {
+        if (backlog.position() - asked < ASK_MESSAGES && nowNs - askedNs < ASK_NS) {
             return false;
         }
         noteAsked(backlog.position(), nowNs);
@@ -141,7 +142,6 @@ final class DataSender {
     private void noteAsked(long count, long nowNs) {
         asked = count;
         askedNs = nowNs;
-        unaskedBytes = 0;
     }
 
     // ---- the session's thread ----

@@ -319,9 +319,17 @@ public final class RequestDecoder {
         return continueBulk(input, limit);
     }
 
-    /** The size of the array for an argument of which so many bytes have arrived. Each new array costs a copy. */
+    /**
+     * The size of the array for an argument of which so many bytes have arrived. Each new array costs a copy. The sizes
+     * are counted down from the whole length, so that the last step is a full one too.
+     */
     private int bulkRoom(long received) {
-        return (int) Math.min(bulkLength, Math.max(FIRST_BULK_BYTES, BULK_GROWTH * received));
+        long maxBytes = Math.max(FIRST_BULK_BYTES, BULK_GROWTH * received);
+        int room = bulkLength;
+        while (room > maxBytes) {
+            room = (room - 1) / BULK_GROWTH + 1;
+        }
+        return room;
     }
 
     /** Takes the received bytes of a large argument out of the input. The array grows as bytes arrive. */

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,6 +159,20 @@ class RequestDecoderTest {
         decoder.position(0);
         assertNull(decoder.next(more, more.length));
         assertTrue(decoder.heldBytes() < 4L * more.length, () -> "holds " + decoder.heldBytes());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100000, 1460", "250000, 65536", "1000000, 65536", "3000001, 65536"})
+    void theSmallerArraysOfALongArgumentTakeAboutHalfOfItsLength(int length, int pieceBytes) throws ProtocolException {
+        decode("*1\r\n$" + length + "\r\n");
+        byte[] piece = new byte[pieceBytes];
+        Set<Long> sizes = new HashSet<>();
+        for (int left = length; left > 0; left -= pieceBytes) {
+            decoder.position(0);
+            assertNull(decoder.next(piece, Math.min(left, pieceBytes)));
+            sizes.add(decoder.heldBytes());
+        }
+        assertTrue(sizes.stream().mapToLong(Long::longValue).sum() < 1.51 * length, sizes::toString);
     }
 
     @Test

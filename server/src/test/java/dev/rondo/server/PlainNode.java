@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.process.FreePorts;
 import java.nio.file.Path;
@@ -28,6 +29,11 @@ public final class PlainNode implements AutoCloseable {
     /** Starts a node with something between its parts. */
     static PlainNode with(Seams seams, String... directives) {
         return new PlainNode(set(plain(), directives).with(seams));
+    }
+
+    /** A node that takes the time from this clock. */
+    public static PlainNode withClock(Clock clock) {
+        return with(Seams.NONE.withClock(clock));
     }
 
     /** Starts a node with what a configuration file says. */

@@ -92,6 +92,21 @@ class ReportsTest {
         assertInstanceOf(type, client.read());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"CLIENT LIST", "CLIENT LIST TYPE normal"})
+    void aListOfClientsIsAReportThatShowsItsCallerAsAtTheRequest(String request) {
+        Object id = client.call("CLIENT", "ID");
+        holdInfoOf("INFO\r\n");
+        client.sendRaw(Ascii.bytes(request + "\r\n"));
+        assertTrue(client.isSilentFor(100));
+
+        released.release();
+        String lines = String.valueOf(client.read());
+        assertEquals(2, lines.lines().count(), lines);
+        assertTrue(lines.startsWith("id=" + id + " "), lines);
+        assertEquals(request.length() + 2, numberAfter(" qbuf=", lines));
+    }
+
     @Test
     void aTransactionGetsItsReportAtOnce() {
         holdInfoOf("INFO\r\n");

@@ -236,16 +236,16 @@ public final class Call extends Invocation {
     }
 
     private void commit(Effects effects, long atMs) {
-        Client client = clientOrNull();
-        if (client != null) {
-            client.wrote(effects.slot().index());
-        }
         CommandGroup running = group();
         if (running != null && effects.slot().occupant() != running) {
             effects.lost();
         }
         stats().changes += effects.size();
         commitPath.commit(effects, atMs);
+        Client client = clientOrNull();
+        if (client != null) { // last, because it can fail for lack of memory
+            client.wrote(effects.slot().index());
+        }
     }
 
     /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The protocol state of one client. Confined to the event loop of its connection, except for the getters that CLIENT
- * LIST calls from other event loops. These may return slightly outdated values.
+ * LIST calls from other threads. These may return slightly outdated values.
  *
  * <p>The class is long because many commands leave some state with the client. Most methods only read or set a field.
  */

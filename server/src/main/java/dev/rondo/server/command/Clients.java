@@ -52,6 +52,12 @@ public final class Clients {
         moveHearers.remove(client);
     }
 
+    /** Ends another client. It leaves this list at once, although its event loop closes the connection later. */
+    public void kill(Client client) {
+        client.connection().close();
+        byId.remove(client.id());
+    }
+
     /**
      * Closes the connections of all clients that are logged in to one of the accounts, except for {@code caller}. The
      * shared connections of gateways stay, because other users need them.
@@ -60,7 +66,7 @@ public final class Clients {
         Set<Account> gone = Set.copyOf(accounts);
         for (Client client : byId.values()) {
             if (client != caller && !client.isShared() && gone.contains(client.account())) {
-                client.connection().close();
+                kill(client);
             }
         }
     }

@@ -60,7 +60,7 @@ public final class Effects {
      * @param database the number of the database that the command runs in
      */
     public void add(long version, byte[][] command, int database) {
-        if (size == commands.length) {
+        if (size == databases.length) { // grows last, in case the memory runs out
             commands = Arrays.copyOf(commands, 2 * size);
             versions = Arrays.copyOf(versions, 2 * size);
             databases = Arrays.copyOf(databases, 2 * size);

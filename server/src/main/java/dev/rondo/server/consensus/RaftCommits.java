@@ -243,7 +243,7 @@ final class RaftCommits implements CommitMode {
         }
 
         private void add(@Nullable LeaderTerm term, long record, long read, int slot) {
-            if (size == records.length) {
+            if (size == slots.length) { // grows last, in case the memory runs out
                 terms = Arrays.copyOf(terms, 2 * size);
                 records = Arrays.copyOf(records, 2 * size);
                 reads = Arrays.copyOf(reads, 2 * size);

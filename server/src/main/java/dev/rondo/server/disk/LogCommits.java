@@ -96,7 +96,7 @@ final class LogCommits implements CommitMode {
         }
 
         private void add(long position, int end) {
-            if (size == positions.length) {
+            if (size == ends.length) { // grows last, in case the memory runs out
                 positions = Arrays.copyOf(positions, 2 * size);
                 ends = Arrays.copyOf(ends, 2 * size);
             }

@@ -16,8 +16,11 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.stats.ErrorStats;
+import dev.rondo.server.stats.Guard;
 import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs commands on a {@link Call}, one after the other, and counts the result of each: processed, failed or rejected.
@@ -26,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Contended
 final class Execution {
+    private static final Logger log = LoggerFactory.getLogger(Execution.class);
+
     private final Databases databases;
     private final Call call;
     private final CommandStats.Shard stats;
@@ -75,8 +80,11 @@ final class Execution {
     long runAndCommit(CommandSpec spec, byte[][] arguments, long startNs) {
         int replyStart = call.reply().size();
         showEarly(spec, arguments);
-        perform(spec, spec.body(), arguments, replyStart, false);
-        call.commit();
+        try {
+            perform(spec, spec.body(), arguments, replyStart, false);
+        } finally { // even the error reply can fail, if there is no memory for it
+            call.commit();
+        }
         borrowed = spec.isBorrowingArguments() ? arguments : null;
         return finish(spec, arguments, replyStart, startNs);
     }
@@ -122,6 +130,9 @@ final class Execution {
         try {
             runBody(body, replyStart);
             call.collectEffects();
+            if (spec.is(Flag.READONLY)) {
+                remember(spec);
+            }
         } catch (RetryCommandException e) {
             throw e;
         } catch (RuntimeException | Error e) {
@@ -129,28 +140,32 @@ final class Execution {
             reply.truncate(replyStart);
             reply.error(Faults.report(arguments, e));
         }
-        if (spec.is(Flag.READONLY)) {
-            remember(spec);
-        }
         if (!spec.is(Flag.SKIP_MONITOR)) {
             observers.show(call, spec, arguments, inScript);
         }
     }
 
-    /** Counts the command that was performed last, unless it replies later. Returns {@link System#nanoTime}. */
+    /**
+     * Counts the command that was performed last, unless it replies later. Returns {@link System#nanoTime}. A failure
+     * is only logged, because the command has run, and the rest of its transaction must run too.
+     */
     private long finish(CommandSpec spec, byte[][] arguments, int replyStart, long startNs) {
         ReplyWriter reply = call.reply();
         DeferredCommand late = call.late();
         long endNs = System.nanoTime();
         long tookNs = endNs - startNs;
-        if (late == null) {
+        if (late != null) {
+            late.took(tookNs);
+            return endNs;
+        }
+        try {
             Client client = call.clientOrNull();
             count(client, spec, arguments, tookNs, reply);
             if (client != null && !call.isInScript()) {
                 observers.served(client, call.keyspace(), spec, arguments, tookNs, reply.size() - replyStart);
             }
-        } else {
-            late.took(tookNs);
+        } catch (RuntimeException | Error e) {
+            Guard.tell(log, "A command can't be counted", e);
         }
         return endNs;
     }

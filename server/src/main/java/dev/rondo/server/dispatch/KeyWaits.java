@@ -279,20 +279,24 @@ final class KeyWaits {
             call.abortChanges();
             reply.reset();
             reply.error(Faults.report(blocked.arguments(), e));
+        } finally {
+            call.commit();
         }
-        call.commit();
         blocked.late().took(System.nanoTime() - startNs);
-        String error = reply.lastError();
-        byte[] bytes = reply.toByteArray();
+        Consumer<ReplyWriter> answer = Faults.replyOf(blocked.arguments(), this::copyOfReply);
         reply.reset(); // a large reply must not stay in memory until the next client is served
         CommitLedger.Parcel commits = ledger == null ? null : ledger.handOver(kept);
-        blocked.home().answer(blocked, commits, late -> {
-            if (error == null) {
-                late.raw(bytes);
-            } else {
-                late.error(error);
-            }
-        });
+        blocked.home().answer(blocked, commits, answer);
+    }
+
+    /** Copies the reply for the client's event loop. There may be no memory for the copy of a large one. */
+    private Consumer<ReplyWriter> copyOfReply() {
+        String error = reply.lastError();
+        if (error != null) {
+            return late -> late.error(error);
+        }
+        byte[] bytes = reply.toByteArray();
+        return late -> late.raw(bytes);
     }
 
     private void takeOrRefuse(BlockedClient blocked, byte[] key, long nowMs) {

@@ -2,17 +2,23 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.Client;
 import dev.rondo.server.resp.Ascii;
-import java.io.ByteArrayOutputStream;
+import dev.rondo.server.stats.Guard;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Clients in MONITOR mode, which see every command that this node runs. Thread-safe. It never blocks, because lines
  * wait in the output of the connections, up to their output limits.
  */
 public final class Monitors {
+    private static final Logger log = LoggerFactory.getLogger(Monitors.class);
     private static final long MICROS_PER_S = 1_000_000;
+    /** How each byte is shown between quotes, as by Redis's sdscatrepr. */
+    private static final byte[][] FORMS = forms();
 
     private final List<Client> clients = new CopyOnWriteArrayList<>();
     private volatile boolean present;
@@ -40,42 +46,75 @@ public final class Monitors {
      * @param origin address of the client that sent the command, or "lua"
      */
     void show(long micros, int database, String origin, byte[][] arguments) {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        line.writeBytes(Ascii.bytes(String.format(
-                Locale.ROOT, "+%d.%06d [%d %s]", micros / MICROS_PER_S, micros % MICROS_PER_S, database, origin)));
+        // The leading 1 of the sum keeps the zeros of the fraction.
+        String fraction = Long.toString(MICROS_PER_S + micros % MICROS_PER_S).substring(1);
+        byte[] head = Ascii.bytes("+" + micros / MICROS_PER_S + "." + fraction + " [" + database + " " + origin + "]");
+        long lineBytes = head.length + 2L;
         for (byte[] argument : arguments) {
-            line.write(' ');
-            quote(line, argument);
+            lineBytes += 1 + quotedBytes(argument);
         }
-        line.writeBytes(Ascii.bytes("\r\n"));
-        byte[] bytes = line.toByteArray();
+        byte[] line = Arrays.copyOf(head, Math.toIntExact(lineBytes));
+        int at = head.length;
+        for (byte[] argument : arguments) {
+            line[at] = ' ';
+            at = quote(argument, line, at + 1);
+        }
+        line[at] = '\r';
+        line[at + 1] = '\n';
         for (Client client : clients) {
-            client.push(bytes, client::isMonitor);
+            client.push(line, client::isMonitor);
         }
     }
 
-    private static void quote(ByteArrayOutputStream line, byte[] text) {
-        line.write('"');
+    /** Closes the connections of all monitoring clients, because they have missed a command. */
+    void disconnectAll(Throwable cause) {
+        Guard.tell(log, "Closing the clients of MONITOR: a command can't be shown", cause);
+        for (Client client : clients) {
+            client.connection().close();
+        }
+    }
+
+    private static long quotedBytes(byte[] text) {
+        long bytes = 2;
         for (byte b : text) {
-            switch (b) {
-                case '\\', '"' -> {
-                    line.write('\\');
-                    line.write(b);
-                }
-                case '\n' -> line.writeBytes(Ascii.bytes("\\n"));
-                case '\r' -> line.writeBytes(Ascii.bytes("\\r"));
-                case '\t' -> line.writeBytes(Ascii.bytes("\\t"));
-                case 7 -> line.writeBytes(Ascii.bytes("\\a"));
-                case '\b' -> line.writeBytes(Ascii.bytes("\\b"));
-                default -> {
-                    if (b >= ' ' && b <= '~') {
-                        line.write(b);
-                    } else {
-                        line.writeBytes(Ascii.bytes(String.format(Locale.ROOT, "\\x%02x", b)));
-                    }
-                }
+            bytes += FORMS[b & 0xff].length;
+        }
+        return bytes;
+    }
+
+    /** Writes the text in quotes at {@code offset}, and returns the offset behind it. */
+    private static int quote(byte[] text, byte[] line, int offset) {
+        int at = offset;
+        line[at++] = '"';
+        for (byte b : text) {
+            for (byte part : FORMS[b & 0xff]) {
+                line[at++] = part;
             }
         }
-        line.write('"');
+        line[at++] = '"';
+        return at;
+    }
+
+    private static byte[][] forms() {
+        byte[][] forms = new byte[256][];
+        for (char c = 0; c < forms.length; c++) {
+            forms[c] = Ascii.bytes(formOf(c));
+        }
+        return forms;
+    }
+
+    private static String formOf(char c) {
+        return switch (c) {
+            case '\\', '"' -> "\\" + c;
+            case '\n' -> "\\n";
+            case '\r' -> "\\r";
+            case '\t' -> "\\t";
+            case 7 -> "\\a";
+            case '\b' -> "\\b";
+            default ->
+                c >= ' ' && c <= '~'
+                        ? String.valueOf(c)
+                        : "\\x" + HexFormat.of().toHexDigits((byte) c);
+        };
     }
 }

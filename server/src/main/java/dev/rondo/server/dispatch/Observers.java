@@ -141,13 +141,20 @@ public final class Observers {
         return bytes + MAX_HEADER_BYTES >= largeRequestBytes;
     }
 
-    /** Shows a command to monitoring clients, unless it is an administrative command. */
+    /**
+     * Shows a command to monitoring clients, unless it is an administrative command. If that fails, these clients are
+     * disconnected. The command must not fail, because its changes are made but not committed yet.
+     */
     void show(Call call, CommandSpec spec, byte[][] arguments, boolean inScript) {
         Client client = call.clientOrNull();
         if (monitors.isPresent() && client != null && !spec.is(Flag.ADMIN)) {
             String origin = inScript ? "lua" : client.connection().remoteAddress();
             int database = inScript ? call.keyspace().database() : client.database();
-            monitors.show(clock.nowMicros(), database, origin, Redaction.of(spec, arguments));
+            try {
+                monitors.show(clock.nowMicros(), database, origin, Redaction.of(spec, arguments));
+            } catch (RuntimeException | Error e) {
+                monitors.disconnectAll(e);
+            }
         }
     }
 

@@ -142,7 +142,7 @@ final class ReplicaMode implements CommitMode {
         }
 
         private void add(Slot slot, Feeds.Feed[] followedBy, int writeGeneration) {
-            if (size == slots.length) {
+            if (size == writeGenerations.length) { // grows last, in case the memory runs out
                 slots = Arrays.copyOf(slots, 2 * size);
                 followers = Arrays.copyOf(followers, 2 * size);
                 writeGenerations = Arrays.copyOf(writeGenerations, 2 * size);

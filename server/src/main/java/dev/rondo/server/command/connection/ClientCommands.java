@@ -17,9 +17,11 @@ import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** CLIENT and its subcommands. */
@@ -173,21 +175,33 @@ public final class ClientCommands {
     }
 
     private void list(Call call) {
-        Stream<Client> clients;
         if (call.count() == 4 && Arguments.is(call.argument(2), "type")) {
-            ClientFilter.Type type = ClientFilter.Type.of(call.argument(3));
-            clients = inOrder().filter(type::includes);
+            report(call, ClientFilter.Type.of(call.argument(3))::includes);
         } else if (call.count() > 3 && Arguments.is(call.argument(2), "id")) {
-            clients = Stream.of(call.arguments()).skip(3).flatMap(this::clientOfId);
+            Stream<Client> named = Stream.of(call.arguments()).skip(3).flatMap(this::clientOfId);
+            writeLines(named.map(client -> ClientLine.of(client, call.nowMs())), call.reply());
         } else if (call.count() == 2) {
-            clients = inOrder();
+            report(call, client -> true);
         } else {
             throw CommandException.syntax();
         }
-        StringBuilder lines = new StringBuilder();
-        clients.forEach(
-                client -> lines.append(ClientLine.of(client, call.nowMs())).append('\n'));
-        call.reply().verbatim("txt", Ascii.bytes(lines.toString()));
+    }
+
+    /** Lists clients on the thread for reports. The caller's line is made now, while its buffers have this request. */
+    private void report(Call call, Predicate<Client> isListed) {
+        Client caller = call.client();
+        long nowMs = call.nowMs();
+        String ownLine = ClientLine.of(caller, nowMs);
+        parts.reports().answer(call, reply -> {
+            Stream<Client> listed = inOrder().filter(isListed);
+            writeLines(listed.map(client -> client == caller ? ownLine : ClientLine.of(client, nowMs)), reply);
+        });
+    }
+
+    private static void writeLines(Stream<String> lines, ReplyWriter reply) {
+        StringBuilder text = new StringBuilder();
+        lines.forEach(line -> text.append(line).append('\n'));
+        reply.verbatim("txt", Ascii.bytes(text.toString()));
     }
 
     private Stream<Client> inOrder() {
@@ -216,7 +230,7 @@ public final class ClientCommands {
                 if (client == caller) {
                     client.connection().closeAfterReply();
                 } else {
-                    client.connection().close();
+                    clients().kill(client);
                 }
             }
         }

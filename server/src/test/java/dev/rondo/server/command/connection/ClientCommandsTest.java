@@ -154,6 +154,19 @@ class ClientCommandsTest {
     }
 
     @Test
+    void aKilledClientIsGoneForTheNextCommand() {
+        try (PlainNode oneLoop = new PlainNode("io-threads", "1")) { // it can't close a connection during EXEC
+            String id = oneLoop.connect().call("CLIENT", "ID").toString();
+            WireClient killer = oneLoop.connect();
+            killer.call("MULTI");
+            killer.call("CLIENT", "KILL", "ID", id);
+            killer.call("CLIENT", "KILL", "ID", id);
+            killer.call("CLIENT", "LIST", "ID", id);
+            assertEquals(List.of(1L, 0L, ""), killer.call("EXEC"));
+        }
+    }
+
+    @Test
     void killCombinesItsFilters() {
         String id = other.call("CLIENT", "ID").toString();
         assertEquals(0L, client.call("CLIENT", "KILL", "ID", id, "TYPE", "pubsub"));

@@ -43,6 +43,12 @@ final class TailBench implements Callable<Integer> {
     @Option(names = "--warm-up", description = "seconds of load for Rondo before that (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds = 20;
 
+    @Option(
+            names = "--rest",
+            description = "seconds without load before the warm-up; a node needs about 1100 to compile its periodic"
+                    + " tasks (default: ${DEFAULT-VALUE})")
+    private int restSeconds;
+
     @Option(names = "--keys", description = "stored keys, each with 100 bytes (default: ${DEFAULT-VALUE})")
     private int keys = 100_000;
 
@@ -50,9 +56,10 @@ final class TailBench implements Callable<Integer> {
     private int rate;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         try (ServerProcess redis = RedisServers.plain();
                 RondoCluster rondo = RondoCluster.startAsUsersDo(1, "--save", "")) {
+            Thread.sleep(Duration.ofSeconds(restSeconds).toMillis());
             fill(redis);
             fill(rondo.node(0));
             compare(redis, rondo.node(0), rate > 0 ? rate : peakOf(redis) / 2);

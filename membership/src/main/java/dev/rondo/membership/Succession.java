@@ -189,12 +189,15 @@ public final class Succession {
     /** Whether members compete for a slot. Only then can the positions of their copies matter. */
     private boolean isContested(int slot) {
         int servers = 0;
+        for (Holdings each : holdings) {
+            servers += each.isPrimary(slot) ? 1 : 0;
+        }
         int claims = 0;
-        for (int i = 0; i < holdings.length; i++) {
-            servers += holdings[i].isPrimary(slot) ? 1 : 0;
+        int claimants = server(slot) == NOBODY ? holdings.length : 0; // claims are costly, and only count then
+        for (int i = 0; i < claimants; i++) {
             claims += claim(i, slot) == Claim.NONE ? 0 : 1;
         }
-        return servers > 1 || claims > 1 && server(slot) == NOBODY;
+        return servers > 1 || claims > 1;
     }
 
     /**

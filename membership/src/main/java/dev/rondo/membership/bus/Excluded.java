@@ -55,7 +55,7 @@ final class Excluded {
         Set<Identity> gone = new HashSet<>(before);
         gone.removeAll(after);
         for (Identity each : gone) {
-            say(each, new Mail.MembershipStatus(false, 0, false, epoch, SlotTable.NONE));
+            say(each, notice(epoch, SlotTable.NONE));
             if (!present.contains(each.id())) {
                 sinceNs.put(each, nowNs);
             }
@@ -80,9 +80,9 @@ final class Excluded {
         }
         saidAtNs = nowNs;
         saidEpoch = newest.epoch();
+        byte[] withTable = notice(newest.epoch(), newest); // a large table takes milliseconds to encode
         for (Identity each : sinceNs.keySet()) {
-            SlotTable without = isIn(newest, each) ? SlotTable.NONE : newest;
-            say(each, new Mail.MembershipStatus(false, 0, false, newest.epoch(), without));
+            say(each, isIn(newest, each) ? notice(newest.epoch(), SlotTable.NONE) : withTable);
         }
         return REPEAT_NS;
     }
@@ -92,7 +92,11 @@ final class Excluded {
         return member != null && member.incarnation() == node.incarnation();
     }
 
-    private void say(Identity to, Mail.MembershipStatus word) {
-        post.post(to, MailKind.MEMBERSHIP_STATUS, Mail.membershipStatus(word));
+    private static byte[] notice(long epoch, SlotTable table) {
+        return Mail.membershipStatus(new Mail.MembershipStatus(false, 0, false, epoch, table));
+    }
+
+    private void say(Identity to, byte[] notice) {
+        post.post(to, MailKind.MEMBERSHIP_STATUS, notice);
     }
 }

@@ -14,8 +14,8 @@ import org.jgroups.util.TimeScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each destination its own queue and thread, so that a destination that accepts no messages holds up no other.
- * Removes both when the destination has not been a member for a while.
+ * Gives each node its own queue and thread, so that a node that accepts no messages holds up no other. Removes both
+ * when the node has not been a member for a while.
  *
  * <p>The bundler of JGroups checks only members that have just left, and only when the view changes. This has two
  * faults:
@@ -66,14 +66,26 @@ public final class MemberBundler extends PerDestinationBundler {
         removeLeftMembers(List.copyOf(dests.keySet()));
     }
 
-    /** Express messages skip the queue if there is a connection. Sockets never block. */
+    /**
+     * Two kinds of messages skip the queue, which is safe because sockets never block:
+     *
+     * <ul>
+     *   <li>Express messages, if there is a connection.
+     *   <li>Messages to a host and port instead of a node. The search for other views sends them to every address that
+     *       a node has ever had, so their queues and threads would never end.
+     * </ul>
+     */
     @Override
     public void send(Message message) throws Exception {
-        if (Delivery.isExpress(message) && isConnectedTo(message.getDest())) {
+        if (isStopped) {
+            return;
+        }
+        Address destination = message.getDest();
+        if (destination instanceof PhysicalAddress || Delivery.isExpress(message) && isConnectedTo(destination)) {
             ByteArrayDataOutputStream buffer = DIRECT_BUFFER.get();
             buffer.position(0);
-            sendSingleMessage(message.getDest(), message, buffer);
-        } else if (!isStopped) {
+            sendSingle(destination, message, buffer);
+        } else {
             super.send(message);
             if (isStopped) { // since the check above
                 forgetAll();
@@ -101,13 +113,10 @@ public final class MemberBundler extends PerDestinationBundler {
         strangers = Set.copyOf(now);
     }
 
-    /**
-     * Whether the destination is a former member. Physical addresses do not count, since there are only as many as
-     * nodes. The common destination for messages to all members does not count either.
-     */
+    /** Whether the destination is a former member. {@code NULL} is the destination of messages to all members. */
     private boolean isStranger(Address destination) {
         List<Address> present = members;
-        return !(destination instanceof PhysicalAddress) && !NULL.equals(destination) && !present.contains(destination);
+        return !NULL.equals(destination) && !present.contains(destination);
     }
 
     /** Number of destinations that have a queue. */

@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jgroups.Address;
 import org.jgroups.Event;
+import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.PingData;
+import org.jgroups.protocols.PingHeader;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Responses;
@@ -183,13 +185,46 @@ public final class SeedDiscovery extends TCPPING implements SealedServer.Strange
 
     /** A response that makes JGroups found a cluster at once. */
     private Responses thisNodeLeads() {
+        return new Responses(true).addResponse(self(true), true).done();
+    }
+
+    private PingData self(boolean leads) {
         Object place = down(new Event(Event.GET_PHYSICAL_ADDRESS, local_addr));
-        PingData self = new PingData(local_addr, true, null, (PhysicalAddress) place).coord(true);
-        return new Responses(true).addResponse(self, true).done();
+        return new PingData(local_addr, true, null, (PhysicalAddress) place).coord(leads);
     }
 
     private SealedTransport transport() {
         return (SealedTransport) getTransport();
+    }
+
+    /**
+     * Answers a member's regular search for other views with this node alone. All other requests get the whole view.
+     * The asking node sends the id of its view to each node in each answer. So whole views would make the traffic of a
+     * cluster at rest grow with the third power of its size.
+     */
+    @Override
+    protected @Nullable Object handle(PingHeader header, Message message) {
+        PingData member = searchingMember(header, message);
+        if (member == null) {
+            return super.handle(header, message);
+        }
+        addDiscoveryResponseToCaches(member.getAddress(), member.getLogicalName(), member.getPhysicalAddr());
+        addResponse(member, false); // MERGE3 then sends the id of this node's view to the member
+        sendDiscoveryResponse(List.of(self(is_coord)), message.getSrc());
+        return null;
+    }
+
+    /** The sender, if it is a member that only searches for other views; null if it may need addresses. */
+    private @Nullable PingData searchingMember(PingHeader header, Message message) {
+        View present = view;
+        if (header.type() != PingHeader.GET_MBRS_REQ
+                || header.initialDiscovery()
+                || present == null
+                || !present.containsMember(message.getSrc())) {
+            return null;
+        }
+        List<PingData> senders = readPingData(message.getArray(), message.getOffset(), message.getLength());
+        return senders != null && senders.get(0).mbrs() == null ? senders.get(0) : null;
     }
 
     @Override

@@ -141,11 +141,11 @@ class ClusterMessagesTest {
             eventually(() -> cluster.isSettled(List.of(stays), 1));
             long saidUntilNs = System.nanoTime() + 600_000_000; // words go to the dead one meanwhile
             eventually(() -> System.nanoTime() > saidUntilNs);
+            port = incarnations % 2 == 0 ? port : cluster.freeBusPort(); // a pod returns with another address
             life = cluster.start(LocalCluster.member(1, port), LocalCluster.config(port, List.of(seed)));
         }
         FakeServer last = life;
         eventually(() -> cluster.isSettled(List.of(stays, last), 1));
-        // To itself, to all, to the other, and to the address of either by which it was found.
-        eventually(() -> stays.cluster().destinations() <= 5);
+        eventually(() -> stays.cluster().destinations() <= 3); // itself, all members, and the other node
     }
 }

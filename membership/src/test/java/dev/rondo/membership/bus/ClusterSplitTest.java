@@ -42,6 +42,29 @@ class ClusterSplitTest {
     }
 
     @Test
+    void aSplitHealsAlthoughAllSeedsAreDead() throws IOException {
+        List<FakeServer> servers = cluster.startNodes(3);
+        cluster.reaches(() -> cluster.isSettled(servers, 1));
+        FakeServer early = servers.get(1);
+        int port = cluster.freeBusPort();
+        String seed = "127.0.0.1:" + servers.get(2).node.member.busPort();
+        FakeServer late = cluster.start(LocalCluster.member(3, port), LocalCluster.config(port, List.of(seed)));
+        List<FakeServer> rest = List.of(early, late);
+        cluster.reaches(() -> cluster.isSettled(List.of(servers.get(0), early, servers.get(2), late), 1));
+        cluster.kill(servers.get(0));
+        cluster.reaches(() -> cluster.isSettled(List.of(early, servers.get(2), late), 1));
+        cluster.kill(servers.get(2));
+        cluster.reaches(() -> cluster.isSettled(rest, 1));
+        rest.forEach(s -> s.node.mayLoseASplit = true);
+        late.cluster().breakLink(early.node.member, LinkCut.BOTH);
+        cluster.reaches(() -> rest.stream().allMatch(s -> s.table().members().size() == 1));
+
+        assertTrue(late.cluster().healLink(early.id()));
+        cluster.reaches(() -> cluster.isSettled(rest, 1));
+        cluster.checkOnePrimaryPerSlot(rest);
+    }
+
+    @Test
     @Timeout(120)
     void aNodeThatTheBusDoesNotBringBackJoinsAnew() throws IOException {
         List<FakeServer> servers = splitOffTheThirdForGood();

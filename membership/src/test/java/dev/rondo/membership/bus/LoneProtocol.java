@@ -1,9 +1,11 @@
 package dev.rondo.membership.bus;
 
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.Message;
+import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
 import org.jgroups.protocols.SHARED_LOOPBACK;
 import org.jgroups.stack.Protocol;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LoneProtocol implements AutoCloseable {
     private final Protocol protocol;
     private Consumer<Message> network = message -> {};
+    private Map<Address, PhysicalAddress> places = Map.of();
 
     LoneProtocol(Protocol protocol, Address self) {
         this.protocol = protocol;
@@ -34,6 +37,11 @@ final class LoneProtocol implements AutoCloseable {
     /** Sets what happens with the messages that the protocol sends. */
     void onSend(Consumer<Message> action) {
         network = action;
+    }
+
+    /** Sets the addresses that the transport knows. */
+    void knows(Map<Address, PhysicalAddress> known) {
+        places = known;
     }
 
     void install(long viewId, Address... members) {
@@ -62,7 +70,11 @@ final class LoneProtocol implements AutoCloseable {
 
         @Override
         public @Nullable Object down(Event event) {
-            return null;
+            return switch (event.getType()) {
+                case Event.GET_LOGICAL_PHYSICAL_MAPPINGS -> places;
+                case Event.ADD_PHYSICAL_ADDRESS -> true;
+                default -> null;
+            };
         }
 
         @Override

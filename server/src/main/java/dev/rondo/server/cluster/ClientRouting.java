@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +29,23 @@ import org.jspecify.annotations.Nullable;
 final class ClientRouting {
     static final long GONE_NS = 3_000_000_000L;
 
+    /**
+     * What clients are told about slots and nodes. All event loops share it, so nobody may change its lists.
+     *
+     * @param served the ranges of slots and their nodes
+     * @param members the members; those that are gone are left out if all their slots have successors
+     */
+    record Layout(List<Served> served, List<Member> members, ReplicaNodes replicas) {}
+
+    /** A layout without handovers, and what it was computed from. */
+    private record Kept(SlotTable table, Set<Identity> gone, Layout layout) {}
+
     private final Member self;
     private final Supplier<SlotTable> table;
     private final SlotRoles roles;
     private final LongSupplier nanoTime;
     private final ReportedHandovers news = new ReportedHandovers();
+    private final Map<Boolean, Kept> kept = new ConcurrentHashMap<>(); // for clients with and without TLS
     private List<Member> reachable = List.of(); // guarded by this
     private final Map<Identity, Long> leftAtNs = new HashMap<>(); // guarded by this
     private Set<Identity> suspects = Set.of(); // guarded by this
@@ -141,20 +154,45 @@ final class ClientRouting {
     }
 
     /**
-     * The ranges of slots and the nodes that serve them, as clients see them. Copies in this node's zone come first,
-     * because clients often ask a near node.
+     * The slots and nodes as clients see them. In a large cluster this takes many milliseconds of an event loop, and
+     * all clients ask after a crash. So the answer is kept while no slot is being handed over.
      */
-    List<Served> served(boolean withTls) {
-        return Served.of(
-                ranges(),
+    @SuppressWarnings("ReferenceEquality") // each change makes a new object
+    Layout layout(boolean withTls) {
+        SlotTable now = table.get();
+        Set<Identity> goneNow = gone;
+        if (!roles.inHandover().isEmpty() || news.addsTo(now)) {
+            return layout(now, ranges(now), withTls);
+        }
+        Kept last = kept.get(withTls);
+        if (last == null || last.table != now || last.gone != goneNow) {
+            List<SlotTable.Range> ranges = ServedRanges.of(now, new BitSet(), slot -> null, this::isPresent);
+            last = new Kept(now, goneNow, layout(now, ranges, withTls));
+            kept.put(withTls, last);
+        }
+        return last.layout;
+    }
+
+    /** Copies in this node's zone come first, because clients often ask a near node. */
+    private Layout layout(SlotTable now, List<SlotTable.Range> ranges, boolean withTls) {
+        List<Served> served = Served.of(
+                ranges,
                 copy -> copy.replicaPort(withTls) != 0 && isPresent(copy),
                 Comparator.comparing((Member copy) -> !copy.zone().equals(self.zone()))
                         .thenComparing(Served.BY_ID));
+        List<Member> members = now.members().stream()
+                .filter(member -> isPresent(member)
+                        || served.stream().anyMatch(run -> run.primary().equals(member)))
+                .toList();
+        List<Member> withReplicaPort = members.stream()
+                .filter(member -> member.replicaPort(withTls) != 0)
+                .toList();
+        return new Layout(served, members, new ReplicaNodes(withReplicaPort, served));
     }
 
     /** The primary of this node where it presents itself as a replica. See {@link ReplicaNodes#ownPrimary}. */
     Member ownPrimary() {
-        List<Member> primaries = served(self.port() == 0).stream()
+        List<Member> primaries = layout(self.port() == 0).served.stream()
                 .filter(run -> run.copies().stream().anyMatch(copy -> copy.id().equals(self.id())))
                 .map(Served::primary)
                 .toList();
@@ -163,7 +201,10 @@ final class ClientRouting {
 
     /** Maximal runs of slots with the same owners. Clients are redirected to the first owner. */
     List<SlotTable.Range> ranges() {
-        SlotTable now = table.get();
+        return ranges(table.get());
+    }
+
+    private List<SlotTable.Range> ranges(SlotTable now) {
         Member here = now.member(self.id());
         BitSet inHandover = roles.inHandover(); // a look at the state of each slot would take a millisecond
         BitSet mayHaveMoved = news.slots();
@@ -182,13 +223,5 @@ final class ClientRouting {
                     return roles.isTaken(slot) ? here : news.servedBy(now, slot);
                 },
                 this::isPresent);
-    }
-
-    /** The members that clients see. Members that are gone are left out if all their slots have successors. */
-    List<Member> members(List<Served> served) {
-        return table.get().members().stream()
-                .filter(member -> isPresent(member)
-                        || served.stream().anyMatch(run -> run.primary().equals(member)))
-                .toList();
     }
 }

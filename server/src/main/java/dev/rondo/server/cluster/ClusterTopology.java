@@ -9,7 +9,12 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes and their slots in the forms that clients read. As in Redis, clients with TLS get the ports for it. Each
@@ -24,6 +29,8 @@ final class ClusterTopology {
     private final List<Served> served;
     private final List<Member> members;
     private final ReplicaNodes replicas;
+    private final Set<Member> reachable;
+    private @Nullable Map<Member, List<Served>> runsByPrimary; // null until needed
 
     ClusterTopology(ClusterService service, Client client) {
         this.service = service;
@@ -31,18 +38,18 @@ final class ClusterTopology {
         this.isAtReplicaPort = client.isAtReplicaPort();
         this.myId = idOf(service.self(), client);
         this.table = service.table();
-        this.served = service.clientRouting().served(withTls);
-        this.members = service.clientRouting().members(served);
-        this.replicas = new ReplicaNodes(
-                members.stream()
-                        .filter(member -> member.replicaPort(withTls) != 0)
-                        .toList(),
-                served);
+        this.reachable = new HashSet<>(service.reachable());
+        ClientRouting.Layout layout = service.clientRouting().layout(withTls);
+        this.served = layout.served();
+        this.members = layout.members();
+        this.replicas = layout.replicas();
     }
 
     private List<Served> runs(Member primary) {
-        return Served.byPrimary(
-                served.stream().filter(run -> run.primary().equals(primary)).toList());
+        if (runsByPrimary == null) {
+            runsByPrimary = Served.byPrimary(served).stream().collect(Collectors.groupingBy(Served::primary));
+        }
+        return runsByPrimary.getOrDefault(primary, List.of());
     }
 
     // ---- this node ----
@@ -148,7 +155,7 @@ final class ClusterTopology {
     }
 
     private boolean isReachable(Member member) {
-        return service.reachable().contains(member);
+        return reachable.contains(member);
     }
 
     // ---- CLUSTER NODES and REPLICAS ----
@@ -175,17 +182,20 @@ final class ClusterTopology {
                 .orElseThrow(() -> new CommandException("ERR Unknown node " + id));
         List<String> lines = new ArrayList<>();
         replicas.of(wanted).forEach(replica -> lines.add(line(replica)));
+        Set<Member> holders = withCopiesOf(wanted);
         table.members().stream()
-                .filter(member -> member.replicaPort(withTls) == 0 && hasCopies(member, wanted))
+                .filter(member -> member.replicaPort(withTls) == 0 && holders.contains(member))
                 .forEach(member -> lines.add(line(member)));
         reply.array(lines.size());
         lines.forEach(reply::bulk);
     }
 
-    private boolean hasCopies(Member member, Member primary) {
+    private Set<Member> withCopiesOf(Member primary) {
         return table.ranges().stream()
                 .map(SlotTable.Range::owners)
-                .anyMatch(owners -> owners.indexOf(member) > 0 && owners.get(0).equals(primary));
+                .filter(owners -> owners.indexOf(primary) == 0)
+                .flatMap(owners -> owners.stream().skip(1))
+                .collect(Collectors.toSet());
     }
 
     private String line(Member member) {

@@ -17,13 +17,14 @@ record Coverage(int assigned, int failed, int primaries) {
     static Coverage of(SlotTable table, Collection<Member> reachable) {
         int assigned = 0;
         int failed = 0;
+        Set<Member> present = new HashSet<>(reachable);
         Set<Member> primaries = new HashSet<>();
         for (SlotTable.Range range : table.ranges()) {
             if (!range.owners().isEmpty()) {
                 Member primary = range.owners().get(0);
                 int slots = range.last() - range.first() + 1;
                 assigned += slots;
-                failed += reachable.contains(primary) ? 0 : slots;
+                failed += present.contains(primary) ? 0 : slots;
                 primaries.add(primary);
             }
         }

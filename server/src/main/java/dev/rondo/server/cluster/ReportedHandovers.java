@@ -31,6 +31,11 @@ final class ReportedHandovers {
         return slots;
     }
 
+    /** Whether a report says more than the table. A report that arrives after its table stays until the next one. */
+    boolean addsTo(SlotTable table) {
+        return newOwners.keySet().stream().anyMatch(slot -> servedBy(table, slot) != null);
+    }
+
     /** The member that has reported that it serves the slot; null if there is none, or if the table says the same. */
     @Nullable Member servedBy(SlotTable table, int slot) {
         Identity newOwner = table.isMoving(slot) ? newOwners.get(slot) : null;

@@ -31,14 +31,21 @@ record Served(int first, int last, Member primary, List<Member> copies) {
                 continue;
             }
             Member primary = range.owners().get(0);
-            List<Member> copies = range.owners().stream()
-                    .skip(1)
-                    .filter(isReadable)
-                    .sorted(nearFirst)
-                    .toList();
-            add(runs, new Served(range.first(), range.last(), primary, copies));
+            add(runs, new Served(range.first(), range.last(), primary, copies(range.owners(), isReadable, nearFirst)));
         }
         return runs;
+    }
+
+    /** Uses no stream, because a large cluster has thousands of ranges. */
+    private static List<Member> copies(List<Member> owners, Predicate<Member> isReadable, Comparator<Member> order) {
+        List<Member> copies = new ArrayList<>();
+        for (int i = 1; i < owners.size(); i++) {
+            if (isReadable.test(owners.get(i))) {
+                copies.add(owners.get(i));
+            }
+        }
+        copies.sort(order);
+        return List.copyOf(copies);
     }
 
     /** The same slots in fewer runs, without their copies. */

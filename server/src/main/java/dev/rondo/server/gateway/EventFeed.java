@@ -10,9 +10,11 @@ import dev.rondo.server.stats.Guard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,7 +112,7 @@ final class EventFeed {
     }
 
     private void follow(Connection home) {
-        List<Member> others = new ArrayList<>(topology.members());
+        Set<Member> others = new HashSet<>(topology.members());
         others.removeIf(member -> member.id().equals(topology.self().id()));
         for (Iterator<Source> each = sources.values().iterator(); each.hasNext(); ) {
             Source source = each.next();

@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.command.Errors;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -303,9 +305,10 @@ final class Peers {
     private void tick() {
         long nowNs = System.nanoTime();
         all.removeIf(Link::isClosed);
-        ownersById.values().removeIf(owner -> !isReachable(owner.member));
+        Set<Identity> reachable = topology.members().stream().map(Identity::of).collect(Collectors.toSet());
+        ownersById.values().removeIf(owner -> !reachable.contains(Identity.of(owner.member)));
         for (Link link : new ArrayList<>(all)) {
-            if (!isReachable(link.member)) {
+            if (!reachable.contains(Identity.of(link.member))) {
                 link.close("it has left the cluster");
             }
         }

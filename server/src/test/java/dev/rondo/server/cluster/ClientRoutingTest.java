@@ -2,6 +2,7 @@ package dev.rondo.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Identity;
@@ -47,12 +48,15 @@ class ClientRoutingTest {
     }
 
     private List<Member> told() {
-        return clientRouting.served(false).stream().map(Served::primary).toList();
+        return clientRouting.layout(false).served().stream()
+                .map(Served::primary)
+                .toList();
     }
 
     @Test
     void clientsAreSentToTheSuccessorsOfAMemberWhoseSocketsAreClosedAsLongAsTheyAre() {
         assertEquals(List.of(victim, victim, victim), served());
+        assertEquals(List.of(victim), told());
         assertFalse(clientRouting.isSuccessor(COPIED_HERE));
 
         clientRouting.suspected(Set.of(Identity.of(victim)));
@@ -65,6 +69,33 @@ class ClientRoutingTest {
         clientRouting.suspected(Set.of());
         assertEquals(List.of(victim, victim, victim), served());
         assertFalse(clientRouting.isSuccessor(COPIED_HERE));
+    }
+
+    @Test
+    void theLayoutIsComputedOnceForEachTable() {
+        assertSame(clientRouting.layout(false), clientRouting.layout(false));
+
+        node.table = SlotTable.ofOne(2, third);
+        assertEquals(List.of(third), told());
+    }
+
+    @Test
+    void theLayoutIsKeptAfterAReportThatTheTableShowsAlready() {
+        ClientRouting.Layout before = clientRouting.layout(false);
+
+        clientRouting.taken(Identity.of(victim), COPIED_THERE);
+        assertSame(before, clientRouting.layout(false));
+    }
+
+    @Test
+    void aReportedHandoverIsToldAlthoughTheTableIsTheSame() {
+        node.table = SlotTable.builder(2, List.of(self, victim, third))
+                .owners(COPIED_THERE, List.of(victim.id(), third.id()), List.of(third.id(), victim.id()))
+                .build();
+        assertEquals(List.of(victim), told());
+
+        clientRouting.taken(Identity.of(third), COPIED_THERE);
+        assertEquals(List.of(third), told());
     }
 
     /** After a short split, the bus can exclude a node when the links work again. Raft still lets it lead. */
@@ -96,9 +127,9 @@ class ClientRoutingTest {
     @Test
     void clientsAreNotToldOfAMemberThatIsGoneUnlessNobodyElseHasItsSlots() {
         clientRouting.suspected(Set.of(Identity.of(third)));
-        assertEquals(List.of(self, victim), clientRouting.members(clientRouting.served(false)));
+        assertEquals(List.of(self, victim), clientRouting.layout(false).members());
         clientRouting.suspected(Set.of(Identity.of(victim)));
-        assertEquals(List.of(self, victim, third), clientRouting.members(clientRouting.served(false)));
+        assertEquals(List.of(self, victim, third), clientRouting.layout(false).members());
     }
 
     @Test
@@ -124,7 +155,7 @@ class ClientRoutingTest {
 
     private List<Member> copiesToldBy(Member asked) {
         ClientRouting routing = new ClientRouting(asked, () -> node.table, node.roles, () -> nowNs);
-        return routing.served(false).get(0).copies();
+        return routing.layout(false).served().get(0).copies();
     }
 
     @Test

@@ -267,7 +267,7 @@ public final class AppendLog implements SlotLog.Target {
         return SyncPolicy.valueOf(config.get(Config.APPEND_FSYNC).toUpperCase(Locale.ROOT));
     }
 
-    static void inBackground(String name, Runnable work) {
+    private static void inBackground(String name, Runnable work) {
         Thread thread = new Thread(work, name);
         thread.setDaemon(true);
         thread.start();

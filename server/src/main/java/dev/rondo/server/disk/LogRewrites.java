@@ -107,22 +107,23 @@ public final class LogRewrites {
         }
     }
 
-    /** Rewrites the log on a new thread, as soon as no other snapshot is in progress. */
-    public void runInBackground() {
-        if (snapshots.present() != null) {
-            isScheduled = true;
-            return;
-        }
-        isScheduled = false;
-        AppendLog.inBackground("append-only-rewrite", () -> {
+    /**
+     * Rewrites the log on a new thread, as soon as no other snapshot is in progress.
+     *
+     * @return false if the rewrite has to wait
+     */
+    public synchronized boolean runInBackground() {
+        boolean hasStarted = snapshots.start(Purpose.LOG_BASE, "append-only-rewrite", () -> {
             try {
-                isScheduled |= !run();
+                run();
             } catch (SnapshotCancelledException e) {
                 log.info("The rewrite of the append-only log was given up");
             } catch (IOException | RuntimeException | Error e) {
                 log.error("The append-only log could not be rewritten", e);
             }
         });
+        isScheduled = !hasStarted;
+        return hasStarted;
     }
 
     /** Starts a rewrite if a log that is on has grown enough, or lacks something. No snapshot may be in progress. */

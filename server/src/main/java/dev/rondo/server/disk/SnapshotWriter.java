@@ -54,12 +54,13 @@ final class SnapshotWriter {
 
     private static final class Work {
         final Purpose purpose;
-        final Thread thread = Thread.currentThread();
+        final Thread thread;
         final long startedNs = System.nanoTime();
         volatile @Nullable KeyspaceImage image;
 
-        Work(Purpose purpose) {
+        Work(Purpose purpose, Thread thread) {
             this.purpose = purpose;
+            this.thread = thread;
         }
     }
 
@@ -75,16 +76,46 @@ final class SnapshotWriter {
     }
 
     /**
-     * Writes a file. Returns false if another one is being written.
+     * Starts a thread for a task that calls {@link #write}. The file counts as being written from now until the task
+     * has ended. So a client that sees no file in progress also sees the result that the task has recorded.
+     *
+     * @return false if another file is being written
+     */
+    synchronized boolean start(Purpose purpose, String threadName, Runnable task) {
+        if (present != null) {
+            return false;
+        }
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        task.run();
+                    } finally {
+                        finish();
+                    }
+                },
+                threadName);
+        thread.setDaemon(true);
+        Work work = new Work(purpose, thread);
+        thread.start(); // if this fails, nothing is in progress
+        present = work;
+        return true;
+    }
+
+    /**
+     * Writes a file. Returns false if another thread is writing one.
      *
      * @throws SnapshotCancelledException after {@link #cancel}
      */
     boolean write(Purpose purpose, Steps steps) throws IOException {
-        Work work = new Work(purpose);
+        Work work;
+        boolean isStarted; // by start(), which then finishes the work too
         synchronized (this) {
-            if (present != null) {
+            Work running = present;
+            if (running != null && !running.thread.equals(Thread.currentThread())) {
                 return false;
             }
+            isStarted = running != null;
+            work = running != null ? running : new Work(purpose, Thread.currentThread());
             present = work;
         }
         boolean isDone = false;
@@ -99,12 +130,16 @@ final class SnapshotWriter {
                 Thread.interrupted(); // the steps may have to wait for the disk
                 steps.failed();
             }
-            synchronized (this) {
-                present = null;
-                Thread.interrupted(); // a late interrupt() must not affect what the thread does next
-                notifyAll();
+            if (!isStarted) {
+                finish();
             }
         }
+    }
+
+    private synchronized void finish() {
+        present = null;
+        Thread.interrupted(); // a late interrupt() must not affect what the thread does next
+        notifyAll();
     }
 
     private void write(Work work, Steps steps) throws IOException, InterruptedException {

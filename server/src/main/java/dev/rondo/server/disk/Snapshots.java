@@ -121,23 +121,15 @@ public final class Snapshots {
 
     /** Starts to save the keys on a new thread. Returns false if another snapshot is in progress. */
     public boolean saveInBackground() {
-        if (writer.present() != null) {
-            return false;
-        }
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        save();
-                    } catch (SnapshotCancelledException e) {
-                        log.info("The snapshot was given up");
-                    } catch (IOException | RuntimeException | Error e) {
-                        log.error("The keys could not be saved", e);
-                    }
-                },
-                "snapshot");
-        thread.setDaemon(true);
-        thread.start();
-        return true;
+        return writer.start(Purpose.SNAPSHOT, "snapshot", () -> {
+            try {
+                save();
+            } catch (SnapshotCancelledException e) {
+                log.info("The snapshot was given up");
+            } catch (IOException | RuntimeException | Error e) {
+                log.error("The keys could not be saved", e);
+            }
+        });
     }
 
     /** Called ten times a second. Starts a snapshot at a save point. */

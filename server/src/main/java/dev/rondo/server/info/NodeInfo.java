@@ -273,6 +273,7 @@ public final class NodeInfo {
         Snapshots snapshots = storage.snapshots();
         AppendLog appendLog = storage.appendLog();
         LogRewrites rewrites = appendLog.rewrites();
+        boolean isRewriteScheduled = rewrites.isScheduled(); // read first, because it may start meanwhile
         Storage.Load load = storage.lastLoad();
         text.field("loading", storage.isLoading() ? 1 : 0)
                 .field("async_loading", 0)
@@ -294,7 +295,7 @@ public final class NodeInfo {
                 .field("rdb_last_load_keys_loaded", load == null ? 0 : load.keys())
                 .field("aof_enabled", appendLog.isOn() ? 1 : 0)
                 .field("aof_rewrite_in_progress", rewrites.isRunning() ? 1 : 0)
-                .field("aof_rewrite_scheduled", rewrites.isScheduled() ? 1 : 0)
+                .field("aof_rewrite_scheduled", isRewriteScheduled ? 1 : 0)
                 .field("aof_last_rewrite_time_sec", rewrites.lastSeconds())
                 .field("aof_current_rewrite_time_sec", rewrites.presentSeconds())
                 .field("aof_last_bgrewrite_status", rewrites.failedInARow() > 0 ? "err" : "ok")

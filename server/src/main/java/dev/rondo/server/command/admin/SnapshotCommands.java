@@ -59,12 +59,11 @@ public final class SnapshotCommands {
         if (appendLog.rewrites().isRunning()) {
             throw new CommandException("ERR Background append only file rewriting already in progress");
         }
-        appendLog.rewrites().runInBackground();
         call.reply()
                 .simple(
-                        appendLog.rewrites().isScheduled()
-                                ? "Background append only file rewriting scheduled"
-                                : "Background append only file rewriting started");
+                        appendLog.rewrites().runInBackground()
+                                ? "Background append only file rewriting started"
+                                : "Background append only file rewriting scheduled");
     }
 
     private void saveInBackground(Call call) {

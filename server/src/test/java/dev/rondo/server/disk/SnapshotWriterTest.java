@@ -1,0 +1,104 @@
+package dev.rondo.server.disk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.config.Config;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Slot;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A file is in progress from the reply that announces it, until its result is recorded. The tests hold the monitor of
+ * the writer, so that the new thread can't begin.
+ */
+class SnapshotWriterTest {
+    @TempDir
+    Path folder;
+
+    private final Config config = new Config();
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY);
+    private final SnapshotWriter writer = new SnapshotWriter(config, databases, LogCommitsTest.NO_SCRIPTS);
+
+    private Snapshots snapshots(Path in) {
+        return new Snapshots(config, in, databases, LogCommitsTest.NO_SCRIPTS, writer);
+    }
+
+    /** Needs the monitor of the writer. */
+    private void awaitEnd() throws InterruptedException {
+        while (writer.present() != null) {
+            writer.wait();
+        }
+    }
+
+    @AfterEach
+    void cancel() {
+        writer.cancel();
+    }
+
+    @Test
+    void aSnapshotIsInProgressBeforeItsThreadRuns() throws Exception {
+        Snapshots snapshots = snapshots(folder);
+        synchronized (writer) {
+            assertTrue(snapshots.saveInBackground());
+            assertTrue(snapshots.isSaving());
+            assertFalse(snapshots.saveInBackground());
+            assertFalse(snapshots.save());
+            awaitEnd();
+            assertEquals(1, snapshots.saves());
+            assertTrue(Files.exists(folder.resolve("dump.rdb")));
+        }
+    }
+
+    @Test
+    void aFailureIsKnownWhenTheSnapshotIsNoLongerInProgress() throws Exception {
+        Snapshots snapshots = snapshots(folder.resolve("missing"));
+        synchronized (writer) {
+            snapshots.saveInBackground();
+            awaitEnd();
+            assertTrue(snapshots.hasFailed());
+        }
+    }
+
+    @Test
+    void aRewriteIsInProgressBeforeItsThreadRuns() throws Exception {
+        AppendLog log = new AppendLog(config, folder, writer, isBehind -> {});
+        LogRewrites rewrites = log.rewrites();
+        synchronized (writer) {
+            rewrites.runInBackground();
+            assertTrue(rewrites.isRunning());
+            assertFalse(rewrites.isScheduled());
+            awaitEnd();
+            assertEquals(1, rewrites.count());
+        }
+        log.end();
+    }
+
+    @Test
+    void aRewriteWaitsForASnapshotWhoseThreadHasNotRunYet() {
+        LogRewrites rewrites = new AppendLog(config, folder, writer, isBehind -> {}).rewrites();
+        synchronized (writer) {
+            snapshots(folder).saveInBackground();
+            rewrites.runInBackground();
+            assertTrue(rewrites.isScheduled());
+        }
+    }
+
+    @Test
+    void aSnapshotCanBeCancelledBeforeItsThreadRuns() {
+        Snapshots snapshots = snapshots(folder);
+        synchronized (writer) {
+            snapshots.saveInBackground();
+            writer.cancel();
+            assertNull(writer.present());
+            assertEquals(0, snapshots.saves());
+            assertFalse(snapshots.hasFailed());
+        }
+    }
+}

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The file gets the copies first, after each part of a slot. So only those of the last milliseconds need memory.
  */
 final class KeyspaceImage {
-    /** Size of the encoded keys that are written together. A single value can be larger. */
-    private static final int WRITTEN_BYTES = 1 << 16;
     /** After so many bytes of copies in a row, clients change keys too fast for breaks: the copies would pile up. */
     private static final long UNHURRIED_BYTES = 4 << 20;
 
@@ -149,16 +147,14 @@ final class KeyspaceImage {
         @Override
         public void pass() throws IOException {
             DatabaseImage present = selected;
-            writeIfEnough();
+            encoded.writeIfEnough(file);
             breaks.mayPause();
             long copiedBytes = 0;
             for (DatabaseImage each : databases) {
-                for (EncodedKeys.Copy copy = each.copies.poll(); copy != null; copy = each.copies.poll()) {
-                    select(each);
-                    int before = encoded.size();
-                    encoded.add(copy);
-                    copiedBytes += encoded.size() - before;
-                    writeIfEnough();
+                while (!each.copies.isEmpty()) {
+                    select(each); // if this fails, drop() must still find the copy
+                    copiedBytes += encoded.add(each.copies.remove(), file);
+                    encoded.writeIfEnough(file);
                     if (copiedBytes < UNHURRIED_BYTES) {
                         breaks.mayPause();
                     }
@@ -168,21 +164,18 @@ final class KeyspaceImage {
                 select(present);
             }
         }
-
-        private void writeIfEnough() throws IOException {
-            if (encoded.size() >= WRITTEN_BYTES) {
-                encoded.writeTo(file);
-            }
-        }
     }
 
-    /** Frees the slots that are not written yet, after a failure. */
+    /** Frees the slots and copies that are not written yet, after a failure. */
     void drop() {
         for (DatabaseImage database : databases) {
             for (SlotImage slot : database.slots) {
                 if (slot != null) {
                     slot.drop();
                 }
+            }
+            for (EncodedKeys.Copy copy = database.copies.poll(); copy != null; copy = database.copies.poll()) {
+                copy.release();
             }
         }
     }

@@ -5,13 +5,15 @@ import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.Value;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one slot at the start of a snapshot. A key that changes is copied before the change, already encoded for
- * the file. All other keys are read from the slot when the snapshot gets there.
+ * The keys of one slot at the start of a snapshot. A key that changes is copied before the change. All other keys are
+ * read from the slot when the snapshot gets there.
  *
  * <p>The methods of {@link Image} are called under the slot's lock, by any thread. {@link #write} is called once,
  * by the thread that writes the snapshot. All fields except {@code home} are guarded by the slot's lock, until the slot
@@ -46,8 +48,9 @@ final class SlotImage implements Image {
     private int steps; // of that scan so far
     private Entry @Nullable [] cleared; // the last entries of a slot that was emptied; null if it was not
     private int next; // index in cleared
-    private boolean hasDeferred; // whether the present part has passed a string to the copies
+    private boolean hasDeferred; // whether the present part has passed a value to the copies
     private boolean isDetached; // the slot does not show this image any more
+    private boolean isOutOfMemory; // a key has changed that could not be copied
 
     /**
      * Keeps the present state of a locked slot.
@@ -75,8 +78,12 @@ final class SlotImage implements Image {
 
     @Override
     public void changing(Entry entry) {
-        if (!isWritten(entry.hash()) && settle(entry.key(), entry.hash())) {
-            copies.accept(EncodedKeys.Copy.of(entry));
+        try {
+            if (!isOutOfMemory && !isWritten(entry.hash()) && settle(entry.key(), entry.hash())) {
+                copies.accept(EncodedKeys.Copy.of(home, entry));
+            }
+        } catch (OutOfMemoryError e) { // the snapshot fails, and not the client's command
+            isOutOfMemory = true;
         }
     }
 
@@ -104,15 +111,14 @@ final class SlotImage implements Image {
 
     @Override
     public boolean has(Entry entry) {
-        return isWritten(entry.hash()) || settled != null && settled.contains(entry.key(), entry.hash());
+        return isOutOfMemory
+                || isWritten(entry.hash())
+                || settled != null && settled.contains(entry.key(), entry.hash());
     }
 
-    /**
-     * Whether the scan has passed the keys with this hash. It visits hashes in the order of their reversed bits, at any
-     * size of the table. So no entry needs a mark.
-     */
+    /** Whether the scan has passed the keys with this hash. So no entry needs a mark. */
     private boolean isWritten(int hash) {
-        return Integer.compareUnsigned(Integer.reverse(hash), Integer.reverse((int) cursor)) < 0;
+        return HashTable.hasPassed(cursor, hash);
     }
 
     private void detach() {
@@ -123,18 +129,21 @@ final class SlotImage implements Image {
     // ---- for the snapshot ----
 
     /**
-     * Encodes all keys that are not copied, except for long strings, which join the copies. Locks the slot only for
+     * Encodes all keys that are not copied, except for large values, which join the copies. Locks the slot only for
      * short times.
      *
      * @param output called after each part of a large slot
+     * @throws IllegalStateException if there was not enough memory to copy a key
      */
     void write(EncodedKeys to, Output output) throws IOException {
         ScanPrefetcher prefetcher = new ScanPrefetcher();
-        if (encodeSmall(to, prefetcher)) {
-            return;
+        if (!encodeSmall(to, prefetcher)) {
+            while (encodePart(to, prefetcher)) {
+                output.pass();
+            }
         }
-        while (encodePart(to, prefetcher)) {
-            output.pass();
+        if (isOutOfMemory) {
+            throw new IllegalStateException("there is not enough memory to keep the old value of a key");
         }
     }
 
@@ -203,9 +212,10 @@ final class SlotImage implements Image {
             return;
         }
         Object value = entry.value();
-        if (value instanceof byte[] bytes && bytes.length > MAX_LOCKED_STRING_BYTES) {
-            copies.accept(EncodedKeys.Copy.of(entry));
-            hasDeferred = true; // ends the part, so that the output writes this string before the next one
+        if (value instanceof byte[] bytes && bytes.length > MAX_LOCKED_STRING_BYTES
+                || value instanceof Value collection && EncodedKeys.isLarge(collection)) {
+            copies.accept(EncodedKeys.Copy.of(home, entry));
+            hasDeferred = true; // ends the part, so that the output writes this value before the next one
         } else {
             to.add(entry, value);
         }
@@ -224,10 +234,15 @@ final class SlotImage implements Image {
     }
 
     private Slot lock() {
+        return lock(() -> home);
+    }
+
+    /** Locks and returns the slot that shows an image. Until then, a client can move the image to another slot. */
+    static Slot lock(Supplier<Slot> home) {
         while (true) {
-            Slot slot = home;
+            Slot slot = home.get();
             slot.lock();
-            if (slot == home) {
+            if (slot == home.get()) {
                 return slot;
             }
             slot.unlock();

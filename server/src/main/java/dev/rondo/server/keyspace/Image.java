@@ -1,10 +1,32 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.type.Value;
+
 /**
  * Keeps the state that a slot had at one moment, while the slot goes on changing; see {@link Slot#show}. Called under
  * the slot's lock, before each change.
  */
 public interface Image {
+    /** The image of a single value. It learns of changes from the value, and from the slot only which lock it needs. */
+    interface OfValue extends Image, Value.MemberObserver {
+        /** Called when the value is stored under another key. Its old slot and its new one are locked. */
+        void follow(Slot newHome);
+
+        @Override
+        default void changing(Entry entry) {}
+
+        @Override
+        default void adding(byte[] key) {}
+
+        @Override
+        default void clearing(Entry[] all) {}
+
+        @Override
+        default boolean has(Entry entry) {
+            return true;
+        }
+    }
+
     /** Called when the slot that shows this state is another one than before, after databases were swapped. */
     void movedTo(Slot home);
 

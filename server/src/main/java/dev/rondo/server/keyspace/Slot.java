@@ -3,6 +3,7 @@ package dev.rondo.server.keyspace;
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.type.BorrowedValue;
 import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -427,6 +428,7 @@ public final class Slot extends ObservableKeys {
 
     /** As {@link #add(byte[], Object)}, if the {@link HashTable#hash} of the key is known. */
     public Entry add(byte[] key, int hash, Object value) {
+        announceMove(value);
         return insert(new Entry(key, hash, value));
     }
 
@@ -456,9 +458,21 @@ public final class Slot extends ObservableKeys {
     /** Replaces the value and keeps the expiry. */
     public void setValue(Entry entry, Object value) {
         keepInImages(entry);
+        announceMove(value);
         long before = Footprint.accounted(entry);
         entry.value(value);
         noteValue(entry, before);
+    }
+
+    /** RENAME and MOVE bring a value from another slot, where a snapshot may still read it. */
+    private void announceMove(Object value) {
+        if (value instanceof Value collection && collection.isObserved()) {
+            for (Value.MemberObserver observer : collection.observers()) {
+                if (observer instanceof Image.OfValue image) {
+                    image.follow(this);
+                }
+            }
+        }
     }
 
     /**
@@ -761,8 +775,9 @@ public final class Slot extends ObservableKeys {
         forgetAllDeletions();
         clearing();
         noteRemoved(this::snapshot);
+        Entry[] all = images.length == 0 ? NO_ENTRIES : snapshot();
         for (Image image : images) {
-            image.clearing(snapshot());
+            image.clearing(all);
         }
         entries.clear();
         contents.tally.noteKeys(this);

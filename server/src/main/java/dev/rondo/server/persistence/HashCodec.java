@@ -182,14 +182,15 @@ final class HashCodec implements ValueCodec<HashValue> {
             out.writeLittleEndian(earliestMs, Long.BYTES);
         }
         out.writeLength(value.size());
-        value.forEach((field, content) -> {
-            if (withTimes) {
-                long atMs = value.expiryOf(field);
-                out.writeLength(atMs == HashValue.NO_EXPIRY ? 0 : atMs - earliestMs + 1);
-            }
-            out.writeString(field);
-            out.writeString(content);
-        });
+        value.forEach((field, content) -> writeField(field, content, value.expiryOf(field), earliestMs, out));
+    }
+
+    private static void writeField(byte[] name, byte[] value, long expireAtMs, long earliestMs, RdbWriter out) {
+        if (earliestMs != Long.MAX_VALUE) {
+            out.writeLength(expireAtMs == HashValue.NO_EXPIRY ? 0 : expireAtMs - earliestMs + 1);
+        }
+        out.writeString(name);
+        out.writeString(value);
     }
 
     /** A field with its value, and its expiry or {@link HashValue#NO_EXPIRY}. */
@@ -197,6 +198,7 @@ final class HashCodec implements ValueCodec<HashValue> {
 
     @Override
     public ItemWriter itemWriter(HashValue hash) {
+        long earliestMs = hash.earliestExpiryMs();
         return new MemberItems<Field>(hash) {
             @Override
             long scan(long from) {
@@ -214,6 +216,18 @@ final class HashCodec implements ValueCodec<HashValue> {
                 out.writeString(field.name);
                 out.writeString(field.value);
                 out.writeLength(field.expireAtMs + 1);
+            }
+
+            @Override
+            void beginInFile(RdbWriter out) {
+                if (earliestMs != Long.MAX_VALUE) {
+                    out.writeLittleEndian(earliestMs, Long.BYTES);
+                }
+            }
+
+            @Override
+            void writeInFile(Field field, RdbWriter out) {
+                writeField(field.name, field.value, field.expireAtMs, earliestMs, out);
             }
         };
     }

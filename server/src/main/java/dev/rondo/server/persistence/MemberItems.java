@@ -3,12 +3,13 @@ package dev.rondo.server.persistence;
 import dev.rondo.server.type.HashTable;
 import dev.rondo.server.type.Value;
 import java.util.ArrayDeque;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a hash, set or sorted set as items. A scan finds the members that do not change. Any other member is
  * taken just before its first change, and the scan skips it. So each change costs constant time, whatever the size of
- * the value. The reader must accept a member twice.
+ * the value. Each member comes exactly once, as an RDB file requires.
  *
  * @param <M> a member with all that belongs to it; it never changes
  */
@@ -38,17 +39,49 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
 
     abstract void write(M member, RdbWriter out);
 
+    /** Writes what an RDB file has between the key and the number of members. */
+    void beginInFile(RdbWriter out) {}
+
+    /** Writes a member as an RDB file has it. Does not read the value. */
+    void writeInFile(M member, RdbWriter out) {
+        write(member, out);
+    }
+
     final void found(byte[] name, M member) {
-        if (changed.find(name) == null) {
+        if (!isSettled(name)) { // a scan meets members again after the table has shrunk
             taken.add(member);
         }
     }
 
-    @Override
-    public final boolean writeNext(RdbWriter out, int roomBytes) {
+    /** Whether the member is taken already, or did not exist at the start. */
+    private boolean isSettled(byte[] name) {
+        int hash = HashTable.hash(name);
+        return isScanned || HashTable.hasPassed(cursor, hash) || changed.find(name, hash) != null;
+    }
+
+    private void checkMemory() {
         if (isOutOfMemory) {
             throw new IllegalStateException("there is not enough memory to keep the old members of a value");
         }
+    }
+
+    /** Moves at most {@code steps} members to a queue, with at most as many scans. Returns whether more may follow. */
+    final boolean take(int steps, Queue<M> to) {
+        checkMemory();
+        for (int i = 0; i < steps; i++) {
+            if (taken.isEmpty() && !isScanned) {
+                scanNext();
+            }
+            if (!taken.isEmpty()) {
+                to.add(taken.remove());
+            }
+        }
+        return !isScanned || !taken.isEmpty();
+    }
+
+    @Override
+    public final boolean writeNext(RdbWriter out, int roomBytes) {
+        checkMemory();
         while (taken.isEmpty() && !isScanned) {
             scanNext();
         }
@@ -79,7 +112,7 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
 
     @Override
     public final void changing(byte[] name) {
-        if (isOutOfMemory || changed.find(name) != null) {
+        if (isOutOfMemory || isSettled(name)) {
             return;
         }
         try {

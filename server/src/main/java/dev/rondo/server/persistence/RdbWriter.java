@@ -87,6 +87,13 @@ public final class RdbWriter {
      * @return the RDB version that a reader must support
      */
     public int writeKey(byte[] key, long expireAtMs, Object value) {
+        int version = beginKey(key, expireAtMs, value);
+        writeValue(value);
+        return version;
+    }
+
+    /** As {@link #writeKey}, but writes only what precedes the value. */
+    int beginKey(byte[] key, long expireAtMs, Object value) {
         if (expireAtMs >= 0) {
             writeByte(RdbOpcode.EXPIRY_MS);
             writeLittleEndian(expireAtMs, Long.BYTES);
@@ -94,7 +101,6 @@ public final class RdbWriter {
         int type = typeOf(value);
         writeByte(type);
         writeString(key);
-        writeValue(value);
         return versionOf(type);
     }
 

@@ -334,6 +334,14 @@ public final class HashTable<N extends HashTable.Node<N>> {
         }
     }
 
+    /**
+     * Whether a scan that has returned this cursor has passed the keys with this hash. A scan visits hashes in the
+     * order of their reversed bits, at any size of the table. Always false for the cursor 0.
+     */
+    public static boolean hasPassed(long cursor, int hash) {
+        return Integer.compareUnsigned(Integer.reverse(hash), Integer.reverse((int) cursor)) < 0;
+    }
+
     /** Increments the masked bits of the cursor from the highest bit down. */
     private static long nextCursor(long cursor, int tableMask) {
         int highestZero = Integer.highestOneBit(~(int) cursor & tableMask);

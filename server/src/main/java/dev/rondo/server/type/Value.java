@@ -87,7 +87,12 @@ public abstract class Value {
         }
     }
 
-    final boolean isObserved() {
+    /** The present observers. The list must not be changed. */
+    public final List<MemberObserver> observers() {
+        return observers == null ? List.of() : observers;
+    }
+
+    public final boolean isObserved() {
         return observers != null;
     }
 

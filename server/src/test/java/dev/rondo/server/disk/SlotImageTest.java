@@ -1,6 +1,7 @@
 package dev.rondo.server.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -114,12 +115,24 @@ class SlotImageTest {
         assertEquals(IntStream.range(0, KEYS).boxed().toList(), writtenKeys());
     }
 
+    @Test
+    void theSnapshotFailsIfThereIsNoMemoryToCopyAKey() {
+        add(0, 3, 1);
+        SlotImage image = new SlotImage(slot, copy -> {
+            throw new OutOfMemoryError();
+        });
+        remove(0, 1);
+        assertThrows(IllegalStateException.class, () -> image.write(encoded, () -> {}));
+    }
+
     private List<Integer> writtenKeys() throws Exception {
         Path file = folder.resolve("file");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
             writer.database(0, 0, 0);
-            copies.forEach(encoded::add);
+            for (EncodedKeys.Copy copy : copies) {
+                encoded.add(copy, writer);
+            }
             encoded.writeTo(writer);
             writer.finish();
         }

@@ -1,0 +1,83 @@
+package dev.rondo.server.disk;
+
+import dev.rondo.server.keyspace.Image;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.FrozenMembers;
+import dev.rondo.server.persistence.RdbWriter;
+import dev.rondo.server.type.Value;
+
+/**
+ * A large hash, set or sorted set as it was at the start of a snapshot. Its unchanged members are still read from the
+ * value itself, under the lock of the slot that has it now. RENAME, MOVE and SWAPDB change which slot that is.
+ *
+ * <p>Created under the slot's lock, by any thread. Then used by the thread that writes the snapshot.
+ */
+final class LargeCopy implements EncodedKeys.Copy, Image.OfValue {
+    private final Value value;
+    private final FrozenMembers<?> members;
+    private final long version;
+    private volatile Slot home;
+    private boolean hasMoreParts = true;
+
+    LargeCopy(Slot home, Value value, FrozenMembers<?> members, long version) {
+        this.home = home;
+        this.value = value;
+        this.members = members;
+        this.version = version;
+        home.show(this);
+        value.observe(this);
+    }
+
+    @Override
+    public long version() {
+        return version;
+    }
+
+    @Override
+    public int writeTo(RdbWriter keys) {
+        return members.writeStart(keys);
+    }
+
+    @Override
+    public boolean writeMore(RdbWriter keys) {
+        while (!members.writeNext(keys)) {
+            if (!hasMoreParts) {
+                return false;
+            }
+            Slot slot = SlotImage.lock(() -> home);
+            try {
+                hasMoreParts = members.takePart();
+            } finally {
+                slot.unlock();
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void release() {
+        Slot slot = SlotImage.lock(() -> home);
+        try {
+            value.unobserve(this);
+            slot.hide(this);
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    @Override
+    public void movedTo(Slot newHome) {
+        home = newHome;
+    }
+
+    @Override
+    public void follow(Slot newHome) {
+        home.hide(this);
+        newHome.show(this);
+    }
+
+    @Override
+    public void changing(byte[] member) {
+        members.changing(member);
+    }
+}

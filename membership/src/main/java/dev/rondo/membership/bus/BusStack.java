@@ -3,10 +3,11 @@ package dev.rondo.membership.bus;
 import dev.rondo.membership.bus.data.MessageArrays;
 import dev.rondo.membership.bus.protocol.HeartbeatDetection;
 import dev.rondo.membership.bus.protocol.SplitDetection;
+import dev.rondo.membership.bus.protocol.SuspectVerification;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -63,7 +64,7 @@ final class BusStack implements ProtocolStackConfigurator {
                 Integer.toString(config.heartbeatTimeoutMs()),
                 "interval",
                 interval);
-        add("VERIFY_SUSPECT2", "timeout", "200");
+        add(SuspectVerification.class.getName(), "timeout", "280");
         add("NAKACK4", "use_mcast_xmit", "false", "capacity", "2048", "preview_warning", "false");
         add("UNICAST4", unicast());
         Map<String, String> gms = new LinkedHashMap<>();
@@ -125,6 +126,7 @@ final class BusStack implements ProtocolStackConfigurator {
         tcp.put("bundler.remove_delay", "2000");
         tcp.put("thread_pool.max_threads", "200");
         tcp.put("use_virtual_threads", "false");
+        tcp.put("time_service_interval", "2000"); // this clock only measures the time for which connections are idle
         tcp.put("log_details", "false");
         tcp.put("diag.enabled", "false");
         tcp.put("logical_addr_cache_expiration", Integer.toString(ADDRESS_EXPIRY_MS));
@@ -152,7 +154,8 @@ final class BusStack implements ProtocolStackConfigurator {
         } catch (IOException e) {
             throw new IOException("the bus address " + config.bindHost() + " cannot be resolved", e);
         }
-        try (ServerSocket probe = new ServerSocket()) {
+        try (Socket probe = new Socket()) { // does not listen, or it would reset the calls of other nodes
+            probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(address, port));
         } catch (IOException e) {
             boolean taken = e.getMessage() != null && e.getMessage().contains("in use");

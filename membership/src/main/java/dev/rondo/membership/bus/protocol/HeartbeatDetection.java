@@ -44,7 +44,7 @@ public final class HeartbeatDetection extends FD_ALL3 {
             message.clearFlag(BusFlags.TO_OUTSIDER);
         }
         if (message.getHeader(VERIFICATION) != null) {
-            // A suspect has 200 ms to answer. Ordered messages can wait longer, behind a view or a copy of a slot.
+            // A suspect must answer quickly. Ordered messages can wait longer, behind a view or a copy of a slot.
             message.setFlag(Message.Flag.OOB);
         }
         return super.down(message);

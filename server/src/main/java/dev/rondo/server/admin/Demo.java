@@ -1,12 +1,10 @@
 package dev.rondo.server.admin;
 
+import dev.rondo.server.net.PortProbe;
 import dev.rondo.server.net.RespClient;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -21,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * {@code rondo demo}: runs a cluster of three nodes on loopback, each in its own process. It shows the cluster and how
@@ -111,8 +110,8 @@ public final class Demo {
             boolean free = true;
             for (int port = first; port < first + NODES; port++) {
                 int bus = port + BUS_OFFSET;
-                free &= isFree(port) && isFree(bus) && isFree(bus + FAILURE_DETECTION_OFFSET);
-                free &= isFree(port + CONSOLE_OFFSET);
+                free &= IntStream.of(port, bus, bus + FAILURE_DETECTION_OFFSET, port + CONSOLE_OFFSET)
+                        .allMatch(PortProbe::isFree);
             }
             if (free) {
                 List<Integer> ports = new ArrayList<>();
@@ -123,16 +122,6 @@ public final class Demo {
             }
         }
         throw new IOException("no " + NODES + " free ports from " + FIRST_PORT + " to " + LAST_PORT);
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** The configuration file of all nodes. It contains their secret, since everybody can see a process's arguments. */

@@ -1,11 +1,11 @@
 package dev.rondo.server.process;
 
+import dev.rondo.server.net.PortProbe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -59,7 +59,7 @@ public final class FreePorts {
         for (int attempt = 0; attempt < ATTEMPTS && ports.size() < count; attempt++) {
             int port = LOWEST + random.nextInt(BLOCKS) * BLOCK_SIZE + random.nextInt(USED_OF_BLOCK);
             // The claim comes first, since the probes would disturb a node that is about to bind its ports.
-            if (claim(port) && Arrays.stream(OFFSETS).allMatch(offset -> canBind(port + offset))) {
+            if (claim(port) && Arrays.stream(OFFSETS).allMatch(offset -> PortProbe.isFree(port + offset))) {
                 ports.add(port);
             }
         }
@@ -104,15 +104,6 @@ public final class FreePorts {
             claim.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static boolean canBind(int port) {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException taken) {
-            return false;
         }
     }
 }

@@ -3,9 +3,9 @@ package dev.rondo.server.settings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.PortProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,7 +89,7 @@ public record BindAddresses(List<String> all) {
 
     private static void probe(String address, int port) throws StartException {
         try {
-            listen(address, port);
+            PortProbe.check(new InetSocketAddress(address, port));
         } catch (IOException | IllegalArgumentException e) {
             throw new StartException("cannot listen on " + address + ":" + port + ": " + e.getMessage(), e);
         }
@@ -107,17 +107,10 @@ public record BindAddresses(List<String> all) {
     /** Whether this machine has the address. The check uses any free port. */
     private static boolean canListen(String address) {
         try {
-            listen(address, 0);
+            PortProbe.check(new InetSocketAddress(address, 0));
             return true;
         } catch (IOException | IllegalArgumentException e) {
             return false;
-        }
-    }
-
-    private static void listen(String address, int port) throws IOException {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(address, port));
         }
     }
 

@@ -7,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.process.FreePorts;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /** The directive bind in Redis's forms. 192.0.2.1 is reserved for documentation: no machine has it. */
@@ -27,6 +31,28 @@ class BindAddressesTest {
             assertTrue(refusal("127.0.0.2 -127.0.0.1", port).startsWith("cannot listen on 127.0.0.1:" + port));
             assertEquals("--bind: a node must listen on one address at least", refusal("-192.0.2.1", port));
         }
+    }
+
+    @Test
+    void noClientCanConnectWhileThePortIsChecked() throws Exception {
+        int port = FreePorts.takeOne();
+        Config config = new Config().set("bind", "127.0.0.1").set("port", Integer.toString(port));
+        FutureTask<Void> client = new FutureTask<>(
+                () -> {
+                    for (int i = 0; i < 2000; i++) {
+                        String message = assertThrows(
+                                        IOException.class,
+                                        () -> new Socket(InetAddress.getLoopbackAddress(), port).close())
+                                .getMessage();
+                        assertTrue(message.contains("refused"), message);
+                    }
+                },
+                null);
+        new Thread(client).start();
+        while (!client.isDone()) {
+            BindAddresses.of(config);
+        }
+        client.get();
     }
 
     private static String refusal(String bind, int port) {

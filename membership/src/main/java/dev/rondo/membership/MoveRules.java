@@ -143,6 +143,20 @@ public final class MoveRules {
         return successor == NOBODY ? wanted : withFirst(successor, wanted);
     }
 
+    /**
+     * Whether a handover in the newest table will never begin. A primary begins no handover to a member that is leaving
+     * according to the primary's table. So it is enough that the primary has seen this table and still serves the slot.
+     */
+    boolean isCalledOff(int slot, int primary) {
+        int newOwner = succession.handedTo(slot);
+        return newOwner != NOBODY
+                && newOwner != primary
+                && newest.target(slot).get(0).weight() == 0
+                && primary != NOBODY
+                && succession.hasSeenNewest(primary)
+                && succession.holdings(primary).isPrimary(slot);
+    }
+
     boolean isLeaving(int index) {
         return succession.members().get(index).weight() == 0;
     }

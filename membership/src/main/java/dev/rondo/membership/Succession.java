@@ -105,8 +105,7 @@ public final class Succession {
     /**
      * Takes the reports and the newest table.
      *
-     * @param newest the table with the highest epoch that any member knows; {@link SlotTable#NONE} if there never was
-     *     one
+     * @param newest the table with the highest epoch that any member knows; {@link SlotTable#NONE} if there is none
      * @param reports one for each live member
      * @param lostSlots what to do with slots that nobody holds
      * @param isComplete whether all members have reported; until then a member may have an unknown copy, and nothing
@@ -155,12 +154,17 @@ public final class Succession {
         return reports.get(index).epoch() > 0;
     }
 
+    /** Whether a member has applied the newest table before its report. */
+    boolean hasSeenNewest(int index) {
+        return reports.get(index).epoch() >= newest.epoch();
+    }
+
     /**
      * Whether a member's report may be missing: not all members have reported, and this one has not confirmed the
      * newest table. A member that the table does not contain has always reported, or it would not be planned for.
      */
     boolean mayBeSilent(int index) {
-        return !isComplete && isKnown[index] && reports.get(index).epoch() < newest.epoch();
+        return !isComplete && isKnown[index] && !hasSeenNewest(index);
     }
 
     /** The index of a live member; {@link #NOBODY} if the member is not alive. */
@@ -311,7 +315,7 @@ public final class Succession {
     private Claim claim(int i, int slot) {
         int named = sameIncarnation(newest.primary(slot));
         boolean isInSync = holdings[i].isInSync(slot);
-        if (i == named && (reports.get(i).epoch() < newest.epoch() || isInSync)) {
+        if (i == named && (!hasSeenNewest(i) || isInSync)) {
             return Claim.NAMED;
         } else if (i == handedTo(slot) && named != NOBODY && i != named) {
             return Claim.HANDED_TO;
@@ -361,10 +365,8 @@ public final class Succession {
             return newest.epoch() == 0 || isComplete && lostSlots == LostSlots.RESET && !isAwaited(slot);
         }
         int named = sameIncarnation(newest.primary(slot)); // may not know yet that the slot starts empty with it
-        return newest.isBorn(slot)
-                && primaries[0] == named
-                && reports.get(named).epoch() < newest.epoch()
-                && !holdings[named].isPrimary(slot);
+        boolean isUnaware = newest.isBorn(slot) && primaries[0] == named && !hasSeenNewest(named);
+        return isUnaware && !holdings[named].isPrimary(slot);
     }
 
     /** The member that serves the slot, by rules 1 and 2; {@link #NOBODY} if there is none. */
@@ -397,8 +399,7 @@ public final class Succession {
     /** The report of a member that has not seen the newest table may come from the other side of a split. */
     private int byHandover(int i, int other, int slot) {
         int newOwner = handedTo(slot);
-        boolean hasSeenIt = newOwner != NOBODY && reports.get(newOwner).epoch() >= newest.epoch();
-        return hasSeenIt ? Boolean.compare(i == newOwner, other == newOwner) : 0;
+        return newOwner != NOBODY && hasSeenNewest(newOwner) ? Boolean.compare(i == newOwner, other == newOwner) : 0;
     }
 
     private int byTable(int i, int other, int slot) {
@@ -417,7 +418,7 @@ public final class Succession {
         int named = isLost ? lastPrimary(slot) : sameIncarnation(newest.primary(slot));
         // A replaced server gives the slot up when it sees a table that names another primary. Only the target of a
         // handover may keep old data, so its term decides.
-        boolean hasSeenTable = !isLost && reports.get(server).epoch() >= newest.epoch();
+        boolean hasSeenTable = !isLost && hasSeenNewest(server);
         boolean isPlanned =
                 isLost ? newest.lastOwners(slot).primaries().contains(incarnations[server]) : server == handedTo(slot);
         boolean hasTakenOver = (hasSeenTable || isPlanned) && !isFromBeforeHandover(server, incarnations[server], slot);

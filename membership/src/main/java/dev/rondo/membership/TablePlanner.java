@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The <em>real primary</em> of a slot is the member that serves it, or the member that takes over if nobody does.
  *       {@link Succession} decides who that is.
  *   <li>The <em>target</em> is what {@link HashRing} computes from the real primaries and the existing copies. Moves
- *       that have started continue.
+ *       that have started continue, unless they are {@linkplain MoveRules#isCalledOff called off}.
  *   <li>The <em>owners</em> are the real primary, the members with copies, and the members that must make one. They
  *       become the target when all its members are in sync and its first one is the primary. Until then, no complete
  *       copy is given up. While there are too few copies, no copy in progress is given up either, because it may be
@@ -200,7 +200,7 @@ public final class TablePlanner {
         if (lost.get(slot) || (born.get(slot) && real[slot] == NOBODY)) {
             return List.of();
         }
-        int newOwner = succession.handedTo(slot);
+        int newOwner = newOwner(slot);
         boolean pending = newOwner != NOBODY && (real[slot] == newOwner || isNamed(real[slot], slot));
         int size = 0;
         input[size++] = pending && real[slot] != NOBODY ? newOwner : real[slot];
@@ -221,6 +221,11 @@ public final class TablePlanner {
             }
         }
         return idsOf(size);
+    }
+
+    /** The member that has taken the slot over by the newest table, or may still do so; {@link #NOBODY} if none. */
+    private int newOwner(int slot) {
+        return moves.isCalledOff(slot, real[slot]) ? NOBODY : succession.handedTo(slot);
     }
 
     private int addOnce(int index, int size) {
@@ -311,12 +316,12 @@ public final class TablePlanner {
     }
 
     /**
-     * The ideal owners. But a move that has started keeps its new primary while that member is alive: it may have taken
-     * the slot over already, and its report may still be on its way.
+     * The ideal owners. But a move that has started keeps its {@linkplain #newOwner new primary}: that member may have
+     * taken the slot over already, and its report may still be on its way.
      */
     private List<NodeId> target(int slot, Assignment ideal) {
         List<NodeId> best = ideal.owners(slot);
-        int newOwner = succession.handedTo(slot);
+        int newOwner = newOwner(slot);
         if (newOwner == NOBODY || newOwner == real[slot] || !isNamed(real[slot], slot)) {
             return moves.allowedTarget(slot, real[slot], moves.withReadySuccessor(slot, real[slot], best));
         }

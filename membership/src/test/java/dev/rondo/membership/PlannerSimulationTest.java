@@ -44,6 +44,29 @@ class PlannerSimulationTest {
         sim.steps(12);
         SimulatedCluster.Node drained = sim.live.get(sim.random.nextInt(sim.live.size()));
         sim.drain(drained);
+        assertLeaves(sim, drained);
+    }
+
+    /** Copies and handovers go on while the tables that take the moves back are on their way. */
+    @Property(tries = 12)
+    void aNodeThatLeavesWhileItIsFilledLosesNothing(
+            @ForAll @IntRange(min = 1, max = 3) int first, @ForAll @IntRange(max = 2) int replicas, @ForAll long seed) {
+        SimulatedCluster sim = new SimulatedCluster(replicas, 3000, seed);
+        for (int i = 0; i < first; i++) {
+            sim.join(i);
+        }
+        sim.reportAll();
+        sim.plan();
+        sim.settle();
+        sim.join(first);
+        sim.steps(sim.random.nextInt(30));
+        SimulatedCluster.Node drained = sim.live.get(first);
+        sim.drain(drained);
+        sim.steps(30);
+        assertLeaves(sim, drained);
+    }
+
+    private static void assertLeaves(SimulatedCluster sim, SimulatedCluster.Node drained) {
         sim.settle();
         assertEquals(0, drained.primary.cardinality() + drained.inSync.cardinality());
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {

@@ -237,7 +237,7 @@ public final class SimulatedCluster {
             Member target = from.table.target(slot).isEmpty()
                     ? from.member
                     : from.table.target(slot).get(0);
-            Node newOwner = target.id().equals(from.member.id()) ? null : find(target.id());
+            Node newOwner = target.id().equals(from.member.id()) || target.weight() == 0 ? null : find(target.id());
             if (newOwner != null && newOwner.inSync.get(slot) && random.nextInt(3) != 0 && !from.isAheadOfTable(slot)) {
                 from.handOver(slot, newOwner);
             }

@@ -347,6 +347,29 @@ class TablePlannerTest {
     }
 
     @Test
+    void movesToALeavingMemberAreTakenBackOnceThePrimaryKnowsOfIt() {
+        SlotTable alone = SlotTable.ofOne(5, a);
+        SlotTable filling = TablePlanner.plan(11, alone, List.of(faithful(a, alone), empty(b)), WAIT);
+        SlotReport leaver = empty(b.withWeight(0));
+        SlotTable told = TablePlanner.plan(12, filling, List.of(faithful(a, filling), leaver), WAIT);
+        assertEquals(SLOTS / 2, handovers(told), "a does not know yet that b is leaving");
+        assertEquals(SLOTS / 2, handovers(TablePlanner.plan(13, told, List.of(faithful(a, filling), leaver), WAIT)));
+
+        SlotTable next = TablePlanner.plan(13, told, List.of(faithful(a, told), leaver), WAIT);
+        assertEquals(List.of(new SlotTable.Range(0, SLOTS - 1, List.of(a))), next.ranges());
+        assertFalse(next.hasMoves());
+
+        SlotReport handingOver = new SlotReport(a, 12, SlotTable.NONE, holdings(s -> false, s -> true, 1));
+        assertEquals(SLOTS / 2, handovers(TablePlanner.plan(13, told, List.of(handingOver, leaver), WAIT)));
+    }
+
+    private long handovers(SlotTable table) {
+        return IntStream.range(0, SLOTS)
+                .filter(slot -> table.isHandover(a.id(), b.id(), slot))
+                .count();
+    }
+
+    @Test
     void aCopyInTheMakingIsKeptWhileThereAreTooFew() {
         SlotTable table = allTo(List.of(a.id(), b.id()));
         SlotReport serving = all(a, table.epoch(), Held.PRIMARY, 5, null);

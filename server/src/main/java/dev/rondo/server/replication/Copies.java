@@ -121,6 +121,12 @@ final class Copies {
         count();
     }
 
+    /** Gives up the copies that have not begun and that their peer no longer needs. */
+    void dropUnneeded(Predicate<Copy> isUnneeded) {
+        byPeer.values().forEach(queue -> queue.dropIf(copy -> copy.feed == null && isUnneeded.test(copy)));
+        count();
+    }
+
     private boolean isRefill(Copy copy) {
         return awaited.contains(copy.slot) || lacksReplicas.test(copy);
     }

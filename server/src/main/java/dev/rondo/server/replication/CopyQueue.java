@@ -1,7 +1,9 @@
 package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Slot;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -92,6 +94,18 @@ final class CopyQueue {
     /** Gives up all copies. */
     void dropAll() {
         forEach(Copy::drop);
+    }
+
+    /** Gives up and removes the copies that meet a condition. */
+    void dropIf(Predicate<Copy> condition) {
+        List<Copy> all = new ArrayList<>();
+        forEach(all::add);
+        for (Copy copy : all) {
+            if (condition.test(copy)) {
+                remove(copy.slot);
+                copy.drop();
+            }
+        }
     }
 
     private void forEach(Consumer<Copy> action) {

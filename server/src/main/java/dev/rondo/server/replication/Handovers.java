@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
  * ready after the refills. Their groups keep a short distance, so that the clients move gradually. There are no pauses
  * while a node is leaving.
  *
+ * <p>No handover begins to a node that is leaving according to this node's table. The planner relies on this when it
+ * takes such a move back.
+ *
  * <p>A parked slot is released by the new primary's answer, by its first effect, or by a slot table without the new
  * primary. If a table names the new primary, and no answer comes for 5 s, that table releases the slot.
  *
@@ -291,6 +294,7 @@ final class Handovers {
             SlotState state = states.of(slot);
             if (!slot.isPrimary()
                     || newOwner == null
+                    || newOwner.weight() == 0
                     || !now.isHandover(self, newOwner.id(), slot.index())
                     || !streams.isIncarnation(newOwner)
                     || state.takenEpoch() > now.epoch()

@@ -144,6 +144,16 @@ final class SlotSync implements AutoCloseable {
         return copy.slot.isPrimary() && 1 + others < table.get().target(slot).size();
     }
 
+    /**
+     * Whether the peer is leaving and does not own the slot of a copy. Any other peer may have asked because of a table
+     * that this node does not know yet.
+     */
+    private boolean isUnneeded(Copy copy) {
+        SlotTable now = table.get();
+        Member peer = now.member(copy.stream.peer());
+        return peer != null && peer.weight() == 0 && !now.isOwner(peer.id(), copy.slot.index());
+    }
+
     /** Copies the (locked) slot before the others, because writes to it wait for a copy. */
     void copyAwaited(Slot slot) {
         if (copies.isNewlyAwaited(slot)) {
@@ -179,6 +189,7 @@ final class SlotSync implements AutoCloseable {
      */
     void tableChanged() {
         submit(() -> {
+            copies.dropUnneeded(this::isUnneeded);
             copies.findRefills();
             SlotTable now = table.get();
             for (int first = 0; first < SlotTable.SLOTS; first = now.runEnd(first)) {

@@ -176,6 +176,21 @@ class HandoverTest {
         quiet();
     }
 
+    /** The planner relies on this when it takes the move back. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void noHandoverBeginsToANodeThatIsLeaving(long seed) {
+        begin(seed);
+        List<NodeId> present = List.of(oldOwner.id(), newOwner.id());
+        publish(SlotTable.builder(3, List.of(oldOwner.member, newOwner.member.withWeight(0), witness.member))
+                .owners(SLOT, present, List.of(newOwner.id(), oldOwner.id()))
+                .owners(OTHER_SLOT, present));
+        quiet();
+        nowNs += 1001 * MS;
+        quiet();
+        assertEquals(Slot.Role.PRIMARY, role());
+    }
+
     /** Clients may ask a node that is not involved in the handover, before a slot table contains it. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})

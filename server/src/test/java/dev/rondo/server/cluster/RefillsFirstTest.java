@@ -83,6 +83,19 @@ class RefillsFirstTest {
         assertEquals(MOVING, handedOver());
     }
 
+    @Test
+    void aNodeThatLeavesWhileItIsFilledGetsNoMoreCopies() {
+        join();
+        runUntilCopied(SLOTS / 10);
+        SlotTable.Builder alone = SlotTable.builder(3, List.of(first.member, second.member.withWeight(0)));
+        IntStream.range(0, SLOTS).forEach(slot -> alone.owners(slot, List.of(first.id())));
+        publish(alone.build());
+        for (int steps = 0; steps < MAX_STEPS / 2; steps++) {
+            step();
+        }
+        assertTrue(first.replication.slotsCopied() < SLOTS / 4, first.replication.slotsCopied() + " slots were copied");
+    }
+
     private SimulatedNode node(int i) {
         return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
     }

@@ -104,7 +104,7 @@ final class Assembly {
     private final CompletableFuture<Void> assembled = new CompletableFuture<>();
     private final @Nullable ClusterService cluster;
     private final @Nullable RaftCluster raft; // null in the other commit modes
-    private final @Nullable Departure departure; // null without slots to hand over
+    private final @Nullable Departure departure; // null without a cluster
     private final @Nullable Gateway gateway;
     private final ScriptLanes scripts;
     private final Replayer replayer;
@@ -140,7 +140,7 @@ final class Assembly {
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(clustered), this::holdBack);
         this.cluster = clustered ? rollback.add(clusterService(databases), ClusterService::close) : null;
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
-        this.departure = cluster == null || raft != null ? null : new Departure(cluster, databases.get(0));
+        this.departure = cluster == null ? null : new Departure(cluster, databases.get(0));
         Users users = new Users();
         Clients clients = new Clients(clock, users);
         this.scripts = new ScriptLanes(node::get, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));

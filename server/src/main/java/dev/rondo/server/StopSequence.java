@@ -32,6 +32,9 @@ final class StopSequence {
     /** Logs as RondoServer, because operators filter by that name. */
     private static final Logger log = LoggerFactory.getLogger(RondoServer.class);
 
+    /** How long a cluster node waits until its clients have their last replies. */
+    private static final long LAST_REPLIES_TIMEOUT_MS = 1_000;
+
     private static final long DRAIN_TIMEOUT_MS = 5_000;
     private static final long MS_PER_S = 1000;
 
@@ -44,7 +47,7 @@ final class StopSequence {
     private final @Nullable Monitoring monitoring; // null without a port for it
     private final @Nullable ClusterService cluster;
     private final @Nullable RaftCluster raft; // null in the other commit modes
-    private final @Nullable Departure departure; // null without slots to hand over
+    private final @Nullable Departure departure; // null without a cluster
     private final Housekeeping housekeeping;
     private final Reports reports;
     private final HeapMeter heap;
@@ -149,13 +152,22 @@ final class StopSequence {
         if (cluster != null) {
             cluster.stopJoining();
             scripts.hurry();
-            if (raft != null) {
-                end(raft::handOver);
-            } else if (departure != null && exitCode == 0) {
-                end(() -> departure.handOver(config.get(Config.LEAVE_TIMEOUT) * MS_PER_S));
-            }
+            end(this::handOver);
+            end(() -> listener.finish(LAST_REPLIES_TIMEOUT_MS));
         }
         stopParts(DRAIN_TIMEOUT_MS, ClusterService::close);
+    }
+
+    /** Lets other nodes serve this node's slots, and sends the clients there. */
+    private void handOver() {
+        if (raft != null) {
+            raft.handOver();
+        }
+        if (departure != null && exitCode == 0) {
+            long timeoutMs = config.get(Config.LEAVE_TIMEOUT) * MS_PER_S;
+            long leftMs = raft == null ? departure.handOver(timeoutMs) : timeoutMs;
+            departure.redirectClients(leftMs, !listener.connections().isEmpty());
+        }
     }
 
     /** See {@link RondoServer#crash}. */

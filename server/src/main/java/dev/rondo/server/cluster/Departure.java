@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  *       failure, and wait before they try again.
  * </ol>
  *
+ * <p>In commit mode {@code raft}, the groups change their leaders, and only the last step is done here.
+ *
  * <p>Used once, by the thread that stops the node. Any thread may call {@link #hurry} and the queries.
  */
 public final class Departure {
@@ -45,7 +47,7 @@ public final class Departure {
         return underWay;
     }
 
-    /** Ends {@link #handOver}, or makes it do nothing if it has not begun. */
+    /** Ends {@link #handOver} and {@link #redirectClients}, or makes them do nothing if they have not begun. */
     public void hurry() {
         hurried.countDown();
     }
@@ -59,10 +61,12 @@ public final class Departure {
      *   <li>{@link #hurry} was called.
      *   <li>{@code timeoutMs} is over.
      * </ul>
+     *
+     * @return the time that is left for {@link #redirectClients}, in milliseconds
      */
-    public void handOver(long timeoutMs) {
+    public long handOver(long timeoutMs) {
         if (timeoutMs <= 0 || hurried.getCount() == 0 || isFree() || !hasSuccessors()) {
-            return;
+            return 0;
         }
         underWay = true;
         long startNs = System.nanoTime();
@@ -76,13 +80,11 @@ public final class Departure {
             } else {
                 log.warn("Leaving after {} ms, because {}: {}", tookMs, outcome, remainder());
             }
-            if (served() == 0) {
-                cluster.announceMoves();
-                linger(Math.min(LONGEST_LINGER_NS, (timeoutMs - tookMs) * 1_000_000L));
-            }
+            return timeoutMs - tookMs;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             log.warn("Leaving after an interrupt: {}", remainder());
+            return 0;
         }
     }
 
@@ -114,14 +116,28 @@ public final class Departure {
                 + (cluster.isMerging() ? ", and writes from a network split are not merged yet" : "");
     }
 
-    /** Waits until no client was redirected for a while. */
-    private void linger(long longestNs) throws InterruptedException {
+    /**
+     * Waits until no client was redirected for a while. Does nothing if this node still serves slots.
+     *
+     * @param hasClients whether clients are connected; they may not have asked since their slots have moved
+     */
+    public void redirectClients(long timeoutMs, boolean hasClients) {
+        if (served() > 0 || !hasSuccessors()) {
+            return;
+        }
+        cluster.announceMoves();
+        long shortestNs = hasClients ? QUIET_NS : 0;
+        long longestNs = Math.min(LONGEST_LINGER_NS, timeoutMs * 1_000_000L);
         long startNs = System.nanoTime();
         long nowNs = startNs;
-        while (nowNs - startNs < longestNs
-                && nowNs - cluster.redirectedAtNs() < QUIET_NS
-                && !hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
-            nowNs = System.nanoTime();
+        try {
+            while (nowNs - startNs < longestNs
+                    && (nowNs - startNs < shortestNs || nowNs - cluster.redirectedAtNs() < QUIET_NS)
+                    && !hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+                nowNs = System.nanoTime();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

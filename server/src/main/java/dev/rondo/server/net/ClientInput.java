@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
 final class ClientInput {
     private static final Logger log = LoggerFactory.getLogger(ClientInput.class);
     private static final byte[] NOTHING = {};
+    /** A client whose requests have this size on average gets long reads. Its turn still has few requests. */
+    private static final int LONG_REQUEST_BYTES = 8 * 1024;
 
     private final Connection connection;
     private final ClientOutput output;
@@ -39,9 +41,11 @@ final class ClientInput {
     private volatile long waitingGrewAtNs = System.nanoTime();
     private boolean isTurnDue; // whether a task will go on with the waiting input
     private int processedBytes; // size of the input that is being processed
+    private boolean hasLongRequests; // in the input that was processed last
     private int lastRead; // for Moderation
     private int undeliveredReads; // how many of its reads wait in SmallInputs
     private boolean hasEnded; // whether the client has closed its side
+    private boolean isCutOff; // whether further input is dropped, because the node stops
 
     ClientInput(
             Connection connection,
@@ -73,6 +77,14 @@ final class ClientInput {
     }
 
     // ---- reading ----
+
+    /**
+     * Returns the buffer for the next read. Long reads save system calls. And a value that arrives in one read is
+     * copied into its array at once, so the JVM need not fill the array with zeros first.
+     */
+    ByteBuf nextBuffer() {
+        return worker.buffers.forRead(hasLongRequests && decoder.isAuthenticated());
+    }
 
     /** Takes what was read from the socket, and releases the buffer. */
     void read(ByteBuf bytes) {
@@ -133,6 +145,14 @@ final class ClientInput {
         hasEnded = true;
     }
 
+    /** Drops the input that is read from now on. Earlier input is still processed. */
+    void cutOff() {
+        if (undeliveredReads > 0) {
+            worker.smallInputs.deliver();
+        }
+        isCutOff = true;
+    }
+
     /** Starts or stops reading from the socket, as the present state requires. */
     void updateReading() {
         boolean read;
@@ -163,7 +183,7 @@ final class ClientInput {
 
     /** Processes new input, or keeps it for later. */
     private void take(byte[] input, int from, int to) {
-        if (connection.isClosing()) { // input after the last request that gets a reply
+        if (connection.isClosing() || isCutOff) { // input after the last request that gets a reply
             return;
         }
         if (mustWait() || !waiting.isEmpty()) {
@@ -211,10 +231,12 @@ final class ClientInput {
         ListenerSettings settings = listener.settings();
         decoder.limits(settings.maxBulkBytes(), settings.maxQueryBytes());
         decoder.position(from);
+        int requests = 0;
         try {
             RequestBatch batch = worker.batch;
             boolean goesOn = !connection.isClosing();
             while (goesOn && batch.fill(decoder, input, limit)) {
+                requests += batch.size();
                 worker.handler.upcoming(connection, batch.requests(), batch.size());
                 try {
                     if (worker.handler.couldUseHelp()) {
@@ -232,6 +254,7 @@ final class ClientInput {
             connection.endBatch();
             processedBytes = 0;
         }
+        hasLongRequests = (limit - from) / LONG_REQUEST_BYTES >= Math.max(1, requests);
         if (!connection.isClosing()) {
             int rest = decoder.position();
             leftover = rest == limit ? NOTHING : Arrays.copyOfRange(input, rest, limit);
@@ -290,6 +313,11 @@ final class ClientInput {
     /** Whether the client has closed its side of the connection. */
     boolean hasEnded() {
         return hasEnded;
+    }
+
+    /** Whether {@link #cutOff} was called. */
+    boolean isCutOff() {
+        return isCutOff;
     }
 
     /** Whether {@link SmallInputs} still has input of this client. */

@@ -47,6 +47,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private boolean processing; // between beginBatch and endBatch
     private boolean suspended;
     private boolean isBlocked; // it is suspended, and nothing says that this will end
+    private boolean awaitsStop; // it is suspended, and gets no reply
     private boolean mustStay; // it was suspended, and objects of its event loop may still have tasks for it
     private boolean pushesWait;
     private volatile @Nullable Runnable whenGone; // cancels what the suspended request waits for
@@ -136,7 +137,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         output = new ClientOutput(ctx, worker, listener.stats(), usesTls, () -> executeAfterOthers(this::chunkSent));
         input = new ClientInput(this, output, ctx, listener, worker);
         if (!usesTls) {
-            ctx.channel().config().setRecvByteBufAllocator(SocketBuffers.forReads(() -> worker.buffers, 1));
+            ctx.channel().config().setRecvByteBufAllocator(SocketBuffers.forReads(input::nextBuffer, 1));
         }
         remoteAddress = Addresses.text(ctx.channel().remoteAddress());
         localAddress = Addresses.text(ctx.channel().localAddress());
@@ -246,7 +247,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             input.processWaiting();
             flush();
         }
-        if (input.hasEnded() && !closing) {
+        if ((input.hasEnded() || input.isCutOff()) && !closing) {
             endHalfClosed();
         }
         input.updateReading();
@@ -259,7 +260,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      */
     private void endHalfClosed() {
         if (suspended) {
-            if (worker.handler.abandon(this)) {
+            if ((awaitsStop && input.isCutOff()) || worker.handler.abandon(this)) {
                 giveUpRequest();
                 closeAfterReply(); // earlier replies may still wait for replicas
             }
@@ -297,6 +298,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void suspendMovable(Runnable newWhenGone) {
         whenGone = newWhenGone;
         suspended = true;
+    }
+
+    /** Like {@link #suspend()}, for a request that gets no reply because the node stops. */
+    public void suspendUntilStop() {
+        suspend();
+        awaitsStop = true;
     }
 
     /** Holds back messages that are pushed from now on, until the suspended request has its reply. */
@@ -453,6 +460,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     void closeWhenSent() {
+        if (input.isCutOff() && context.pipeline().get(LingeringClose.class) == null) {
+            context.pipeline().addFirst(new LingeringClose()); // the client does not expect the end, and may send more
+        }
         input.updateReading();
         if (!output.hasHeld()) { // otherwise releaseHeld closes once that has been sent
             output.closeWhenSent();
@@ -461,6 +471,18 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     boolean isClosing() {
         return closing;
+    }
+
+    /**
+     * Answers the requests that were read and then closes, as if the client had {@linkplain #endHalfClosed closed its
+     * side}. Later requests do not run. Any thread may call it.
+     */
+    void finish(Runnable whenClosed) {
+        execute(() -> {
+            context.channel().closeFuture().addListener(closed -> whenClosed.run());
+            input.cutOff();
+            continueReading();
+        });
     }
 
     /** Closes the connection at once. Any thread may call it. */

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,12 +35,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Accepts connections on a port, and on a second one with TLS, and serves them on a fixed set of event loops: epoll
  * where the platform has it, NIO elsewhere. Thread-safe.
  */
 public final class Listener implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Listener.class);
     private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
     /** The text of Redis, which clients and operators know. */
     private static final byte[] DENIED = ("-DENIED Redis is running in protected mode because protected mode is enabled"
@@ -91,6 +95,7 @@ public final class Listener implements AutoCloseable {
     private @Nullable TlsEntrance tlsEntrance; // set before the first connection
     private volatile ListenerSettings settings;
     private volatile BooleanSupplier isProtected = () -> false;
+    private volatile boolean isFinishing;
 
     /** Prepares the event loops; {@link #open} starts to accept. Each loop takes one handler from {@code handlers}. */
     public Listener(ListenerSettings settings, Supplier<RequestHandler> handlers, NetworkStats stats) {
@@ -296,6 +301,9 @@ public final class Listener implements AutoCloseable {
 
     void opened(Connection connection) {
         connections.add(connection);
+        if (isFinishing) { // it was accepted before, and finish may not have seen it
+            connection.close();
+        }
     }
 
     void closed(Connection connection) {
@@ -310,9 +318,27 @@ public final class Listener implements AutoCloseable {
         return stats;
     }
 
-    /** Stops accepting connections. Open ones stay. */
-    public void stopAccepting() {
+    private void stopAccepting() {
         channels.forEach(channel -> channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS));
+    }
+
+    /**
+     * Stops accepting connections, and closes each open one after the replies to the requests that were read. Returns
+     * when all are closed, or after the timeout. {@link #close} must follow.
+     */
+    public void finish(long timeoutMs) {
+        stopAccepting();
+        isFinishing = true;
+        List<Connection> open = List.copyOf(connections);
+        CountDownLatch closed = new CountDownLatch(open.size());
+        open.forEach(connection -> connection.finish(closed::countDown));
+        try {
+            if (!closed.await(timeoutMs, TimeUnit.MILLISECONDS)) {
+                log.warn("{} clients are cut off and may lack replies to requests that have run", closed.getCount());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Closes every connection and stops the event loops. */

@@ -162,7 +162,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                         ChannelOption.RECVBUF_ALLOCATOR,
                         buffers == null || server.tls() != null
                                 ? null
-                                : SocketBuffers.forReads(() -> buffers, READS_IN_A_ROW))
+                                : SocketBuffers.forReads(() -> buffers.forRead(false), READS_IN_A_ROW))
                 .handler(pipeline(server))
                 .connect(address);
         channel = opening.channel();

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a cluster busy with SET at a fixed rate, from a thread of its own. It makes up for requests that are late. It
- * follows MOVED for the one slot, and repeats no request. So a few requests fail when a node closes its connections.
+ * follows MOVED for the one slot, and repeats no request. When a node has left, some of its slots have usually had no
+ * request since their handover. So about one request for each leave goes to the closed node, and gets no reply.
  *
  * <p>redis-benchmark can't produce this load. It has no limit for its rate, it writes only one slot of each node, and
  * it may loop on a full core when a node has left.

@@ -114,7 +114,7 @@ public final class ServerCommands {
         if (words.contains("nosave")) {
             parts.node().get().storage().endWithoutSaving();
         }
-        call.client().connection().suspend();
+        call.client().connection().suspendUntilStop();
         stop.run();
     }
 

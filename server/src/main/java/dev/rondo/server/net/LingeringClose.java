@@ -1,0 +1,69 @@
+package dev.rondo.server.net;
+
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.util.ReferenceCountUtil;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Closes a socket in two steps, because a closed socket answers input with a reset. The reset destroys the replies that
+ * are not sent yet, and a client whose write fails may never read the others. See RFC 9112, section 9.6.
+ *
+ * <ol>
+ *   <li>It closes the sending side, and drops all input.
+ *   <li>It closes the socket when the client has closed its side, or has stopped sending.
+ * </ol>
+ *
+ * <p>Must be the first handler of the pipeline. Confined to the event loop, whose end closes the socket at once.
+ */
+final class LingeringClose extends ChannelDuplexHandler {
+    /** A client has stopped sending if nothing arrives for this time. */
+    private static final long QUIET_MS = 100;
+
+    private boolean isLingering;
+    private boolean hasInput; // since the last check
+
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        if (!(ctx.channel() instanceof DuplexChannel socket) || socket.isInputShutdown()) {
+            ctx.close(promise);
+            return;
+        }
+        socket.closeFuture().addListener(closed -> promise.trySuccess());
+        if (!isLingering) {
+            isLingering = true;
+            socket.shutdownOutput();
+            closeWhenQuiet(ctx);
+        }
+    }
+
+    private void closeWhenQuiet(ChannelHandlerContext ctx) {
+        hasInput = false;
+        Runnable check = () -> {
+            if (hasInput) {
+                closeWhenQuiet(ctx);
+            } else {
+                ctx.close();
+            }
+        };
+        ctx.executor().schedule(check, QUIET_MS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        hasInput = true;
+        ReferenceCountUtil.release(message);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (isLingering && event instanceof ChannelInputShutdownEvent) {
+            ctx.close();
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+}

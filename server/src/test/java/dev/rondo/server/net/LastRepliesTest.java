@@ -1,0 +1,66 @@
+package dev.rondo.server.net;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.LocalCluster;
+import dev.rondo.server.RondoServer;
+import dev.rondo.server.WireClient;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.resp.Ascii;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the clients of a cluster node see at the end of its orderly stop. */
+@Timeout(120)
+class LastRepliesTest {
+    /** A client that gets no reply repeats its request, and then the request runs twice. */
+    @Test
+    void requestsThatWereReadAreAnswered() throws StartException {
+        try (LocalCluster cluster = LocalCluster.start(1, "enable-debug-command yes");
+                WireClient client = WireClient.to(cluster.nodes().get(0).port());
+                WireClient blocked = WireClient.to(cluster.nodes().get(0).port())) {
+            blocked.send("BLPOP", "list", "0");
+            await().until(() -> String.valueOf(client.call("INFO", "clients")).contains("blocked_clients:1"));
+            client.sendRaw(Ascii.bytes("PING\r\nDEBUG SLEEP 0.3\r\nINCR a\r\n"));
+            assertEquals("PONG", client.read());
+            cluster.nodes().get(0).close();
+            assertEquals("OK", client.read());
+            assertEquals(1L, client.read());
+            assertTrue(client.isClosedByServer());
+            assertTrue(blocked.isClosedByServer());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"async", "raft"})
+    void aClientThatHasNotAskedDuringTheHandoverIsStillRedirected(String mode) throws StartException {
+        try (LocalCluster cluster = LocalCluster.start(3, "commit-mode " + mode)) {
+            RondoServer leaver = cluster.primaryOf("key");
+            try (WireClient client = WireClient.to(leaver.port())) {
+                assertEquals("OK", client.call("SET", "key", "value"));
+                CompletableFuture<Void> stopped = CompletableFuture.runAsync(leaver::close);
+                await().atMost(Duration.ofSeconds(60))
+                        .pollInterval(Duration.ofMillis(10))
+                        .until(() -> isNotNeeded(String.valueOf(client.call("INFO", "cluster")), mode));
+                for (int i = 0; i < 5; i++) {
+                    assertTrue(client.isSilentFor(100));
+                    assertTrue(client.call("GET", "key") instanceof WireClient.Err error
+                            && error.text().startsWith("MOVED "));
+                }
+                stopped.join();
+            }
+        }
+    }
+
+    /** A member of a Raft group keeps its copies. */
+    private static boolean isNotNeeded(String info, String mode) {
+        return info.contains("cluster_slots_primary:0\r")
+                && (mode.equals("raft") || info.contains("cluster_slots_replica:0\r"));
+    }
+}

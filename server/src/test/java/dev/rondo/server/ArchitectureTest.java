@@ -142,6 +142,7 @@ class ArchitectureTest {
                     "disk",
                     "root",
                     "replication",
+                    "streams",
                     "command",
                     "dispatch",
                     "families",

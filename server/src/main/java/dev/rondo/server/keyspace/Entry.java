@@ -108,6 +108,11 @@ public final class Entry extends HashTable.Node<Entry> {
         return value == Packing.BYTES;
     }
 
+    /** How the value is packed from {@link #keyEnd} on; null if it is not packed. */
+    public @Nullable Packing packing() {
+        return value instanceof Packing packing ? packing : null;
+    }
+
     /** The array with the key. It must not be changed, and is valid until the entry changes. */
     public byte[] array() {
         return bytes;

@@ -2,6 +2,7 @@ package dev.rondo.server.persistence;
 
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.Listpack;
+import dev.rondo.server.type.Packing;
 import dev.rondo.server.type.SetValue;
 import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.Value;
@@ -123,6 +124,25 @@ public final class RdbWriter {
             writeByte(SetCodec.LISTPACK);
             writeListpack(members);
         }
+    }
+
+    /**
+     * Writes what precedes the listpack of a packed collection, so that both are what {@link #writeForRondo} writes.
+     * Requires {@link Packing#hasListpack}.
+     */
+    public void beginListpack(Packing packing, int length) {
+        switch (packing) {
+            case HASH -> writeByte(HashCodec.LISTPACK);
+            case SET -> writeByte(SetCodec.LISTPACK);
+            case ZSET -> writeByte(SortedSetCodec.LISTPACK);
+            case LIST -> {
+                writeByte(ListCodec.NODES);
+                writeLength(1);
+                writeLength(ListCodec.PACKED);
+            }
+            case BYTES, INTEGER, INTSET -> throw new IllegalArgumentException("no listpack for " + packing);
+        }
+        writeLength(length);
     }
 
     /** Writes what precedes the bytes of an uncompressed string value: its type and length. */

@@ -9,6 +9,7 @@ import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.type.BorrowedValue;
 import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.Packing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,11 @@ final class KeyState implements RecordReader.InPlace {
         int keyEnd = entry.keyEnd();
         record.put(PRESENT).bytes(array, Entry.KEY_START, keyEnd - Entry.KEY_START);
         record.number(entry.version()).number(entry.expireAtMs() + 1);
-        if (entry.isPackedString()) {
+        Packing packing = entry.packing();
+        if (packing == Packing.BYTES) {
             record.string(array, keyEnd, array.length - keyEnd);
+        } else if (packing != null && packing.hasListpack()) {
+            record.packed(packing, array, keyEnd);
         } else {
             record.value(entry.value());
         }

@@ -41,7 +41,7 @@ public final class BorrowedValue {
 
     /** As {@link #borrowSet}, for members and scores. It converts them, into an array that it uses again. */
     public boolean borrowSortedSet(byte[] source, int start, int end) {
-        if (!borrowSet(source, start, end) || !sorted.replaceBy(new Listpack(array, from, to, elements))) {
+        if (!borrowSet(source, start, end) || !sorted.replaceBy(array, from, elements)) {
             return false;
         }
         packing = Packing.ZSET;

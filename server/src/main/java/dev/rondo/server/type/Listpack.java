@@ -495,9 +495,14 @@ public final class Listpack implements Packing.Elements {
 
     /** Writes the {@link #sizeBytes} bytes of Redis's layout into an array. */
     public void copyTo(byte[] target, int at) {
-        writeLittleEndian(target, at, sizeBytes(), 4);
-        writeLittleEndian(target, at + 4, Math.min(count, UNKNOWN_COUNT), 2);
         System.arraycopy(bytes, begin, target, at + HEADER_BYTES, end - begin);
-        target[at + sizeBytes() - TERMINATOR_BYTES] = (byte) TERMINATOR;
+        frame(target, at, sizeBytes(), count);
+    }
+
+    /** Writes the header and the terminator of the listpack that has {@code sizeBytes} from {@code at} on. */
+    static void frame(byte[] target, int at, int sizeBytes, int elements) {
+        writeLittleEndian(target, at, sizeBytes, 4);
+        writeLittleEndian(target, at + 4, Math.min(elements, UNKNOWN_COUNT), 2);
+        target[at + sizeBytes - TERMINATOR_BYTES] = (byte) TERMINATOR;
     }
 }

@@ -1,6 +1,9 @@
 package dev.rondo.server.type;
 
 import dev.rondo.server.resp.Ascii;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -23,6 +26,8 @@ final class ListpackElement {
     static final int DAMAGED = -1;
     /** An element is at most this much longer than its value. */
     static final int MAX_OVERHEAD_BYTES = 10;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private ListpackElement() {}
 
@@ -150,7 +155,8 @@ final class ListpackElement {
 
     /** As {@link #littleEndian}, for a number with a sign. */
     static long signedLittleEndian(byte[] bytes, int at, int count) {
-        return signed(littleEndian(bytes, at, count), Byte.SIZE * count);
+        long bits = at <= bytes.length - Long.BYTES ? (long) LONGS.get(bytes, at) : littleEndian(bytes, at, count);
+        return signed(bits, Byte.SIZE * count);
     }
 
     /** The smallest number of bytes from which {@link #signedLittleEndian} can read the value: 1 to 8. */
@@ -238,6 +244,10 @@ final class ListpackElement {
 
     private static int writeBackLength(byte[] bytes, int at, int data) {
         int groups = backLengthBytes(data);
+        if (groups == 1) { // most elements
+            bytes[at + data] = (byte) data;
+            return at + data + 1;
+        }
         for (int i = 1; i <= groups; i++) { // lowest group last; bit 7 is set in all but the first byte
             bytes[at + data + groups - i] = (byte) (data >>> 7 * (i - 1) & 0x7f | (i == groups ? 0 : 0x80));
         }

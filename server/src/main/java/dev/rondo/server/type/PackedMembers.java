@@ -1,5 +1,6 @@
 package dev.rondo.server.type;
 
+import dev.rondo.server.resp.Ascii;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -22,12 +23,11 @@ final class PackedMembers implements MemberStore, Packing.Elements {
     private static final int MAX_BYTES = 1 << 30;
 
     private static final int NONE = -1;
-    private static final int MAX_LENGTH_BYTES = 5;
     private static final int FIRST_BYTES = 32;
-    /**
-     * What a member and its score take in a listpack at most, besides the member itself. No score has 40 characters.
-     */
-    private static final int MAX_PAIR_OVERHEAD_BYTES = 2 * ListpackElement.MAX_OVERHEAD_BYTES + 40;
+    /** What an entry takes at most, besides the member itself. */
+    private static final int MAX_OVERHEAD_BYTES = 1 + Double.BYTES + 5;
+    /** What a member and its score take in a listpack at most, besides the member itself. */
+    private static final int MAX_PAIR_OVERHEAD_BYTES = 2 * ListpackElement.MAX_OVERHEAD_BYTES + ScoreText.MAX_BYTES;
 
     private static final VarHandle DOUBLES =
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
@@ -58,11 +58,7 @@ final class PackedMembers implements MemberStore, Packing.Elements {
 
     /** Whether there is room for this member. */
     boolean hasRoomFor(byte[] member) {
-        return hasRoomFor(member.length);
-    }
-
-    private boolean hasRoomFor(int memberBytes) {
-        return (long) end + memberBytes + 1 + Double.BYTES + MAX_LENGTH_BYTES <= MAX_BYTES;
+        return (long) end + member.length + MAX_OVERHEAD_BYTES <= MAX_BYTES;
     }
 
     @Override
@@ -73,13 +69,25 @@ final class PackedMembers implements MemberStore, Packing.Elements {
     // ---- walking: an entry is identified by the offset of its first byte ----
 
     private double scoreAt(int at) {
+        return scoreAt(bytes, at);
+    }
+
+    private int memberStart(int at) {
+        return memberStart(bytes, at);
+    }
+
+    private int memberEnd(int at) {
+        return memberEnd(bytes, at);
+    }
+
+    private static double scoreAt(byte[] bytes, int at) {
         int length = bytes[at];
         return length == Double.BYTES
                 ? (double) DOUBLES.get(bytes, at + 1)
                 : (double) ListpackElement.signedLittleEndian(bytes, at + 1, length);
     }
 
-    private int memberStart(int at) {
+    private static int memberStart(byte[] bytes, int at) {
         int start = at + 1 + bytes[at];
         while (bytes[start] < 0) {
             start++;
@@ -87,7 +95,7 @@ final class PackedMembers implements MemberStore, Packing.Elements {
         return start + 1;
     }
 
-    private int memberEnd(int at) {
+    private static int memberEnd(byte[] bytes, int at) {
         int start = at + 1 + bytes[at];
         int length = bytes[start] & 0x7f;
         for (int shift = 7; bytes[start] < 0; shift += 7) {
@@ -198,7 +206,8 @@ final class PackedMembers implements MemberStore, Packing.Elements {
 
     private void insert(int at, byte[] member, double score) {
         shift(at, at, entryBytes(member.length, score));
-        write(at, member, 0, member.length, score);
+        System.arraycopy(member, 0, bytes, writeHead(bytes, at, score, member.length), member.length);
+        count++;
     }
 
     private static int entryBytes(int memberBytes, double score) {
@@ -210,22 +219,22 @@ final class PackedMembers implements MemberStore, Packing.Elements {
         return (double) integer == score ? ListpackElement.signedLength(integer) : Double.BYTES;
     }
 
-    /** Writes one more entry into free room. Its member is {@code source[from..from + length)}. */
-    private void write(int at, byte[] source, int from, int length, double score) {
-        int lengthBytes = lengthBytes(length);
+    /** Writes the parts of an entry that precede its member, and returns their end. */
+    private static int writeHead(byte[] target, int at, double score, int memberBytes) {
         int scoreBytes = scoreBytes(score);
-        bytes[at] = (byte) scoreBytes;
+        target[at] = (byte) scoreBytes;
         if (scoreBytes == Double.BYTES) {
-            DOUBLES.set(bytes, at + 1, score);
+            DOUBLES.set(target, at + 1, score);
         } else {
-            ListpackElement.writeLittleEndian(bytes, at + 1, (long) score, scoreBytes);
+            ListpackElement.writeLittleEndian(target, at + 1, (long) score, scoreBytes);
         }
-        int start = at + 1 + scoreBytes;
-        for (int rest = length, i = 0; i < lengthBytes; i++, rest >>>= 7) {
-            bytes[start++] = (byte) (rest & 0x7f | (i == lengthBytes - 1 ? 0 : 0x80));
+        int next = at + 1 + scoreBytes;
+        int rest = memberBytes;
+        for (; rest > 0x7f; rest >>>= 7) {
+            target[next++] = (byte) (rest | 0x80);
         }
-        System.arraycopy(source, from, bytes, start, length);
-        count++;
+        target[next] = (byte) rest;
+        return next + 1;
     }
 
     private static int lengthBytes(int length) {
@@ -278,66 +287,59 @@ final class PackedMembers implements MemberStore, Packing.Elements {
 
     /** See {@link SortedSetValue#of}. */
     static @Nullable PackedMembers of(Listpack pack) {
-        PackedMembers members = new PackedMembers(new byte[pack.sizeBytes()], 0, 0);
-        if (!members.replaceBy(pack)) {
+        PackedMembers members = new PackedMembers(new byte[pack.sizeBytes() + MAX_OVERHEAD_BYTES], 0, 0);
+        if (pack.count() > 0 && !members.replaceBy(pack.array(), pack.first(), pack.count())) {
             return null;
         }
         return members.bytes.length - members.end > members.end / 8 + FIRST_BYTES ? members.copy() : members;
     }
 
     /**
-     * Replaces all members by those of a listpack. Returns false if it is not a sorted set; then the members are
-     * undefined. The array must not be borrowed.
+     * Replaces all members by some valid elements of a listpack, which begin at {@code from}. Returns false if they are
+     * not a sorted set; then the members are undefined. The array must not be borrowed.
      */
-    boolean replaceBy(Listpack pack) {
+    boolean replaceBy(byte[] source, int from, int elements) {
         assert !isBorrowed;
-        end = begin;
-        count = 0;
-        int last = NONE;
-        for (int at = pack.first(); at != Listpack.NONE; ) {
-            int scoreAt = pack.next(at);
-            int added = end;
-            if (scoreAt == Listpack.NONE
-                    || !appendElement(pack, at, scoreOf(pack, scoreAt))
-                    || last != NONE && !areInOrder(last, added)) {
+        byte[] target = bytes; // avoids the garbage collector's read barrier in the loop
+        int size = begin;
+        int lastStart = NONE;
+        double lastScore = 0;
+        for (int at = from, left = elements; left > 1; left -= 2) {
+            int scoreAt = at + ListpackElement.length(source, at);
+            double score = scoreOf(source, scoreAt);
+            boolean isNumber = ListpackElement.isLong(source, at);
+            byte[] member = isNumber ? Ascii.decimal(ListpackElement.toLong(source, at)) : source;
+            int length = isNumber ? member.length : (int) ListpackElement.stringLength(source, at);
+            if (Double.isNaN(score) || length > MAX_BYTES - MAX_OVERHEAD_BYTES - size) {
                 return false;
             }
-            last = added;
-            at = pack.next(scoreAt);
+            target = withRoom(target, size + MAX_OVERHEAD_BYTES + length);
+            int start = writeHead(target, size, score, length);
+            System.arraycopy(member, isNumber ? 0 : ListpackElement.stringStart(source, at), target, start, length);
+            boolean isInOrder = lastStart == NONE
+                    || score > lastScore
+                    || score == lastScore
+                            && Arrays.compareUnsigned(target, lastStart, size, target, start, start + length) < 0;
+            if (!isInOrder) {
+                return false;
+            }
+            lastScore = score;
+            lastStart = start;
+            size = start + length;
+            at = scoreAt + ListpackElement.length(source, scoreAt);
         }
-        return true;
+        bytes = target;
+        end = size;
+        count = elements / 2;
+        return elements % 2 == 0;
     }
 
-    private static double scoreOf(Listpack pack, int at) {
-        return pack.isLong(at) ? (double) pack.toLong(at) : ScoreText.parse(pack.get(at));
-    }
-
-    /** Returns false if the score is not a number, or if there is no room. */
-    private boolean appendElement(Listpack pack, int at, double score) {
-        int length = pack.length(at);
-        if (Double.isNaN(score) || !hasRoomFor(length)) {
-            return false;
+    private static double scoreOf(byte[] source, int at) {
+        if (ListpackElement.isLong(source, at)) {
+            return (double) ListpackElement.toLong(source, at);
         }
-        int newEnd = end + entryBytes(length, score);
-        bytes = withRoom(bytes, newEnd);
-        if (pack.isLong(at)) {
-            write(end, pack.get(at), 0, length, score);
-        } else {
-            write(end, pack.array(), pack.start(at), length, score);
-        }
-        end = newEnd;
-        return true;
-    }
-
-    /** Entries are ordered by their scores, and then by the bytes of their members. */
-    private boolean areInOrder(int one, int other) {
-        double score = scoreAt(one);
-        double otherScore = scoreAt(other);
-        return score == otherScore
-                ? Arrays.compareUnsigned(
-                                bytes, memberStart(one), memberEnd(one), bytes, memberStart(other), memberEnd(other))
-                        < 0
-                : score < otherScore;
+        int start = ListpackElement.stringStart(source, at);
+        return ScoreText.parse(source, start, start + (int) ListpackElement.stringLength(source, at));
     }
 
     /** See {@link SortedSetValue#pack}. */
@@ -345,16 +347,37 @@ final class PackedMembers implements MemberStore, Packing.Elements {
         byte[] target = new byte[end - begin + count + MAX_PAIR_OVERHEAD_BYTES];
         int size = 0;
         for (int at = begin; at < end; ) {
-            double score = scoreAt(at);
-            int start = memberStart(at);
-            at = memberEnd(at);
-            target = withRoom(target, Math.addExact(size, at - start + MAX_PAIR_OVERHEAD_BYTES));
-            size = ListpackElement.write(target, size, bytes, start, at);
-            size = ScoreText.isInteger(score)
-                    ? ListpackElement.write(target, size, (long) score)
-                    : ListpackElement.write(target, size, ScoreText.packed(score));
+            int next = memberEnd(at);
+            target = withRoom(target, Math.addExact(size, next - at + MAX_PAIR_OVERHEAD_BYTES));
+            size = writePair(bytes, at, next, target, size);
+            at = next;
         }
         return new Listpack(target, 0, size, 2 * count);
+    }
+
+    /**
+     * Writes the entries {@code source[from..to)} as elements of a listpack, and returns their end. There must be room
+     * for them.
+     */
+    static int writeElements(byte[] source, int from, int to, byte[] target, int targetAt) {
+        int size = targetAt;
+        for (int at = from; at < to; ) {
+            int next = memberEnd(source, at);
+            size = writePair(source, at, next, target, size);
+            at = next;
+        }
+        return size;
+    }
+
+    /** The same for one entry. */
+    private static int writePair(byte[] source, int from, int to, byte[] target, int targetAt) {
+        int at = ListpackElement.write(target, targetAt, source, memberStart(source, from), to);
+        double score = scoreAt(source, from);
+        if (ScoreText.isInteger(score)) {
+            return ListpackElement.write(target, at, (long) score);
+        }
+        int text = at + 1; // where the element has it, so no other array is needed
+        return ListpackElement.write(target, at, target, text, ScoreText.write(score, target, text));
     }
 
     private static byte[] withRoom(byte[] array, int length) {

@@ -29,6 +29,9 @@ public enum Packing {
      */
     public static final int MAX_BYTES = 500;
 
+    /** Maximum length of a packed collection as a listpack. Scores as text can make it three times as long. */
+    public static final int MAX_LISTPACK_BYTES = 4 * MAX_BYTES;
+
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** Elements of a collection in one array. */
@@ -98,6 +101,31 @@ public enum Packing {
 
     private static Elements elementsOf(Object value) {
         return Objects.requireNonNull(((Value) value).elements());
+    }
+
+    /** Whether Redis keeps such a value in a listpack. */
+    public boolean hasListpack() {
+        return this == LIST || this == SET || this == ZSET || this == HASH;
+    }
+
+    /**
+     * Writes the collection that is packed from {@code at} to the end of an array as a listpack, and returns the length
+     * of that. It creates no objects for the collection. Requires {@link #hasListpack}.
+     *
+     * @param target an array of {@link #MAX_LISTPACK_BYTES}
+     */
+    public int writeListpack(byte[] source, int at, byte[] target) {
+        int count = source[at] & 0xff;
+        int end = Listpack.HEADER_BYTES;
+        if (this == ZSET) {
+            end = PackedMembers.writeElements(source, at + 1, source.length, target, end);
+            count *= 2;
+        } else {
+            System.arraycopy(source, at + 1, target, end, source.length - at - 1);
+            end += source.length - at - 1;
+        }
+        Listpack.frame(target, 0, end + Listpack.TERMINATOR_BYTES, count);
+        return end + Listpack.TERMINATOR_BYTES;
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.rondo.server.resp.Ascii;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,9 +21,20 @@ public final class ScoreText {
 
     private static final int MIN_EXPONENT = 4;
 
-    private static final int MAX_PLAIN_DIGITS = 15;
+    private static final byte[] INF = Ascii.bytes("inf");
+    /** No text of a score is longer than this. */
+    static final int MAX_BYTES = 32;
+
+    /** A long has room for one more digit if it is less than this. */
+    private static final long FULL_DIGITS = 100_000_000_000_000_000L;
+    /** Integers up to this one are exact doubles. */
+    private static final long MAX_EXACT = 1L << 53;
+    /** Much more than the relative error of two roundings. */
+    private static final double ROUNDING_ERROR = 0x1p-48;
+    /** All powers of ten that are exact doubles. */
     private static final double[] POWERS_OF_TEN = {
-        1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15
+        1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16, 1e17, 1e18, 1e19,
+        1e20, 1e21, 1e22
     };
 
     private static final int PRECISE_DIGITS = 17;
@@ -41,19 +53,16 @@ public final class ScoreText {
 
     /** Prints integers in full as long as 64 bits certainly hold them, and other numbers with {@link ShortDecimal}. */
     public static String text(double score) {
-        if (isInteger(score)) {
-            return score == 0 && 1 / score < 0 ? "-0" : Long.toString((long) score);
-        }
-        if (Double.isInfinite(score)) {
-            return score > 0 ? "inf" : "-inf";
-        }
-        ShortDecimal decimal = ShortDecimal.of(Math.abs(score));
-        return (score < 0 ? "-" : "") + layOut(Long.toString(decimal.digits()), decimal.exponent());
+        return isInteger(score) && score != 0 ? Long.toString((long) score) : Ascii.string(bytes(score));
     }
 
     /** The bytes of {@link #text}. */
     public static byte[] bytes(double score) {
-        return isInteger(score) && score != 0 ? Ascii.decimal((long) score) : Ascii.bytes(text(score));
+        if (isInteger(score)) {
+            return score == 0 && 1 / score < 0 ? Ascii.bytes("-0") : Ascii.decimal((long) score);
+        }
+        byte[] text = new byte[MAX_BYTES];
+        return Arrays.copyOf(text, write(score, text, 0));
     }
 
     /**
@@ -68,20 +77,47 @@ public final class ScoreText {
         return Math.abs(score) <= MAX_INTEGER && score == (long) score;
     }
 
-    private static String layOut(String digits, int exponent) {
-        int count = digits.length();
+    /** Writes the text of a score that fails {@link #isInteger}, and returns its end. Needs {@link #MAX_BYTES}. */
+    static int write(double score, byte[] target, int at) {
+        int start = at;
+        if (score < 0) {
+            target[start++] = '-';
+        }
+        if (Double.isInfinite(score)) {
+            System.arraycopy(INF, 0, target, start, INF.length);
+            return start + INF.length;
+        }
+        ShortDecimal decimal = ShortDecimal.of(Math.abs(score));
+        return layOut(decimal.digits(), decimal.exponent(), target, start);
+    }
+
+    private static int layOut(long digits, int exponent, byte[] target, int at) {
+        int count = Ascii.length(digits);
         int magnitude = count - 1 + exponent; // exponent of the first digit
         if (exponent >= 0 && magnitude < count + MAX_ZEROS) {
-            return digits + "0".repeat(exponent);
+            return writeZeros(exponent, target, Ascii.write(digits, target, at));
         }
         if (exponent < 0 && (-exponent <= MAX_DECIMALS || Math.abs(magnitude) < MIN_EXPONENT)) {
-            int point = count + exponent;
-            return point > 0
-                    ? digits.substring(0, point) + "." + digits.substring(point)
-                    : "0." + "0".repeat(-point) + digits;
+            int end = Ascii.write(digits, target, writeZeros(Math.max(0, -magnitude), target, at));
+            return insertPoint(target, end + exponent, end);
         }
-        String fraction = count > 1 ? "." + digits.substring(1) : "";
-        return digits.charAt(0) + fraction + (magnitude < 0 ? "e" : "e+") + magnitude;
+        int end = Ascii.write(digits, target, at);
+        end = count > 1 ? insertPoint(target, at + 1, end) : end;
+        target[end] = 'e';
+        target[end + 1] = (byte) (magnitude < 0 ? '-' : '+');
+        return Ascii.write(Math.abs(magnitude), target, end + 2);
+    }
+
+    private static int writeZeros(int count, byte[] target, int at) {
+        Arrays.fill(target, at, at + count, (byte) '0');
+        return at + count;
+    }
+
+    /** Returns the new end. */
+    private static int insertPoint(byte[] text, int at, int end) {
+        System.arraycopy(text, at, text, at + 1, end - at);
+        text[at] = '.';
+        return end + 1;
     }
 
     /** The score as ZSCAN shows it for large sets: C's {@code "%.17g"}. */
@@ -110,39 +146,69 @@ public final class ScoreText {
 
     /** Parses the whole text. Returns NaN if it is not a number, or too large or too small. */
     public static double parse(byte[] text) {
-        if (Ascii.isLong(text)) {
-            return Ascii.toLong(text);
+        return Ascii.isLong(text) ? Ascii.toLong(text) : parse(text, 0, text.length);
+    }
+
+    /** The same for {@code text[from..to)}. */
+    static double parse(byte[] text, int from, int to) {
+        boolean hasSign = from < to && (text[from] == '-' || text[from] == '+');
+        double usual = parseUsual(text, hasSign ? from + 1 : from, to);
+        if (Double.isNaN(usual)) {
+            return parse(Ascii.string(Arrays.copyOfRange(text, from, to)), false);
         }
-        double plain = plain(text);
-        return Double.isNaN(plain) ? parse(Ascii.string(text), false) : plain;
+        return text[from] == '-' ? -usual : usual;
     }
 
     /**
-     * Parses a few digits with at most one point. Returns NaN if the text has another form. Both the digits and the
-     * power of ten are exact doubles, so their quotient is the double nearest to the text.
+     * Parses up to 18 significant digits with at most one point and a small exponent, but without a sign. Returns NaN
+     * if the text needs the general way, which takes twenty times as long.
      */
-    private static double plain(byte[] text) {
-        int start = text.length > 0 && (text[0] == '-' || text[0] == '+') ? 1 : 0;
+    private static double parseUsual(byte[] text, int from, int to) {
         long digits = 0;
-        int decimals = -1; // no point yet
-        if (text.length - start > MAX_PLAIN_DIGITS) {
-            return Double.NaN;
-        }
-        for (int i = start; i < text.length; i++) {
-            if (text[i] >= '0' && text[i] <= '9') {
-                digits = 10 * digits + text[i] - '0';
-                decimals += decimals < 0 ? 0 : 1;
-            } else if (text[i] == '.' && decimals < 0 && text.length - start > 1) {
-                decimals = 0;
+        int point = -1; // none yet
+        int at = from;
+        for (; at < to; at++) {
+            if (text[at] >= '0' && text[at] <= '9' && digits < FULL_DIGITS) {
+                digits = 10 * digits + text[at] - '0';
+            } else if (text[at] == '.' && point < 0) {
+                point = at;
             } else {
-                return Double.NaN;
+                break;
             }
         }
-        if (start == text.length) {
-            return Double.NaN;
+        if (at - from == (point < 0 ? 0 : 1)) {
+            return Double.NaN; // no digit
         }
-        double value = decimals > 0 ? digits / POWERS_OF_TEN[decimals] : digits;
-        return text[0] == '-' ? -value : value;
+        long decimals = point < 0 ? 0 : at - point - 1;
+        if (at < to) {
+            int exponent = at + 2; // after the letter and the sign
+            boolean isExponent = exponent < to && text[at] == 'e' && (text[at + 1] == '-' || text[at + 1] == '+');
+            if (!isExponent || to - exponent > 2 || !Ascii.isLong(text, exponent, to) || text[exponent] == '-') {
+                return Double.NaN;
+            }
+            decimals += (text[at + 1] == '-' ? 1 : -1) * Ascii.toLong(text, exponent, to);
+        }
+        return decimals < 0 || decimals >= POWERS_OF_TEN.length
+                ? Double.NaN
+                : quotient(digits, POWERS_OF_TEN[(int) decimals]);
+    }
+
+    /**
+     * The double nearest to the exact quotient; NaN if that is almost in the middle between two doubles.
+     *
+     * <p>A division rounds correctly if the digits are an exact double. Otherwise the quotient needs a correction. Both
+     * parts of the remainder are exact, so only their sum and its division are rounded. The result is certain if it is
+     * the same with a slightly smaller and a slightly larger correction.
+     */
+    private static double quotient(long digits, double divisor) {
+        double rounded = (double) digits;
+        double rough = rounded / divisor;
+        if (digits <= MAX_EXACT) {
+            return rough;
+        }
+        double correction = (Math.fma(-rough, divisor, rounded) + (double) (digits - (long) rounded)) / divisor;
+        double nearest = rough + correction * (1 - ROUNDING_ERROR);
+        return nearest == rough + correction * (1 + ROUNDING_ERROR) ? nearest : Double.NaN;
     }
 
     /**

@@ -81,25 +81,24 @@ record ShortDecimal(long digits, int exponent) {
     }
 
     /**
-     * Takes digits from the largest allowed number until the rest is within the tolerance.
+     * Takes as few digits of the largest allowed number as leave a rest within the tolerance.
      *
      * @param gap distance of the number itself from the largest allowed one
      * @param places number of bits after the binary point
      */
     private static ShortDecimal generate(long most, long tolerance, long gap, int places, int exponent) {
         long one = 1L << places;
-        long whole = most >>> places;
+        long digits = most >>> places;
         long rest = most & (one - 1);
-        long digits = 0;
-        long unit = 1_000_000_000;
-        for (int left = 9; left >= 0; left--) {
-            digits = 10 * digits + whole / unit;
-            whole %= unit;
-            long rested = (whole << places) + rest;
-            if (Long.compareUnsigned(rested, tolerance) <= 0) {
-                return new ShortDecimal(digits - steps(rested, tolerance, gap, unit << places), exponent + left);
+        if (Long.compareUnsigned(rest, tolerance) <= 0) { // the whole part has enough digits, or too many
+            long unit = one;
+            int dropped = 0;
+            for (; Long.compareUnsigned(rest + digits % 10 * unit, tolerance) <= 0; dropped++) {
+                rest += digits % 10 * unit;
+                digits /= 10;
+                unit *= 10;
             }
-            unit /= 10;
+            return new ShortDecimal(digits - steps(rest, tolerance, gap, unit), exponent + dropped);
         }
         long finer = tolerance;
         long finerGap = gap;

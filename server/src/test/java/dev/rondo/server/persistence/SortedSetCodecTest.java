@@ -1,20 +1,25 @@
 package dev.rondo.server.persistence;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.Limits;
+import dev.rondo.server.type.Listpack;
 import dev.rondo.server.type.ScoreText;
 import dev.rondo.server.type.SortedSetValue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.jspecify.annotations.Nullable;
 
 class SortedSetCodecTest {
     /** Recorded from DUMP of redis-server 7.0.15. */
@@ -97,6 +102,22 @@ class SortedSetCodecTest {
         } catch (RdbFormatException e) {
             assertTrue(e.getMessage().length() > 3);
         }
+    }
+
+    /** Also where nobody searches for duplicates, as between nodes. Numbers as members are ordered by their text. */
+    @Example
+    void aListpackMustBeInOrder() {
+        for (String valid : new String[] {"a 1 b 1", "b 1 a 2", "10 1 9 1", "a 0 b -0", "a -inf b -inf"}) {
+            assertNotNull(setOf(valid), valid);
+        }
+        for (String wrong : new String[] {"b 1 a 1", "a 1 a 1", "a 2 b 1", "9 1 10 1", "b -0 a 0", "a nan", "a"}) {
+            assertNull(setOf(wrong), wrong);
+        }
+    }
+
+    private static @Nullable SortedSetValue setOf(String elements) {
+        return SortedSetValue.of(Listpack.ofElements(
+                Arrays.stream(elements.split(" ")).map(Ascii::bytes).toArray(byte[][]::new)));
     }
 
     @Example

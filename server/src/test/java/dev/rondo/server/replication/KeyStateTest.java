@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -22,6 +24,7 @@ import dev.rondo.server.type.SetValue;
 import dev.rondo.server.type.SortedSetValue;
 import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.Value;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -99,6 +102,77 @@ final class KeyStateTest {
             assertArrives(source.add(key, value));
             assertNull(copy.find(key).unpacked());
         }
+    }
+
+    @Test
+    void aPackedCollectionIsWrittenLikeOneWithObjectsOfItsOwn() {
+        for (int size = 1; size <= Limits.DEFAULT.setEntries(); size++) {
+            for (Value value : collectionsOf(size)) {
+                Entry entry = source.add(Ascii.bytes("key" + source.size()), value);
+                byte[] unpacked = recordOf(entry);
+                packEntries();
+                assertArrayEquals(unpacked, recordOf(entry));
+                assertArrives(entry);
+            }
+        }
+    }
+
+    /** A garbage collection of the sender would take a large share of the time that a new node needs. */
+    @Test
+    void aPackedCollectionIsWrittenWithoutGarbage() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        RecordWriter record = new RecordWriter();
+        for (Value value : collectionsOf(10)) {
+            Entry entry = source.add(Ascii.bytes("key" + source.size()), value);
+            packEntries();
+            KeyState.write(record.begin(RecordKind.SYNC_ENTRIES), entry);
+            long before = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < 1000; i++) {
+                KeyState.write(record.begin(RecordKind.SYNC_ENTRIES), entry);
+            }
+            long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+            assertTrue(bytes < 8000, bytes + " bytes for a " + value.type());
+        }
+    }
+
+    @Test
+    void aPackedSortedSetWithTheLongestScoresArrives() {
+        SortedSetValue sorted = new SortedSetValue();
+        for (int i = 0; i < Packing.MAX_BYTES / 11; i++) {
+            sorted.put(new byte[] {(byte) i}, -1.2345678901234568e-300, Limits.DEFAULT);
+        }
+        Entry entry = source.add(Ascii.bytes("key"), sorted);
+        packEntries();
+
+        assertEquals(Packing.ZSET, entry.packing());
+        assertArrives(entry);
+    }
+
+    private static List<Value> collectionsOf(int size) {
+        HashValue hash = new HashValue();
+        SetValue set = new SetValue();
+        SortedSetValue sorted = new SortedSetValue();
+        ListValue list = new ListValue();
+        for (int i = 0; i < size; i++) {
+            byte[] member = Ascii.bytes(i % 2 == 0 ? "m" + i : Integer.toString(i));
+            hash.put(member, member, Limits.DEFAULT);
+            set.add(member, Limits.DEFAULT);
+            sorted.put(member, (double) (-3L << i % 60), Limits.DEFAULT);
+            list.addLast(member, Limits.DEFAULT);
+        }
+        return List.of(hash, set, sorted, list);
+    }
+
+    /** A slot packs its new entries when it is unlocked. */
+    private void packEntries() {
+        unlock();
+        lock();
+    }
+
+    private static byte[] recordOf(Entry entry) {
+        RecordWriter record = new RecordWriter().begin(RecordKind.SYNC_ENTRIES);
+        KeyState.write(record, entry);
+        return Arrays.copyOf(record.array(), record.size());
     }
 
     @Test

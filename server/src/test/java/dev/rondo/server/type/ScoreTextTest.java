@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.resp.Ascii;
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.util.Locale;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -25,6 +26,26 @@ class ScoreTextTest {
         String text = BigDecimal.valueOf(digits, decimals).toPlainString();
         assertEquals(Double.parseDouble(text), ScoreText.parse(Ascii.bytes(text)));
         assertEquals(Math.abs((double) digits), ScoreText.parse(Ascii.bytes("+0" + Math.abs(digits))));
+    }
+
+    @Test
+    void manyDigitsAreTheNearestDoubleEvenInTheMiddleBetweenTwo() {
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            double below = random.nextDouble() * Math.pow(10, random.nextInt(-8, 20));
+            BigDecimal middle = new BigDecimal(below).add(new BigDecimal(Math.ulp(below) / 2));
+            BigDecimal number = middle.round(new MathContext(random.nextInt(15, 21)));
+            String withExponent = number.unscaledValue() + String.format(Locale.ROOT, "e%+d", -number.scale());
+            for (String text : new String[] {number.toPlainString(), withExponent}) {
+                assertEquals(Double.parseDouble(text), ScoreText.parse(Ascii.bytes(text)), text);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1e+", "1e--1", "1e+-1", "1e-1.", "1e-x", ".e-1", "e-1", "1e-1e-1", "1x-1"})
+    void aNumberWithADamagedExponentIsNone(String text) {
+        assertTrue(Double.isNaN(ScoreText.parse(Ascii.bytes(text))));
     }
 
     @ParameterizedTest

@@ -49,6 +49,7 @@ public final class CommandSpec {
     private boolean wholeKeyspace;
     private boolean borrowsArguments;
     private boolean hasSingleKey;
+    private int argumentsWithSingleKey; // for a command with a list of keys, such as MGET; otherwise 0
     private @Nullable ToIntFunction<byte[][]> otherDatabase;
     private Predicate<byte[][]> readsUnnamedKeys = arguments -> false;
     private int[] databaseArguments = {};
@@ -233,11 +234,11 @@ public final class CommandSpec {
     /** Sets the method that runs the command, and ends the declaration. */
     public CommandSpec runs(Body newBody) {
         body = newBody;
-        hasSingleKey = keyFinder == null
-                && otherDatabase == null
-                && keySpecs.size() == 1
-                && keySpecs.get(0).first() == 1
-                && keySpecs.get(0).last() == 1;
+        if (keyFinder == null && otherDatabase == null && keySpecs.size() == 1) {
+            KeySpec keys = keySpecs.get(0);
+            hasSingleKey = keys.first() == 1 && keys.last() == 1;
+            argumentsWithSingleKey = keys.isRange() && keys.first() == 1 && keys.last() == -1 ? 1 + keys.step() : 0;
+        }
         completeCategories();
         return this;
     }
@@ -388,6 +389,11 @@ public final class CommandSpec {
     /** Whether the first argument is the only key. This is the common case, and it needs no list of keys. */
     public boolean hasSingleKey() {
         return hasSingleKey;
+    }
+
+    /** As {@link #hasSingleKey()}, for one request. So it is also true for MGET or DEL with only one key. */
+    public boolean hasSingleKey(byte[][] arguments) {
+        return hasSingleKey || arguments.length == argumentsWithSingleKey;
     }
 
     /** Whether the command uses keys that it does not name, in any slot. */

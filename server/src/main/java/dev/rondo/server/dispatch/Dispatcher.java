@@ -302,7 +302,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     private void dispatch(Client client, byte[][] arguments, ReplyWriter reply) {
         CommandSpec spec = commands.find(arguments[0]);
-        if (spec == null || !spec.hasSingleKey() || spec.lane() != CommandSpec.Lane.EVENT_LOOP) {
+        if (spec == null || !spec.hasSingleKey(arguments) || spec.lane() != CommandSpec.Lane.EVENT_LOOP) {
             lockedSlot.release();
         }
         if (spec != null && spec.isContainer() && arguments.length > 1) {
@@ -414,7 +414,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     private void runCommand(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         client.requested(spec, execution.nowMs());
         call.begin(client, databases.get(client.database()), reply, execution.nowMs());
-        if (spec.hasSingleKey()) {
+        if (spec.hasSingleKey(arguments)) {
             runInSlot(client, spec, arguments, reply);
             return;
         }

@@ -25,11 +25,34 @@ class CommandKeysTest {
         "ZMPOP 0 a MIN, ''"
     })
     void keysAreThoseThatRedisFinds(String request, String keys) {
-        byte[][] arguments = Arrays.stream(request.split(" ")).map(Ascii::bytes).toArray(byte[][]::new);
+        byte[][] arguments = words(request);
         byte[][] found = table.find(arguments[0]).keys(arguments);
         String names = found == null
                 ? ""
                 : String.join(" ", Arrays.stream(found).map(Ascii::string).toList());
         assertEquals(keys, names);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET a, true",
+        "MGET a, true",
+        "MGET a b, false",
+        "DEL a, true",
+        "DEL a b, false",
+        "MSET a 1, true",
+        "MSET a 1 b, false",
+        "MSET a 1 b 2, false",
+        "RENAME a b, false",
+        "BLPOP a 0, false",
+        "KEYS a, false"
+    })
+    void aListWithOneKeyCountsAsASingleKey(String request, boolean isSingle) {
+        byte[][] arguments = words(request);
+        assertEquals(isSingle, table.find(arguments[0]).hasSingleKey(arguments));
+    }
+
+    private static byte[][] words(String request) {
+        return Arrays.stream(request.split(" ")).map(Ascii::bytes).toArray(byte[][]::new);
     }
 }

@@ -17,6 +17,7 @@ final class ActiveLibraries {
 
     private final Map<String, FunctionLibrary> libraries = new LinkedHashMap<>();
     private final Map<String, Owned> functions = new HashMap<>(); // by name in lower case
+    private long codeBytes;
 
     static ActiveLibraries of(Collection<FunctionLibrary> libraries) {
         ActiveLibraries active = new ActiveLibraries();
@@ -43,6 +44,11 @@ final class ActiveLibraries {
         return owned == null ? null : owned.function;
     }
 
+    /** Bytes of the source code of all libraries. */
+    synchronized long codeBytes() {
+        return codeBytes;
+    }
+
     synchronized int libraryCount() {
         return libraries.size();
     }
@@ -66,6 +72,7 @@ final class ActiveLibraries {
     synchronized void put(FunctionLibrary library) {
         remove(library.name());
         libraries.put(library.name(), library);
+        codeBytes += library.code().length;
         library.functions()
                 .forEach((name, function) -> functions.put(keyOf(name), new Owned(library.name(), function)));
     }
@@ -73,6 +80,7 @@ final class ActiveLibraries {
     synchronized void remove(String name) {
         FunctionLibrary library = libraries.remove(name);
         if (library != null) {
+            codeBytes -= library.code().length;
             library.functions().keySet().forEach(function -> functions.remove(keyOf(function)));
         }
     }

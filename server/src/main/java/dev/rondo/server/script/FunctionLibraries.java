@@ -113,11 +113,7 @@ public final class FunctionLibraries {
 
     /** Returns the size of the libraries' code in bytes. */
     public long codeBytes() {
-        long sum = 0;
-        for (FunctionLibrary library : all()) {
-            sum += library.code().length;
-        }
-        return sum;
+        return active.codeBytes();
     }
 
     /** Returns the memory of the libraries without their code in bytes, as measured when each was loaded. */

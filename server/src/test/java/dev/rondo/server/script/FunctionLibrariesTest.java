@@ -63,6 +63,7 @@ class FunctionLibrariesTest {
         assertTrue(here.memoryBytes() > bytes);
         here.delete("b");
         assertEquals(bytes, here.memoryBytes());
+        assertEquals(library("a", "f").length, here.codeBytes());
         here.flush();
         assertEquals(0, here.memoryBytes());
     }

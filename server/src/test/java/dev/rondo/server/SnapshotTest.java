@@ -132,6 +132,77 @@ class SnapshotTest {
         await(() -> other.call("GET", "a").toString().contains("BUSY"));
     }
 
+    /** Starts a script that lets every snapshot and rewrite wait, until SCRIPT KILL. */
+    private static void holdFiles(WireClient client, WireClient other) throws Exception {
+        client.call("CONFIG", "SET", "busy-reply-threshold", "10");
+        client.send("EVAL", "redis.call('get', 'a') while true do end", "0");
+        await(() -> other.call("GET", "a") instanceof WireClient.Err);
+    }
+
+    private static boolean shows(WireClient client, String... fields) {
+        String info = client.call("INFO", "persistence").toString();
+        return Stream.of(fields).allMatch(field -> info.contains(field + "\r\n"));
+    }
+
+    @Test
+    void aScheduledSnapshotFollowsTheRewriteEvenAfterFlushall() throws Exception {
+        try (RondoServer server = start("save", "", "appendonly", "yes");
+                WireClient client = WireClient.to(server.port());
+                WireClient other = WireClient.to(server.port())) {
+            holdFiles(client, other);
+            other.call("BGREWRITEAOF");
+            assertTrue(other.call("BGSAVE").toString().contains("ERR Another child process is active (AOF?)"));
+            assertEquals("Background saving scheduled", other.call("BGSAVE", "SCHEDULE"));
+            assertTrue(shows(other, "rdb_bgsave_in_progress:0", "aof_rewrite_in_progress:1"));
+            other.call("SCRIPT", "KILL");
+            assertTrue(client.read() instanceof WireClient.Err);
+            assertEquals("OK", other.call("FLUSHALL"));
+            await(() -> shows(other, "rdb_saves:1"));
+        }
+    }
+
+    @Test
+    void saveWaitsForARewrite() throws Exception {
+        try (RondoServer server = start("save", "", "appendonly", "yes", "rdb-key-save-delay", "200000");
+                WireClient client = WireClient.to(server.port())) {
+            client.call("SET", "a", "1");
+            client.call("BGREWRITEAOF");
+            assertEquals("OK", client.call("SAVE"));
+        }
+    }
+
+    @Test
+    void aTransactionOnlySchedulesFiles() throws Exception {
+        try (RondoServer server = start("save", "", "appendonly", "yes");
+                WireClient client = WireClient.to(server.port())) {
+            client.call("MULTI");
+            client.call("BGSAVE");
+            client.call("BGREWRITEAOF");
+            assertEquals(
+                    List.of("Background saving scheduled", "Background append only file rewriting scheduled"),
+                    client.call("EXEC"));
+            await(() -> shows(client, "rdb_saves:1", "aof_rewrites:2"));
+        }
+    }
+
+    @Test
+    void aLogThatIsSwitchedOnDuringASnapshotIsScheduledUntilItIsSwitchedOff() throws Exception {
+        try (RondoServer server = start("save", "");
+                WireClient client = WireClient.to(server.port());
+                WireClient other = WireClient.to(server.port())) {
+            holdFiles(client, other);
+            other.call("BGSAVE");
+            assertEquals(
+                    new WireClient.Err("ERR Background save already in progress"), other.call("BGSAVE", "SCHEDULE"));
+            other.call("CONFIG", "SET", "appendonly", "yes");
+            assertTrue(shows(other, "aof_enabled:1", "aof_rewrite_scheduled:1", "aof_current_size:0"));
+            assertEquals("Background append only file rewriting scheduled", other.call("BGREWRITEAOF"));
+            other.call("CONFIG", "SET", "appendonly", "no");
+            assertTrue(shows(other, "aof_enabled:0", "aof_rewrite_scheduled:0"));
+            other.call("SCRIPT", "KILL");
+        }
+    }
+
     private Object savedValue() throws Exception {
         try (RondoServer server = start();
                 WireClient client = WireClient.to(server.port())) {

@@ -279,7 +279,7 @@ public final class AppendLog implements SlotLog.Target {
             return;
         }
         if (config.get(Config.APPEND_ONLY) != isOn()) {
-            if (rewrites.mayTry()) {
+            if (rewrites.isScheduled() || rewrites.mayTry()) {
                 follow(); // the log could not be started, or its end was ordered during its start
             }
         } else if (isOn()) {
@@ -378,6 +378,11 @@ public final class AppendLog implements SlotLog.Target {
     @Override
     public boolean isOn() {
         return writer != null;
+    }
+
+    /** Whether the log is on, or the configuration asks for one that has not begun yet. */
+    public boolean isEnabled() {
+        return isOn() || config.get(Config.APPEND_ONLY);
     }
 
     /** Whether the configuration asks for a log that has no base file yet. A restart would not find the keys. */

@@ -42,7 +42,7 @@ final class KeyspaceImage {
     }
 
     /**
-     * Takes the image. Locks every slot, for about a millisecond.
+     * Takes the image. Locks every slot, which takes a millisecond or more for each database.
      *
      * @param hasVersions whether the file needs the versions of the keys
      * @param then runs at the same moment, with every slot locked; must not block

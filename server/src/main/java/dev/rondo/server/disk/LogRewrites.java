@@ -126,6 +126,11 @@ public final class LogRewrites {
         return hasStarted;
     }
 
+    /** Lets {@link AppendLog#tick} start a rewrite as soon as no other file is being written. */
+    public synchronized void schedule() {
+        isScheduled = true;
+    }
+
     /** Starts a rewrite if a log that is on has grown enough, or lacks something. No snapshot may be in progress. */
     void runIfDue() {
         LogFailure failure = appendLog.failure();
@@ -292,7 +297,7 @@ public final class LogRewrites {
 
     /** Whether a rewrite waits for the end of a snapshot. */
     public boolean isScheduled() {
-        return isScheduled;
+        return isScheduled && config.get(Config.APPEND_ONLY);
     }
 
     /** Duration of the last rewrite in seconds; -1 if there was none. */

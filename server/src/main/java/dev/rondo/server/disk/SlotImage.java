@@ -5,6 +5,8 @@ import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.StringValue;
+import dev.rondo.server.type.StringValue.RawString;
 import dev.rondo.server.type.Value;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -34,10 +36,7 @@ final class SlotImage implements Image {
     /** Steps under one hold of the lock. Keys that are copied already add no bytes, but they take time. */
     private static final int PART_STEPS = 8 * ScanPrefetcher.STEPS;
 
-    /**
-     * A longer string is compressed without the lock, since 100 MB take about a second. That is not done for strings
-     * that change in place, such as bitmaps. They would need a copy, for which the heap may have no room.
-     */
+    /** A longer string is compressed without the lock, since 100 MB take about a second. */
     private static final int MAX_LOCKED_STRING_BYTES = 1 << 16;
 
     private final int keys;
@@ -212,9 +211,13 @@ final class SlotImage implements Image {
             return;
         }
         Object value = entry.value();
-        if (value instanceof byte[] bytes && bytes.length > MAX_LOCKED_STRING_BYTES
-                || value instanceof Value collection && EncodedKeys.isLarge(collection)) {
-            copies.accept(EncodedKeys.Copy.of(home, entry));
+        if (value instanceof Value collection
+                ? EncodedKeys.isLarge(collection)
+                : StringValue.length(value) > MAX_LOCKED_STRING_BYTES) {
+            copies.accept(
+                    value instanceof RawString string
+                            ? new SharedString(home, entry, string)
+                            : EncodedKeys.Copy.of(home, entry));
             hasDeferred = true; // ends the part, so that the output writes this value before the next one
         } else {
             to.add(entry, value);

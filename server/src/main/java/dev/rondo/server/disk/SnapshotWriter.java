@@ -192,6 +192,17 @@ final class SnapshotWriter {
         }
     }
 
+    /** Waits while a file is being written for this purpose. */
+    synchronized void awaitEnd(Purpose purpose) throws SnapshotCancelledException {
+        try {
+            while (present() == purpose) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            throw new SnapshotCancelledException(e);
+        }
+    }
+
     /** Gives up the file that is being written. Does not wait. */
     synchronized void interrupt() {
         if (present != null) {

@@ -48,6 +48,8 @@ public final class Snapshots {
     private volatile long tookNs = -1;
     private final AtomicInteger saves = new AtomicInteger();
     private volatile boolean hasFailed;
+    private boolean isScheduled; // guarded by this
+    private volatile boolean isOver; // the node stops; written under the monitor of this
 
     /** @param folder the data folder of the node */
     Snapshots(Config config, Path folder, Databases databases, SnapshotSource source, SnapshotWriter writer) {
@@ -61,11 +63,26 @@ public final class Snapshots {
     // ---- saving ----
 
     /**
-     * Saves the keys, and returns when the file is on disk. Returns false if another snapshot is in progress.
+     * Saves the keys, and returns when the file is on disk. Waits for a rewrite of the log first.
      *
+     * @return false if the keys are being saved already
      * @throws IOException if it fails; the former file is unchanged
      */
     public boolean save() throws IOException {
+        do {
+            writer.awaitEnd(Purpose.LOG_BASE);
+            if (isOver) {
+                throw new IOException("the server is stopping");
+            }
+            if (saveNow()) {
+                return true;
+            }
+        } while (!isSaving());
+        return false;
+    }
+
+    /** Returns false if another file is being written. */
+    private boolean saveNow() throws IOException {
         long startedNs = System.nanoTime();
         triedAtMs = source.nowMs();
         try {
@@ -119,11 +136,11 @@ public final class Snapshots {
         }
     }
 
-    /** Starts to save the keys on a new thread. Returns false if another snapshot is in progress. */
+    /** Starts to save the keys on a new thread. Returns false if another file is being written. */
     public boolean saveInBackground() {
         return writer.start(Purpose.SNAPSHOT, "snapshot", () -> {
             try {
-                save();
+                saveNow();
             } catch (SnapshotCancelledException e) {
                 log.info("The snapshot was given up");
             } catch (IOException | RuntimeException | Error e) {
@@ -132,14 +149,26 @@ public final class Snapshots {
         });
     }
 
-    /** Called ten times a second. Starts a snapshot at a save point. */
-    void tick() {
+    /** Lets {@link #tick} start a snapshot as soon as no other file is being written. */
+    public synchronized void schedule() {
+        isScheduled = true;
+    }
+
+    /** Called ten times a second. Starts a snapshot that is scheduled, or one at a save point. */
+    synchronized void tick() {
         long changes = changesSinceSave();
         long nowMs = source.nowMs();
         if (presentFlushes != NONE && presentFlushes != databases.flushes() && config.savesKeys()) {
             writer.interrupt(); // its file would bring flushed keys back; the next call starts another one
         }
-        if (writer.present() != null || !config.savesKeys() || hasFailed && nowMs - triedAtMs < RETRY_MS) {
+        if (isOver || writer.present() != null || hasFailed && nowMs - triedAtMs < RETRY_MS) {
+            return;
+        }
+        if (isScheduled) {
+            isScheduled = !saveInBackground();
+            return;
+        }
+        if (!config.savesKeys()) {
             return;
         }
         if (savedFlushes != databases.flushes()) {
@@ -155,13 +184,18 @@ public final class Snapshots {
         }
     }
 
+    /** Called when the node stops. From now on, {@link #tick} starts nothing and {@link #save} fails. */
+    synchronized void end() {
+        isOver = true;
+    }
+
     /**
      * Saves the keys for the last time, when no client can change them any more. Ends a snapshot that is in progress,
      * since it is too old. Does nothing if the last file is still right.
      */
     public void saveLast() throws IOException {
         writer.cancel();
-        while (isOutdated() && !save()) {
+        while (isOutdated() && !saveNow()) {
             writer.cancel(); // another file was begun in between
         }
     }

@@ -353,6 +353,7 @@ public final class Storage {
 
     /** Saves the keys when no client can change them any more, if the node saves its keys at all. Ends the log. */
     public void close() throws IOException {
+        snapshots.end();
         writer.cancel();
         try {
             if (savesAtEnd() && config.savesKeys()) {

@@ -293,7 +293,7 @@ public final class NodeInfo {
                 .field("rdb_last_cow_size", 0)
                 .field("rdb_last_load_keys_expired", load == null ? 0 : load.expired())
                 .field("rdb_last_load_keys_loaded", load == null ? 0 : load.keys())
-                .field("aof_enabled", appendLog.isOn() ? 1 : 0)
+                .field("aof_enabled", appendLog.isEnabled() ? 1 : 0)
                 .field("aof_rewrite_in_progress", rewrites.isRunning() ? 1 : 0)
                 .field("aof_rewrite_scheduled", isRewriteScheduled ? 1 : 0)
                 .field("aof_last_rewrite_time_sec", rewrites.lastSeconds())
@@ -305,7 +305,7 @@ public final class NodeInfo {
                 .field("aof_last_cow_size", 0)
                 .field("module_fork_in_progress", 0)
                 .field("module_fork_last_cow_size", 0);
-        if (appendLog.isOn()) {
+        if (appendLog.isEnabled()) {
             text.field("aof_current_size", appendLog.bytes())
                     .field("aof_base_size", appendLog.baseBytes())
                     .field("aof_pending_rewrite", 0)

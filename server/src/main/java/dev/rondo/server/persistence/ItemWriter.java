@@ -3,7 +3,8 @@ package dev.rondo.server.persistence;
 /** Writes one value as a series of items, such as the members of a set or the nodes of a list. Not thread-safe. */
 interface ItemWriter {
     /**
-     * Writes the next item. Returns false if there is none.
+     * Writes the next item. Returns false if there is none. After a long search, it may return true without writing
+     * anything, so that the caller can release its lock.
      *
      * @param roomBytes the size of the item, if the writer can choose it; at least 1
      */

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param <M> a member with all that belongs to it; it never changes
  */
 abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
+    /** Steps of the scan in one call of {@link #writeNext}. Changed members add no bytes, but they take time. */
+    private static final int MAX_SCANS = 256;
+
     private static final class Name extends HashTable.Node<Name> {
         Name(byte[] name) {
             super(name);
@@ -34,7 +37,12 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
     /** Passes a few members from the cursor on to {@link #found}. Returns the next cursor, 0 at the end. */
     abstract long scan(long from);
 
-    /** The member as it is now; null if there is none with this name. */
+    /** Whether the scan has passed the members with this hash, so that it never takes them again. */
+    boolean hasPassed(int hash) {
+        return HashTable.hasPassed(cursor, hash);
+    }
+
+    /** The member as it is now; null if there is none with this name, or if the scan has taken it. */
     abstract @Nullable M find(byte[] name);
 
     abstract void write(M member, RdbWriter out);
@@ -56,7 +64,7 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
     /** Whether the member is taken already, or did not exist at the start. */
     private boolean isSettled(byte[] name) {
         int hash = HashTable.hash(name);
-        return isScanned || HashTable.hasPassed(cursor, hash) || changed.find(name, hash) != null;
+        return isScanned || hasPassed(hash) || changed.find(name, hash) != null;
     }
 
     private void checkMemory() {
@@ -82,14 +90,14 @@ abstract class MemberItems<M> implements ItemWriter, Value.MemberObserver {
     @Override
     public final boolean writeNext(RdbWriter out, int roomBytes) {
         checkMemory();
-        while (taken.isEmpty() && !isScanned) {
+        for (int i = 0; i < MAX_SCANS && taken.isEmpty() && !isScanned; i++) {
             scanNext();
         }
         M next = taken.poll();
         if (next != null) {
             write(next, out);
         }
-        return next != null;
+        return next != null || !isScanned;
     }
 
     private void scanNext() {

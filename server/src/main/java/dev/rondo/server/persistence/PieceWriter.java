@@ -23,7 +23,8 @@ public final class PieceWriter {
     /**
      * Writes the next piece, and returns whether another one follows.
      *
-     * @param pieceBytes the size of the piece; its last item can make it larger
+     * @param pieceBytes the size of the piece. Its last item can make it larger. It ends early after a long search for
+     *     the next item, and can then be empty
      * @throws IllegalStateException if there was not enough memory to keep the value as it was
      */
     public boolean writeNext(RdbWriter out, int pieceBytes) {
@@ -33,8 +34,12 @@ public final class PieceWriter {
         }
         int end = out.size() + pieceBytes;
         while (out.size() < end) {
-            if (!items.writeNext(out, end - out.size())) {
+            int before = out.size();
+            if (!items.writeNext(out, end - before)) {
                 return false;
+            }
+            if (out.size() == before) {
+                break;
             }
         }
         return true;

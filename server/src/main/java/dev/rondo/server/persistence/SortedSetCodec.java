@@ -5,9 +5,7 @@ import dev.rondo.server.type.Limits;
 import dev.rondo.server.type.Listpack;
 import dev.rondo.server.type.ScoreText;
 import dev.rondo.server.type.SortedSetValue;
-import dev.rondo.server.type.SortedSetValue.Scored;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The encodings of a sorted set: members with scores as text or binary, or one string that is a listpack or ziplist.
@@ -119,27 +117,7 @@ final class SortedSetCodec implements ValueCodec<SortedSetValue> {
 
     @Override
     public ItemWriter itemWriter(SortedSetValue set) {
-        return new MemberItems<Scored>(set) {
-            @Override
-            long scan(long from) {
-                return set.scan(from, (member, score) -> {
-                    found(member, new Scored(member, score));
-                    return true;
-                });
-            }
-
-            @Override
-            @Nullable Scored find(byte[] name) {
-                double score = set.score(name);
-                return Double.isNaN(score) ? null : new Scored(name, score);
-            }
-
-            @Override
-            void write(Scored scored, RdbWriter out) {
-                out.writeString(scored.member());
-                out.writeDouble(scored.score());
-            }
-        };
+        return new SortedItems(set);
     }
 
     @Override

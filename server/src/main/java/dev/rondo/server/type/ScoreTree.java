@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * of a bound, adding and removing take O(log N) steps. Moving to a neighbour takes one step.
  *
  * <p>A node that becomes less than a quarter full is joined with a neighbour if both together are at most three
- * quarters full. So neighbours are never both nearly empty, and the tree does not split and join in turn.
+ * quarters full. So neighbours are never both nearly empty, and the tree does not split and join in turn. The
+ * exceptions are the first and the last leaf, which a split can leave with one member.
  *
  * <p>Nodes hold the scores next to the members. So a search reads a few cache lines, and not a member at each step.
  */
@@ -192,8 +193,9 @@ final class ScoreTree {
         Leaf upper = new Leaf();
         link(upper, leaf.next);
         link(leaf, upper);
-        // Members that are added in ascending order fill their leaves.
-        int half = index == LEAF_CAPACITY && upper.next == null ? LEAF_CAPACITY : LEAF_CAPACITY / 2;
+        // Members that are added in ascending or descending order fill their leaves.
+        boolean isAtAnEnd = index == LEAF_CAPACITY && upper.next == null || index == 0 && leaf.previous == null;
+        int half = isAtAnEnd ? index : LEAF_CAPACITY / 2;
         moveMembers(leaf, half, upper);
         if (index <= half && half < LEAF_CAPACITY) {
             insert(leaf, index, member);

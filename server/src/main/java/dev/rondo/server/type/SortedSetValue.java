@@ -166,6 +166,11 @@ public final class SortedSetValue extends Value {
         return members.countBefore(MemberStore.Bound.score(score, orEqual));
     }
 
+    /** The number of members before this position in the order. The member need not be present. */
+    public int countBefore(Scored position) {
+        return members.countBefore(MemberStore.Bound.member(position.score(), position.member()));
+    }
+
     /**
      * The rank at which a range of bytes begins: its lower end or, with {@code downwards}, its upper end; -1 if the
      * range is empty. Meant for sets with one score for all members. For other sets, the result equals Redis's only

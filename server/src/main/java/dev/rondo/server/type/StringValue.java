@@ -166,6 +166,18 @@ public final class StringValue {
             return Arrays.copyOf(bytes, length);
         }
 
+        /** A read-only string that shares the array. {@link #leave} must be called before this string changes. */
+        public RawString view() {
+            return new RawString(bytes, length);
+        }
+
+        /** Gives this string a copy of the array, if it still shares the array with the view. */
+        public void leave(RawString view) {
+            if (bytes == view.bytes) {
+                bytes = bytes.clone();
+            }
+        }
+
         public void append(byte[] more) {
             write(length, more);
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.disk;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -269,7 +270,10 @@ class LargeCopyTest {
 
     private static Object received(PieceWriter pieces) throws Exception {
         RdbWriter out = RdbWriter.uncompressed();
-        assertFalse(pieces.writeNext(out, 1 << 30));
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = pieces.writeNext(out, 1 << 30);
+        }
         PieceReader reader = new PieceReader();
         reader.add(out.toByteArray());
         return reader.finish();
@@ -347,6 +351,20 @@ class LargeCopyTest {
             RdbFileReader.read(in, Files.size(file), (key, loaded, atMs) -> found.add(text(loaded)));
         }
         assertEquals(List.of(before), found);
+    }
+
+    @Test
+    void aSortedSetIsWrittenFromItsLastMemberToItsFirstAsByRedis() {
+        Value value = valueOf(DataType.ZSET, ELEMENTS);
+        RdbWriter expected = RdbWriter.uncompressed();
+        expected.writeKey(KEY, Entry.NO_EXPIRY, value);
+        EncodedKeys.Copy copy = copyOf(value);
+        RdbWriter out = RdbWriter.uncompressed();
+        copy.writeTo(out);
+        while (copy.writeMore(out)) {
+            ((SortedSetValue) value).put(Ascii.decimal(random.nextLong()), random.nextInt(1000), Limits.DEFAULT);
+        }
+        assertArrayEquals(expected.toByteArray(), out.toByteArray());
     }
 
     // ---- locks ----

@@ -1,16 +1,20 @@
 package dev.rondo.server.disk;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.RdbFileReader;
 import dev.rondo.server.persistence.RdbFileWriter;
+import dev.rondo.server.persistence.RdbWriter;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.StringValue;
+import dev.rondo.server.type.StringValue.RawString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -26,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A large slot is written in short steps, whatever happens to its table between them. */
 class SlotImageTest {
@@ -82,12 +88,49 @@ class SlotImageTest {
         assertEquals(List.of(0, 1, 2), writtenKeys());
     }
 
-    @Test
-    void aLongBitmapIsNotCopied() throws IOException {
-        slot.add(key(0), new StringValue.RawString(new byte[100_000]));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongBitmapIsLeftToTheOutputAndCopiedOnlyForAChange(boolean isRenamed) throws IOException {
+        byte[] bits = new byte[100_000];
+        RawString bitmap = RawString.owning(bits);
+        Entry entry = slot.add(key(0), bitmap);
+        RdbWriter expected = RdbWriter.uncompressed();
+        expected.writeKey(key(0), Entry.NO_EXPIRY, bitmap);
         new SlotImage(slot, copies::add).write(encoded, () -> {});
-        assertEquals(List.of(), copies);
-        assertTrue(encoded.size() > 0);
+        assertEquals(0, encoded.size());
+        slot.changing(slot.add(key(1), 1L));
+        assertSame(bits, bitmap.array());
+
+        if (isRenamed) {
+            remove(0, 1);
+        } else {
+            slot.changing(entry);
+        }
+        bitmap.write(5, key(7));
+        bitmap.append(key(7));
+        RdbWriter written = RdbWriter.uncompressed();
+        copies.get(0).writeTo(written);
+        assertArrayEquals(expected.toByteArray(), written.toByteArray());
+    }
+
+    @Test
+    void anAssertionFindsAChangeOfASharedBitmapThatWasNotAnnounced() throws IOException {
+        Entry entry = slot.add(key(0), RawString.owning(new byte[100_000]));
+        new SlotImage(slot, copies::add).write(encoded, () -> {});
+        assertThrows(AssertionError.class, () -> slot.changed(entry));
+        slot.changing(entry);
+        slot.changed(entry);
+    }
+
+    @Test
+    void aLongBitmapThatIsWrittenIsNotCopiedForAChange() throws Exception {
+        byte[] bits = new byte[100_000];
+        RawString bitmap = RawString.owning(bits);
+        Entry entry = slot.add(key(0), bitmap);
+        new SlotImage(slot, copies::add).write(encoded, () -> {});
+        assertEquals(List.of(0), writtenKeys());
+        slot.changing(entry);
+        assertSame(bits, bitmap.array());
     }
 
     @Test

@@ -3,11 +3,13 @@ package dev.rondo.server.disk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -81,13 +83,28 @@ class SnapshotWriterTest {
     }
 
     @Test
-    void aRewriteWaitsForASnapshotWhoseThreadHasNotRunYet() {
+    void aRewriteWaitsForASnapshotWhoseThreadHasNotRunYet() throws Exception {
+        config.set("appendonly", "yes");
         LogRewrites rewrites = new AppendLog(config, folder, writer, isBehind -> {}).rewrites();
         synchronized (writer) {
             snapshots(folder).saveInBackground();
             rewrites.runInBackground();
             assertTrue(rewrites.isScheduled());
         }
+    }
+
+    @Test
+    void onlyTheLastSnapshotIsSavedWhenTheNodeStops() throws Exception {
+        Snapshots snapshots = snapshots(folder);
+        snapshots.schedule();
+        snapshots.end();
+        synchronized (writer) {
+            snapshots.tick();
+            assertFalse(snapshots.isSaving());
+        }
+        assertThrows(IOException.class, snapshots::save);
+        snapshots.saveLast();
+        assertEquals(1, snapshots.saves());
     }
 
     @Test

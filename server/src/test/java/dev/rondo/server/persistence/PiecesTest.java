@@ -208,6 +208,27 @@ class PiecesTest {
         assertEquals(before, contents(reader.finish()));
     }
 
+    /** Clients wait while a piece is written, and the scan of a sorted set can meet all new members in a row. */
+    @Test
+    void aPieceEndsEarlyIfTheScanFindsOnlyNewMembers() throws RdbFormatException {
+        SortedSetValue set = (SortedSetValue) valueOf(DataType.ZSET, ELEMENTS);
+        Set<String> before = contents(set);
+        PieceWriter writer = new PieceWriter(set);
+        writer.detach();
+        for (int i = 0; i < 4 * ELEMENTS; i++) {
+            set.put(Ascii.bytes("new" + i), 5.01, Limits.DEFAULT);
+        }
+        List<byte[]> pieces = new ArrayList<>();
+        boolean hasMore = true;
+        while (hasMore) {
+            RdbWriter out = RdbWriter.uncompressed();
+            hasMore = writer.writeNext(out, 1 << 30);
+            pieces.add(out.toByteArray());
+        }
+        assertTrue(pieces.size() > 3, pieces.size() + " pieces");
+        assertEquals(before, contents(join(pieces)));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"STRING", "STREAM"})
     void aValueThatLacksItsEndIsRefused(DataType type) {

@@ -215,6 +215,16 @@ class SortedSetValueTest {
         assertTrue(members.steps() > size); // they were counted
     }
 
+    /** Files have this order. With full leaves, one inner node is enough for these members. */
+    @Test
+    void membersInDescendingOrderFillTheirLeaves() {
+        IndexedMembers members = new IndexedMembers();
+        for (int i = 64 * 32; i > 0; i--) {
+            members.add(Ascii.decimal(i), i);
+        }
+        assertSteps(members, 2, () -> members.forEach(0, false, (member, score) -> false));
+    }
+
     private static void assertSteps(IndexedMembers members, int most, Runnable operation) {
         long before = members.steps();
         operation.run();

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotCommands {
     private static final Logger log = LoggerFactory.getLogger(SnapshotCommands.class);
     private static final String IN_PROGRESS = "ERR Background save already in progress";
+    private static final String IN_REWRITE =
+            "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to"
+                    + " schedule a BGSAVE whenever possible.";
     private static final String IN_CLUSTER =
             "ERR A cluster node does not load snapshots. 'appendonly yes' keeps its data on disk, and 'rondo export' saves"
                     + " the keys of the whole cluster.";
@@ -51,19 +54,25 @@ public final class SnapshotCommands {
         return parts.node().get().storage().snapshots();
     }
 
+    private AppendLog appendLog() {
+        return parts.node().get().storage().appendLog();
+    }
+
     private void rewriteLog(Call call) {
-        AppendLog appendLog = parts.node().get().storage().appendLog();
-        if (!appendLog.isOn()) {
+        AppendLog appendLog = appendLog();
+        if (!appendLog.isEnabled()) {
             throw new CommandException("ERR There is no append-only file to rewrite: appendonly is no");
         }
         if (appendLog.rewrites().isRunning()) {
             throw new CommandException("ERR Background append only file rewriting already in progress");
         }
-        call.reply()
-                .simple(
-                        appendLog.rewrites().runInBackground()
-                                ? "Background append only file rewriting started"
-                                : "Background append only file rewriting scheduled");
+        if (call.client().isInTransaction()) {
+            appendLog.rewrites().schedule();
+        } else if (appendLog.rewrites().runInBackground()) {
+            call.reply().simple("Background append only file rewriting started");
+            return;
+        }
+        call.reply().simple("Background append only file rewriting scheduled");
     }
 
     private void saveInBackground(Call call) {
@@ -71,10 +80,17 @@ public final class SnapshotCommands {
             throw CommandException.syntax();
         }
         checkPlain(call);
-        if (!snapshots().saveInBackground()) {
+        boolean isInTransaction = call.client().isInTransaction();
+        if (!isInTransaction && snapshots().saveInBackground()) {
+            call.reply().simple("Background saving started");
+        } else if (snapshots().isSaving()) {
             throw new CommandException(IN_PROGRESS);
+        } else if (isInTransaction || call.count() == 2) {
+            snapshots().schedule();
+            call.reply().simple("Background saving scheduled");
+        } else { // without a rewrite, a snapshot was in the way and has just ended
+            throw new CommandException(appendLog().rewrites().isRunning() ? IN_REWRITE : IN_PROGRESS);
         }
-        call.reply().simple("Background saving started");
     }
 
     private static void checkPlain(Call call) {

@@ -169,20 +169,17 @@ public final class PendingEntries {
 
     /** Adds an entry. Its id must not be present. */
     void add(PendingEntry entry) {
-        size++;
-        if (runs.isEmpty()) {
-            runs.add(new Run());
-        }
         StreamId id = entry.id();
+        if (size == 0 || compare(last(), id) < 0) {
+            addLast(entry);
+            return;
+        }
+        size++;
         int place = runOf(id);
         Run run = runs.get(place);
         int index = indexIn(run, id);
         if (run.count < RUN_CAPACITY) {
             run.insert(index, entry);
-        } else if (index == RUN_CAPACITY && place == runs.size() - 1) { // the runs before stay full
-            Run next = new Run();
-            next.insert(0, entry);
-            runs.add(next);
         } else {
             Run upper = run.split();
             runs.add(place + 1, upper);
@@ -192,6 +189,16 @@ public final class PendingEntries {
                 upper.insert(index - run.count, entry);
             }
         }
+    }
+
+    /** Adds an entry with a higher id than all others. The runs before it stay full. */
+    void addLast(PendingEntry entry) {
+        if (size == 0 || runs.get(runs.size() - 1).count == RUN_CAPACITY) {
+            runs.add(new Run());
+        }
+        Run run = runs.get(runs.size() - 1);
+        run.insert(run.count, entry);
+        size++;
     }
 
     /** Removes and returns the entry with this id; null if it is not present. */

@@ -4,7 +4,9 @@ import dev.rondo.server.type.ObjectSize;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -117,15 +119,20 @@ public final class StreamGroup {
 
     // ---- as a whole ----
 
+    /** Appends the pending entries without any search. There can be millions, and clients wait for the copy. */
     StreamGroup copy() {
         StreamGroup copy = new StreamGroup(name, lastId, entriesRead);
+        IdentityHashMap<StreamConsumer, StreamConsumer> owners = new IdentityHashMap<>(consumers.size());
         for (StreamConsumer consumer : consumers.values()) {
             StreamConsumer same = copy.addConsumer(consumer.name(), consumer.seenAtMs());
             same.active(consumer.activeAtMs());
+            owners.put(consumer, same);
         }
         pending.forEach(StreamId.MIN, entry -> {
-            StreamConsumer owner = copy.consumers.get(entry.consumer.name());
-            copy.assign(entry.id(), owner, entry.deliveredAtMs, entry.deliveries);
+            StreamConsumer owner = Objects.requireNonNull(owners.get(entry.consumer));
+            PendingEntry same = new PendingEntry(entry.id(), owner, entry.deliveredAtMs, entry.deliveries);
+            copy.pending.addLast(same);
+            owner.pending.addLast(same);
             return true;
         });
         return copy;

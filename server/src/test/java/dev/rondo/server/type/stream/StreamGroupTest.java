@@ -128,6 +128,15 @@ class StreamGroupTest {
         assertTrue(footprint < entries * 70L, footprint + " bytes");
     }
 
+    @Example
+    void aCopyNeedsNoSearches() {
+        StreamGroup group = newGroup();
+        for (int i = 0; i < 1000; i++) {
+            group.assign(id(i), consumer(group, "a"), 1, 1);
+        }
+        assertEquals(0, group.copy().pending().steps());
+    }
+
     /** Acknowledged in any order: what is left must not keep the room of all. */
     @Example
     void nearlyEmptyRunsAreJoined() {

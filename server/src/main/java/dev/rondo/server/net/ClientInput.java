@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class ClientInput {
     private static final Logger log = LoggerFactory.getLogger(ClientInput.class);
     private static final byte[] NOTHING = {};
-    /** A client whose requests have this size on average gets long reads. Its turn still has few requests. */
+    /** A client gets long reads if its requests have at least this average size. So one read has few requests. */
     private static final int LONG_REQUEST_BYTES = 8 * 1024;
 
     private final Connection connection;

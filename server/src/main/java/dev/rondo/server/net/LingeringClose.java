@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Closes a socket in two steps, because a closed socket answers input with a reset. The reset destroys the replies that
- * are not sent yet, and a client whose write fails may never read the others. See RFC 9112, section 9.6.
+ * are not sent yet. It also fails the client's write, so the client may stop reading. See RFC 9112, section 9.6.
  *
  * <ol>
  *   <li>It closes the sending side, and drops all input.
  *   <li>It closes the socket when the client has closed its side, or has stopped sending.
  * </ol>
  *
- * <p>Must be the first handler of the pipeline. Confined to the event loop, whose end closes the socket at once.
+ * <p>Must be the first handler of the pipeline. Confined to the event loop. If the loop ends, the socket closes.
  */
 final class LingeringClose extends ChannelDuplexHandler {
     /** A client has stopped sending if nothing arrives for this time. */

@@ -29,7 +29,7 @@ final class SocketBuffers {
         return lend(output, bytes);
     }
 
-    /** Returns an empty buffer, whose size limits the read. The caller must release it. */
+    /** Returns an empty buffer. Its size limits the read. The caller must release it. */
     ByteBuf forRead(boolean isLong) {
         return isLong ? lend(longInput, LONG_READ_BYTES) : lend(input, BYTES);
     }

@@ -1,19 +1,14 @@
 package dev.rondo.server.process;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
-import com.sun.management.GcInfo;
 import dev.rondo.server.keyspace.MemoryUse;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
-import java.lang.management.MemoryUsage;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
+import java.util.function.LongSupplier;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
@@ -51,7 +46,8 @@ public final class HeapMeter implements AutoCloseable {
     private final long heapBytes;
     private final long[] surplus = new long[COLLECTIONS]; // guarded by this
     private int collections; // guarded by this
-    private final NotificationListener listener = (notification, unused) -> collected(notification);
+    private final NotificationListener listener =
+            (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
     private volatile @Nullable SoftHeapLimit softLimit;
     private volatile @Nullable HeapTrimmer trimmer;
     private long warnedAtNs = System.nanoTime() - NS_BETWEEN_WARNINGS;
@@ -72,7 +68,7 @@ public final class HeapMeter implements AutoCloseable {
         tick();
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (collector instanceof NotificationEmitter emitter) {
-                emitter.addNotificationListener(listener, null, null);
+                emitter.addNotificationListener(listener, null, collector);
             }
         }
     }
@@ -87,32 +83,29 @@ public final class HeapMeter implements AutoCloseable {
         softLimit = new SoftHeapLimit();
     }
 
-    private void collected(Notification notification) {
+    private void collected(Notification notification, GarbageCollectorMXBean collector) {
         if (!notification.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
             return;
         }
         GarbageCollectionNotificationInfo info =
                 GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
-        if (WHOLE.contains(info.getGcAction())) {
-            collected(usedAfter(info.getGcInfo()));
+        // Several late notifications would all measure the same moment.
+        boolean isLatest = info.getGcInfo().getId() >= collector.getCollectionCount();
+        if (isLatest && WHOLE.contains(info.getGcAction())) {
+            Runtime runtime = Runtime.getRuntime();
+            collected(() -> runtime.totalMemory() - runtime.freeMemory());
         }
     }
 
-    private static long usedAfter(GcInfo collection) {
-        Set<String> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP)
-                .map(MemoryPoolMXBean::getName)
-                .collect(Collectors.toSet());
-        return collection.getMemoryUsageAfterGc().entrySet().stream()
-                .filter(pool -> pools.contains(pool.getKey()))
-                .map(Map.Entry::getValue)
-                .mapToLong(MemoryUsage::getUsed)
-                .sum();
-    }
-
-    /** Called when a collection of all objects has left {@code usedBytes} of the heap in use. */
-    synchronized void collected(long usedBytes) {
-        surplus[collections++ % COLLECTIONS] = Math.max(0, usedBytes - memory.usedBytes());
+    /**
+     * Called soon after a collection of all objects.
+     *
+     * @param usedBytes tells how much of the heap is in use now. The figure that the collector reports would not do:
+     *     clients may have added data since then, and the surplus would seem smaller than it is.
+     */
+    synchronized void collected(LongSupplier usedBytes) {
+        long countedBytes = memory.usedBytes(); // first, for the same reason
+        surplus[collections++ % COLLECTIONS] = Math.max(0, usedBytes.getAsLong() - countedBytes);
     }
 
     /** Updates the limit. Must be called several times a second, after the memory accounting is updated. */

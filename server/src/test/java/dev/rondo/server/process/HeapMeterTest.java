@@ -41,7 +41,7 @@ class HeapMeterTest {
 
     @Test
     void theLastPartOfTheHeapIsForTheCollector() {
-        meter.collected(0);
+        meter.collected(() -> 0);
         hold(84);
         assertFalse(memory.isHeapFull());
         hold(86);
@@ -53,16 +53,28 @@ class HeapMeterTest {
 
     @Test
     void whatCollectionsLeaveBeyondTheAccountCounts() {
-        meter.collected(0);
+        meter.collected(() -> 0);
         hold(60);
-        meter.collected(95L * MB);
-        meter.collected(90L * MB);
+        meter.collected(() -> 95L * MB);
+        meter.collected(() -> 90L * MB);
         meter.tick();
         assertFalse(memory.isHeapFull(), "two collections may have left garbage");
-        meter.collected(99L * MB);
+        meter.collected(() -> 99L * MB);
         meter.tick();
         assertTrue(memory.isHeapFull());
         hold(50);
         assertFalse(memory.isHeapFull());
+    }
+
+    @Test
+    void dataThatComesDuringTheMeasurementDoesNotHideTheSurplus() {
+        hold(30);
+        meter.collected(() -> {
+            long usedBytes = memory.usedBytes() + 20 * MB;
+            hold(50);
+            return usedBytes;
+        });
+        hold(66);
+        assertTrue(memory.isHeapFull());
     }
 }

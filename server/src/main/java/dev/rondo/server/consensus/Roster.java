@@ -86,14 +86,16 @@ final class Roster {
     synchronized void heard(NodeId from, News news) {
         long nowNs = nanoTime.getAsLong();
         Heard last = heard.getOrDefault(from, new Heard(news, nowNs, nowNs));
-        heard.put(
-                from, new Heard(news, nowNs, nowNs - last.atNs > RECOVERY_NS ? nowNs + RECOVERY_NS : last.recoveredNs));
+        long recoveredNs = nowNs - last.atNs > RECOVERY_NS ? nowNs + RECOVERY_NS : last.recoveredNs;
+        heard.put(from, new Heard(news, nowNs, recoveredNs));
         nodes.put(number(from), from);
         if (news.member() != null) {
             seenNs.put(number(from), nowNs);
         }
-        for (News.Seen each : news.seen()) {
-            seenNs.merge(each.node(), nowNs - TimeUnit.MILLISECONDS.toNanos(each.ageMs()), (a, b) -> a - b > 0 ? a : b);
+        // After a silence, news may have waited in a socket. By its ages, a dead node would count longer here than on
+        // the other nodes, and the groups would move back and forth meanwhile.
+        if (nowNs - recoveredNs >= 0) {
+            news.seen().forEach(each -> noteSeen(each.node(), nowNs - TimeUnit.MILLISECONDS.toNanos(each.ageMs())));
         }
         for (News.Led led : news.led()) {
             Leader known = leaders[led.group()];
@@ -103,6 +105,10 @@ final class Roster {
                 leaders[led.group()] = new Leader(led.term(), led.leader(), led.others(), atNs);
             }
         }
+    }
+
+    private void noteSeen(long node, long atNs) {
+        seenNs.merge(node, atNs, (a, b) -> a - b > 0 ? a : b);
     }
 
     /** A node leaves the cluster for good, so that the groups need not wait for its return. */

@@ -276,7 +276,7 @@ class GroupHostTest {
 
     /** A fourth node takes over a share of the copies. Then it is away for so long that the others need them again. */
     @Test
-    void aNodeReturnsToGroupsThatItHasLeft() throws IOException {
+    void aNodeReturnsToGroupsThatItHasLeft() throws Exception {
         start(3);
         await().atMost(Duration.ofSeconds(30)).until(this::isSettled);
         Node fourth = new Node(4);
@@ -285,7 +285,7 @@ class GroupHostTest {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> fourth.copies() > 0
                         && nodes.stream().mapToInt(Node::copies).sum() == copies);
-        nodes.remove(fourth);
+        timer.submit(() -> nodes.remove(fourth)).get(); // so that nobody hears it after the jump in time
         fourth.close();
         skippedNs = TimeUnit.MINUTES.toNanos(6);
         await().atMost(Duration.ofSeconds(30))

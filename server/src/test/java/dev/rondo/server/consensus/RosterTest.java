@@ -234,6 +234,21 @@ class RosterTest {
     }
 
     @Test
+    void newsThatHasWaitedDuringAPauseDoesNotReviveADeadNode() {
+        List<News.Seen> seen = List.of(new News.Seen(Roster.number(THREE), 1));
+        News news = new News("cluster", member(TWO), List.of(), 0, news(TWO).departures(), List.of(), seen);
+        roster.heard(TWO, news);
+        nowNs += 5 * MAX_AGE_NS;
+        roster.heard(TWO, news);
+        roster.heard(TWO, news);
+        assertEquals(numbers(TWO), roster.counted(MAX_AGE_NS));
+
+        nowNs += Roster.RECOVERY_NS;
+        roster.heard(TWO, news);
+        assertEquals(numbers(TWO, THREE), roster.counted(MAX_AGE_NS), "this news is fresh");
+    }
+
+    @Test
     void aNodeWithoutAnIdentityDoesNotCount() {
         roster.heard(ONE, new News("", null, List.of(), 0, List.of()));
         assertEquals(Set.of(), roster.counted(MAX_AGE_NS));

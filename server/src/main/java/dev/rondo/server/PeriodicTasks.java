@@ -82,24 +82,22 @@ final class PeriodicTasks {
         if (raft != null) {
             housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes
         }
-        scheduleExpiry(new Expirer(node.databases(), clock::nowMs, new ExpiredKeys(node)));
+        Expirer expirer = new Expirer(node.databases(), clock::nowMs, new ExpiredKeys(node));
+        housekeeping.every(this::expiryPeriodMs, () -> expire(expirer));
         housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
     }
 
-    /** Schedules active expiry. It runs hz times a second, and takes at most a quarter of the time. */
-    private void scheduleExpiry(Expirer expirer) {
-        long periodMs = 1000 / config.get(Config.HZ);
-        housekeeping.atNextPeriod(periodMs, () -> {
-            try {
-                if (activeExpiry.get()) {
-                    long budgetNs = TimeUnit.MILLISECONDS.toNanos(periodMs) / 4;
-                    long beganNs = System.nanoTime();
-                    expirer.run(budgetNs);
-                    nodeInfo.expired(System.nanoTime() - beganNs, budgetNs);
-                }
-            } finally {
-                scheduleExpiry(expirer);
-            }
-        });
+    private long expiryPeriodMs() {
+        return 1000 / config.get(Config.HZ);
+    }
+
+    /** Active expiry runs hz times a second, and takes at most a quarter of the time. */
+    private void expire(Expirer expirer) {
+        if (activeExpiry.get()) {
+            long budgetNs = TimeUnit.MILLISECONDS.toNanos(expiryPeriodMs()) / 4;
+            long beganNs = System.nanoTime();
+            expirer.run(budgetNs);
+            nodeInfo.expired(System.nanoTime() - beganNs, budgetNs);
+        }
     }
 }

@@ -36,6 +36,9 @@ public final class HeapMeter implements AutoCloseable {
      */
     private static final long ASSUMED_SURPLUS_BYTES = 32L << 20;
 
+    /** For how long a measurement may keep a node with little data from taking more. */
+    static final long TRUSTED_NS = TimeUnit.SECONDS.toNanos(10);
+
     /** The names that different collectors give to a collection of all objects. */
     private static final Set<String> WHOLE = Set.of("end of major GC", "end of GC cycle");
 
@@ -46,6 +49,8 @@ public final class HeapMeter implements AutoCloseable {
     private final long heapBytes;
     private final long[] surplus = new long[COLLECTIONS]; // guarded by this
     private int collections; // guarded by this
+    private long measuredAtNs = System.nanoTime(); // guarded by this
+    private long measuredWithBytes; // what the accounting had then; guarded by this
     private final NotificationListener listener =
             (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
     private volatile @Nullable SoftHeapLimit softLimit;
@@ -60,7 +65,11 @@ public final class HeapMeter implements AutoCloseable {
     public HeapMeter(MemoryUse memory, long heapBytes) {
         this.memory = memory;
         this.heapBytes = heapBytes;
-        Arrays.fill(surplus, Math.min(ASSUMED_SURPLUS_BYTES, heapBytes / 4));
+        Arrays.fill(surplus, assumedSurplus());
+    }
+
+    private long assumedSurplus() {
+        return Math.min(ASSUMED_SURPLUS_BYTES, heapBytes / 4);
     }
 
     /** Sets the first limit, and starts to listen to the garbage collectors. */
@@ -106,17 +115,34 @@ public final class HeapMeter implements AutoCloseable {
     synchronized void collected(LongSupplier usedBytes) {
         long countedBytes = memory.usedBytes(); // first, for the same reason
         surplus[collections++ % COLLECTIONS] = Math.max(0, usedBytes.getAsLong() - countedBytes);
+        measuredAtNs = System.nanoTime();
+        measuredWithBytes = countedBytes;
+    }
+
+    /**
+     * Forgets a large surplus that may be gone. Most collectors collect all objects only when the heap is full. So a
+     * limit that is too low would prevent the collection that corrects it.
+     */
+    synchronized void forgetOutdated(long nowNs) {
+        long usedBytes = memory.usedBytes();
+        boolean hasLostData = measuredWithBytes - usedBytes > Math.max(usedBytes, assumedSurplus());
+        boolean isFullWithLittle = usedBytes < heapBytes / 4 && usedBytes > heapBytes * MOST_USED - minSurplus();
+        if (hasLostData || isFullWithLittle && nowNs - measuredAtNs >= TRUSTED_NS) {
+            Arrays.fill(surplus, Math.min(minSurplus(), assumedSurplus()));
+            measuredWithBytes = 0;
+        }
     }
 
     /** Updates the limit. Must be called several times a second, after the memory accounting is updated. */
     public void tick() {
+        long nowNs = System.nanoTime();
+        forgetOutdated(nowNs);
         long surplusBytes = minSurplus();
         memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
         SoftHeapLimit limit = softLimit;
         if (limit != null) {
             limit.follow(memory.usedBytes(), surplusBytes);
         }
-        long nowNs = System.nanoTime();
         HeapTrimmer present = trimmer;
         if (present != null) {
             present.tick(nowNs);

@@ -6,6 +6,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Housekeeping implements Timer, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Housekeeping.class);
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ScheduledThreadPoolExecutor executor;
     private final long startedNs = System.nanoTime();
@@ -32,16 +35,37 @@ public final class Housekeeping implements Timer, AutoCloseable {
 
     /** Runs {@code task} periodically. Runs that were missed during a pause are left out. The task must not block. */
     public void every(long periodMs, Runnable task) {
-        atNextPeriod(periodMs, () -> {
-            run(task);
-            every(periodMs, task);
-        });
+        every(() -> periodMs, task);
     }
 
-    /** Runs {@code task} once, at the next multiple of the period. A task with a changing period uses this. */
-    public void atNextPeriod(long periodMs, Runnable task) {
-        executor.schedule(
-                () -> run(task), nsUntilMultipleOf(TimeUnit.MILLISECONDS.toNanos(periodMs)), TimeUnit.NANOSECONDS);
+    /** As {@link #every(long, Runnable)}, with a period that is asked for after each run. */
+    public void every(LongSupplier periodMs, Runnable task) {
+        new Regular(periodMs, task).schedule();
+    }
+
+    /** A task that schedules its own next run. That needs memory, so it is repeated while the heap is full. */
+    private final class Regular implements Runnable {
+        private final LongSupplier periodMs;
+        private final Runnable task;
+        private final Runnable scheduling = this::schedule;
+
+        Regular(LongSupplier periodMs, Runnable task) {
+            this.periodMs = periodMs;
+            this.task = task;
+        }
+
+        void schedule() {
+            long periodNs = TimeUnit.MILLISECONDS.toNanos(periodMs.getAsLong());
+            executor.schedule(this, nsUntilMultipleOf(periodNs), TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public void run() {
+            Housekeeping.run(task);
+            while (!Guard.run(log, "A regular task could not be scheduled", scheduling) && !executor.isShutdown()) {
+                LockSupport.parkNanos(RETRY_NS);
+            }
+        }
     }
 
     private long nsUntilMultipleOf(long periodNs) {

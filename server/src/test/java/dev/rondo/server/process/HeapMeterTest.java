@@ -66,6 +66,35 @@ class HeapMeterTest {
         assertFalse(memory.isHeapFull());
     }
 
+    private void measureThreeTimes(int megabytes) {
+        for (int i = 0; i < 3; i++) {
+            meter.collected(() -> (long) megabytes * MB);
+        }
+        meter.tick();
+    }
+
+    @Test
+    void theSurplusGoesWithTheData() {
+        hold(45);
+        measureThreeTimes(95);
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
+        hold(45);
+        assertTrue(memory.isHeapFull(), "time alone changes nothing while there is much data");
+        hold(0);
+        hold(55);
+        assertFalse(memory.isHeapFull());
+    }
+
+    @Test
+    void anOldMeasurementDoesNotKeepANearlyEmptyNodeFull() {
+        hold(1);
+        measureThreeTimes(95);
+        assertTrue(memory.isHeapFull());
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
+        meter.tick();
+        assertFalse(memory.isHeapFull());
+    }
+
     @Test
     void dataThatComesDuringTheMeasurementDoesNotHideTheSurplus() {
         hold(30);

@@ -3,8 +3,10 @@ package dev.rondo.server.process;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +32,24 @@ final class HousekeepingTest {
             timesNs.take();
 
             assertTrue(timesNs.take() - firstNs >= PERIOD_NS);
+        }
+    }
+
+    @Test
+    void aTaskGoesOnAfterThereWasNoMemoryToScheduleIt() throws InterruptedException {
+        AtomicInteger asked = new AtomicInteger();
+        CountDownLatch runs = new CountDownLatch(3);
+        try (Housekeeping housekeeping = new Housekeeping()) {
+            housekeeping.every(
+                    () -> {
+                        if (asked.incrementAndGet() == 2) {
+                            throw new OutOfMemoryError("on purpose");
+                        }
+                        return PERIOD_MS;
+                    },
+                    runs::countDown);
+
+            assertTrue(runs.await(20, TimeUnit.SECONDS));
         }
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 
 /** Options of all measurements. The nodes run on loopback. */
 final class Lab {
-    static final Duration CALM = Duration.ofSeconds(1);
+    private static final Duration CALM = Duration.ofSeconds(1);
     private static final Duration LOOK = Duration.ofMillis(500);
     private static final Duration WHOLE_TIMEOUT = Duration.ofMinutes(5);
 
@@ -61,7 +61,11 @@ final class Lab {
 
     /** Waits until the cluster has been whole for {@link #CALM}. */
     static void awaitWhole(ChaosCluster cluster) {
-        String flaw = cluster.awaitWhole(WHOLE_TIMEOUT, CALM, LOOK);
+        awaitWhole(cluster, CALM);
+    }
+
+    static void awaitWhole(ChaosCluster cluster, Duration lasting) {
+        String flaw = cluster.awaitWhole(WHOLE_TIMEOUT, lasting, LOOK);
         if (flaw != null) {
             throw new IllegalStateException("the cluster does not become whole: " + flaw);
         }

@@ -32,7 +32,7 @@ final class Moves {
         for (long left = length.toNanos(); left > 0; left = endNs - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }
-        phase.end(0);
+        phase.end();
         return phase;
     }
 
@@ -57,8 +57,10 @@ final class Moves {
         List<List<Integer>> before = cluster.owners();
         Phase phase = load.begin(name);
         step.run();
+        Lab.awaitWhole(cluster, Duration.ZERO);
+        phase.end();
+        load.endPhase(); // the checks below are no part of the move, and delay clients
         Lab.awaitWhole(cluster);
-        phase.end(Lab.CALM.toNanos());
         List<List<Integer>> after = cluster.owners();
         double[] bytes = slotBytes.get();
         for (int slot = 0; slot < ChaosCluster.SLOTS; slot++) {

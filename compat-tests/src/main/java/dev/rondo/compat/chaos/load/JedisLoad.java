@@ -147,6 +147,11 @@ public final class JedisLoad implements AutoCloseable {
         return next;
     }
 
+    /** Records no latencies until the next phase begins. Errors still count in {@link #errorCount}. */
+    public void endPhase() {
+        phase = new Phase("none");
+    }
+
     /** Discards all phases so far. */
     public void forgetPhases() {
         phases.clear();

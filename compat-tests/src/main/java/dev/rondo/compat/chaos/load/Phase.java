@@ -16,7 +16,7 @@ public final class Phase {
     final Latencies latencies = new Latencies();
     final LongAdder errors = new LongAdder();
     private final long beginNs = System.nanoTime();
-    /** Duration, without the idle time at the end. */
+
     double seconds;
 
     private double movedBytes;
@@ -25,9 +25,9 @@ public final class Phase {
         this.name = name;
     }
 
-    /** Ends the phase. The last {@code idleNs} do not count. */
-    public void end(long idleNs) {
-        seconds = (System.nanoTime() - beginNs - idleNs) / 1e9;
+    /** Notes the duration of the phase. */
+    public void end() {
+        seconds = (System.nanoTime() - beginNs) / 1e9;
     }
 
     /** Adds bytes that were copied to another node. */

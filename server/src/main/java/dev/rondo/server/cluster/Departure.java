@@ -155,7 +155,7 @@ public final class Departure {
      * on.
      */
     private boolean isFree() {
-        return served() == 0 && !cluster.isMerging() && held() == 0;
+        return held() == 0 && served() == 0 && !cluster.isMerging(); // the first is far cheaper than the second
     }
 
     /** The number of slots for which the table names this node as an owner. */

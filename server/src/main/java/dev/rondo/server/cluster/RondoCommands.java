@@ -135,7 +135,7 @@ public final class RondoCommands {
                 List<Member> target = table.target(first);
                 int last = first;
                 while (last < range.last() && table.target(last + 1).equals(target)) {
-                    last++;
+                    last = Math.min(range.last(), table.runEnd(last + 1) - 1);
                 }
                 reply.array(4);
                 reply.integer(first);

@@ -173,8 +173,8 @@ final class Copies {
     }
 
     /**
-     * Sends one part of a copy to each peer that has room. At full speed, sends about one full message. Returns whether
-     * there was work.
+     * Sends parts of copies to each peer that has room: at least one, and as many as the rate allows. At full speed,
+     * sends about one full message. Returns whether there was work.
      *
      * @param hasOtherWork whether digests or merges are pending. They need a backlog below the usual limit, so copies
      *     must not use the higher one
@@ -184,6 +184,7 @@ final class Copies {
             return false;
         }
         Pace pace = throttle.nextPace(settings.nanoTime().getAsLong());
+        long share = Math.max(1, Math.min(settings.chunkBytes(), throttle.allowedBytes() / byPeer.size()));
         boolean progress = false;
         Iterator<Map.Entry<PeerStream, CopyQueue>> each = byPeer.entrySet().iterator();
         while (each.hasNext()) {
@@ -193,8 +194,8 @@ final class Copies {
                 peer.getValue().dropAll();
                 each.remove();
             } else if ((pace != Pace.WAIT || mustHurry(stream)) && !mustCatchUp.test(stream)) {
-                progress |=
-                        sendParts(stream, peer.getValue(), roomIn(stream, pace == Pace.FULL_SPEED && !hasOtherWork));
+                long room = roomIn(stream, pace == Pace.FULL_SPEED && !hasOtherWork, share);
+                progress |= sendParts(stream, peer.getValue(), room);
             }
         }
         count();
@@ -202,9 +203,9 @@ final class Copies {
     }
 
     /** About how many bytes a peer may get in one step. Room for one byte allows exactly one part. */
-    private long roomIn(PeerStream stream, boolean mayBatch) {
+    private long roomIn(PeerStream stream, boolean mayBatch, long shareOfRate) {
         long room = stream.roomBelow(settings.backlogBytes() * (mayBatch ? FULL_SPEED_BACKLOG_FACTOR : 1));
-        return Math.min(room, mayBatch ? settings.streams().messageBytes() : 1);
+        return Math.min(room, mayBatch ? settings.streams().messageBytes() : shareOfRate);
     }
 
     /** Sends parts of copies until they have about {@code roomBytes}. Returns whether it has sent any. */

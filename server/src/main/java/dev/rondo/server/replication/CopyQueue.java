@@ -81,14 +81,15 @@ final class CopyQueue {
         if (first != null) {
             return first;
         }
-        Copy admitted = active.copies.size() < MAX_ACTIVE ? waiting.pollDue(nowNs) : null;
+        boolean isFull = active.copies.size() >= MAX_ACTIVE;
+        Copy admitted = isFull ? null : waiting.pollDue(nowNs);
         if (admitted != null && active.copies.isEmpty()) {
             return admitted;
         } else if (admitted != null) {
             active.add(admitted);
         }
         Copy next = active.pollDue(nowNs);
-        return next == null ? waiting.pollDue(nowNs) : next; // scripts may occupy the slots of all active copies
+        return next == null && isFull ? waiting.pollDue(nowNs) : next; // scripts may occupy all active slots
     }
 
     /** Gives up all copies. */
@@ -132,22 +133,30 @@ final class CopyQueue {
             return copy;
         }
 
-        /** Moves those that are not due to the end. Otherwise each call would pass over all of them again. */
+        /** Changes nothing in the line if no copy is due, which is the usual case after handovers. */
         @Nullable Copy pollDue(long nowNs) {
             if (isPaused && nowNs - pausedUntilNs < 0) {
                 return null;
             }
-            for (int left = copies.size(); left > 0; left--) {
-                Copy copy = copies.values().iterator().next();
-                remove(copy.slot);
+            int passed = 0;
+            for (Copy copy : copies.values()) {
                 if (copy.isDue(nowNs)) {
-                    return copy;
+                    moveToEnd(passed); // otherwise each call would pass over them again
+                    return remove(copy.slot);
                 }
-                add(copy);
+                passed++;
             }
             isPaused = copies.size() > SHORT;
             pausedUntilNs = nowNs + copies.size() * PAUSE_PER_COPY_NS;
             return null;
+        }
+
+        private void moveToEnd(int count) {
+            for (int i = 0; i < count; i++) {
+                Copy first = copies.values().iterator().next();
+                remove(first.slot);
+                add(first);
+            }
         }
     }
 }

@@ -212,13 +212,16 @@ final class Feeds {
 
     private void require(int slot, NodeId peer) {
         Identity life = lives.apply(peer);
-        if (life != null && required[slot].length == 0) {
-            setRequired(slot, new Identity[] {life});
-        } else if (life != null) {
-            List<Identity> replicas = new ArrayList<>(Arrays.asList(required[slot]));
-            replicas.removeIf(replica -> replica.id().equals(peer));
-            replicas.add(life);
-            setRequired(slot, replicas.toArray(NOBODY));
+        if (life != null) {
+            Identity[] before = required[slot];
+            int at = 0;
+            while (at < before.length && !before[at].id().equals(peer)) {
+                at++;
+            }
+            Identity[] replicas = new Identity[Math.max(before.length, at + 1)];
+            System.arraycopy(before, 0, replicas, 0, before.length);
+            replicas[at] = life;
+            setRequired(slot, replicas);
         }
     }
 

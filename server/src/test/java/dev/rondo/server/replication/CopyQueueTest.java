@@ -59,6 +59,23 @@ final class CopyQueueTest {
     }
 
     @Test
+    void copiesThatAreNotDueGoToTheEndInTheirOrder() {
+        Copy first = ask(1);
+        Copy second = ask(2);
+        Copy due = ask(3);
+        Copy last = ask(4);
+        serve(due.slot);
+        assertSame(due, queue.pollDue(0));
+        assertNull(queue.pollDue(0));
+        serve(first.slot);
+        serve(second.slot);
+        serve(last.slot);
+        assertSame(last, queue.pollDue(0));
+        assertSame(first, queue.pollDue(0));
+        assertSame(second, queue.pollDue(0));
+    }
+
+    @Test
     void aLongQueueIsSearchedAgainAfterAPause() {
         Copy copy = askFor(5000);
         serve(copy.slot);

@@ -22,7 +22,7 @@ public final class SpareTimeRate implements CopyRate {
          * not compiled yet.
          */
         BALANCE(300_000, 250e3, 5_000_000_000L, 4e6),
-        /** A node waits to leave. */
+        /** A node waits to leave. The start is slow for the same reason, but only for ten seconds. */
         LEAVE(500_000, 8e6, 10_000_000_000L, MOST),
         /** Slots lack replicas, so a crash could lose data. */
         REFILL(500_000, 16e6, 10_000_000_000L, MOST);
@@ -40,7 +40,12 @@ public final class SpareTimeRate implements CopyRate {
         }
 
         double minimumAfter(long ns) {
-            return Math.min(lastMinimum, firstMinimum * Math.pow(2, ns / (double) doubledEachNs));
+            double minimum = Math.min(lastMinimum, doubled(firstMinimum, ns, doubledEachNs));
+            return this == LEAVE ? Math.min(minimum, doubled(LEAVE_START, ns, LEAVE_START_DOUBLED_NS)) : minimum;
+        }
+
+        private static double doubled(double first, long ns, long doubledEachNs) {
+            return first * Math.pow(2, ns / (double) doubledEachNs);
         }
 
         boolean isUrgent() {
@@ -49,6 +54,11 @@ public final class SpareTimeRate implements CopyRate {
     }
 
     static final double MOST = 4e9;
+
+    /** The slow start of a leave, in bytes per second. It makes a leave at most 4 s longer. */
+    static final double LEAVE_START = 1e6;
+
+    private static final long LEAVE_START_DOUBLED_NS = 2_500_000_000L;
 
     /**
      * The minimum rates are meant for small keys, which take about this time. Large values take a tenth of it. Their

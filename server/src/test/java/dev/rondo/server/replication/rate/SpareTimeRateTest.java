@@ -67,14 +67,14 @@ final class SpareTimeRateTest {
         assertEquals((long) SpareTimeRate.Purpose.BALANCE.firstMinimum, rate.getAsLong());
         urgentForNs = 0;
         sleep(1000, lateNs);
-        assertTrue(rate.getAsLong() > 2 * SpareTimeRate.Purpose.LEAVE.firstMinimum);
+        assertTrue(rate.getAsLong() > 2 * SpareTimeRate.LEAVE_START);
     }
 
     /** A slot with one copy, or a node that is to stop, can't wait for ever. */
     @Test
     void theLongerItIsUrgentTheMoreItMayCost() {
         double least = SpareTimeRate.Purpose.LEAVE.firstMinimum;
-        for (int doubled = 0; doubled <= 3; doubled++) {
+        for (int doubled = 1; doubled <= 3; doubled++) {
             urgentForNs = doubled * SpareTimeRate.Purpose.LEAVE.doubledEachNs;
             sleep(1000, 10 * MS);
             assertEquals((long) (least * (1 << doubled)), rate.getAsLong());
@@ -120,7 +120,18 @@ final class SpareTimeRateTest {
     @Test
     void urgentCopiesGetTheirMinimumBeforeTheFirstSleep() {
         urgentForNs = 0;
-        assertEquals((long) SpareTimeRate.Purpose.LEAVE.firstMinimum, rate.getAsLong());
+        assertEquals((long) SpareTimeRate.LEAVE_START, rate.getAsLong());
+    }
+
+    @Test
+    void aLeaveBeginsSlowly() {
+        long[] timesMs = {0, 2500, 5000, 7500, 10_000, 20_000};
+        long[] megabytesPerSecond = {1, 2, 4, 8, 16, 32};
+        for (int i = 0; i < timesMs.length; i++) {
+            urgentForNs = timesMs[i] * MS;
+            sleep(1000, 10 * MS);
+            assertEquals(megabytesPerSecond[i] * 1_000_000, rate.getAsLong());
+        }
     }
 
     @Test
@@ -131,7 +142,7 @@ final class SpareTimeRateTest {
         assertEquals(16_000_000, rate.getAsLong());
         isRefilling = false;
         sleep(1000, 10 * MS);
-        assertEquals(8_000_000, rate.getAsLong());
+        assertEquals(1_000_000, rate.getAsLong());
     }
 
     @Test
@@ -153,7 +164,7 @@ final class SpareTimeRateTest {
     @Test
     void cheapBytesRaiseTheMinimumAndDearOnesDoNotLowerIt() {
         urgentForNs = 0;
-        double usual = SpareTimeRate.Purpose.LEAVE.firstMinimum;
+        double usual = SpareTimeRate.LEAVE_START;
         copy(200, 50_000, 50_000 * SpareTimeRate.USUAL_NS_PER_BYTE / 10);
         assertEquals(10 * usual, (double) rate.getAsLong(), usual / 100);
         copy(200, 0, MS); // empty slots say nothing about bytes

@@ -30,8 +30,8 @@ final class Roster {
     /** A node that was silent for longer gets as much time to recover. */
     static final long RECOVERY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The newest message of a node, and when the node has recovered from its last silence. */
-    private record Heard(News news, long atNs, long recoveredNs) {}
+    /** The newest message of a node, when the node has recovered from its last silence, and how long that was. */
+    private record Heard(News news, long atNs, long recoveredNs, long silenceNs) {}
 
     /** The last known leader of a group, and when it has said that it leads. */
     private record Leader(long term, long node, List<Long> others, long atNs) {}
@@ -42,6 +42,11 @@ final class Roster {
     private final Map<Long, NodeId> nodes = new HashMap<>();
     /** When each member of the cluster was last heard, by this node or another one. */
     private final Map<Long, Long> seenNs = new HashMap<>();
+    /**
+     * The same, but news after a silence counts as if it had waited in a socket during all of it. Otherwise a node that
+     * has paused would count a dead one for longer than the others do.
+     */
+    private final Map<Long, Long> surelySeenNs = new HashMap<>();
 
     /** When each node last said that it retires. It counts again if it is still heard {@link #RETIRING_NS} later. */
     private final Map<Long, Long> retiredNs = new HashMap<>();
@@ -85,17 +90,19 @@ final class Roster {
     /** Takes news of a node, which can be this one. */
     synchronized void heard(NodeId from, News news) {
         long nowNs = nanoTime.getAsLong();
-        Heard last = heard.getOrDefault(from, new Heard(news, nowNs, nowNs));
-        long recoveredNs = nowNs - last.atNs > RECOVERY_NS ? nowNs + RECOVERY_NS : last.recoveredNs;
-        heard.put(from, new Heard(news, nowNs, recoveredNs));
+        Heard last = heard.getOrDefault(from, new Heard(news, nowNs, nowNs, 0));
+        long silenceNs = nowNs - last.atNs;
+        Heard now = silenceNs > RECOVERY_NS
+                ? new Heard(news, nowNs, nowNs + RECOVERY_NS, silenceNs)
+                : new Heard(news, nowNs, last.recoveredNs, last.silenceNs);
+        heard.put(from, now);
         nodes.put(number(from), from);
         if (news.member() != null) {
-            seenNs.put(number(from), nowNs);
+            noteSeen(number(from), nowNs, 0);
         }
-        // After a silence, news may have waited in a socket. By its ages, a dead node would count longer here than on
-        // the other nodes, and the groups would move back and forth meanwhile.
-        if (nowNs - recoveredNs >= 0) {
-            news.seen().forEach(each -> noteSeen(each.node(), nowNs - TimeUnit.MILLISECONDS.toNanos(each.ageMs())));
+        long maxDelayNs = nowNs - now.recoveredNs < 0 ? now.silenceNs : 0;
+        for (News.Seen each : news.seen()) {
+            noteSeen(each.node(), nowNs - TimeUnit.MILLISECONDS.toNanos(each.ageMs()), maxDelayNs);
         }
         for (News.Led led : news.led()) {
             Leader known = leaders[led.group()];
@@ -107,8 +114,13 @@ final class Roster {
         }
     }
 
-    private void noteSeen(long node, long atNs) {
-        seenNs.merge(node, atNs, (a, b) -> a - b > 0 ? a : b);
+    private void noteSeen(long node, long atNs, long maxDelayNs) {
+        seenNs.merge(node, atNs, Roster::later);
+        surelySeenNs.merge(node, atNs - maxDelayNs, Roster::later);
+    }
+
+    private static Long later(Long oneNs, Long otherNs) {
+        return oneNs - otherNs > 0 ? oneNs : otherNs;
     }
 
     /** A node leaves the cluster for good, so that the groups need not wait for its return. */
@@ -163,7 +175,7 @@ final class Roster {
     synchronized Set<Long> counted(long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
         Set<Long> counted = new HashSet<>();
-        seenNs.forEach((node, atNs) -> {
+        surelySeenNs.forEach((node, atNs) -> {
             if (nowNs - atNs <= maxAgeNs) {
                 counted.add(node);
             }

@@ -50,7 +50,7 @@ public final class HeapMeter implements AutoCloseable {
     private final long[] surplus = new long[COLLECTIONS]; // guarded by this
     private int collections; // guarded by this
     private long measuredAtNs = System.nanoTime(); // guarded by this
-    private long measuredWithBytes; // what the accounting had then; guarded by this
+    private long measuredWithBytes; // the size of the data then; guarded by this
     private final NotificationListener listener =
             (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
     private volatile @Nullable SoftHeapLimit softLimit;
@@ -116,7 +116,7 @@ public final class HeapMeter implements AutoCloseable {
         long countedBytes = memory.usedBytes(); // first, for the same reason
         surplus[collections++ % COLLECTIONS] = Math.max(0, usedBytes.getAsLong() - countedBytes);
         measuredAtNs = System.nanoTime();
-        measuredWithBytes = countedBytes;
+        measuredWithBytes = memory.dataBytes();
     }
 
     /**
@@ -125,11 +125,13 @@ public final class HeapMeter implements AutoCloseable {
      */
     synchronized void forgetOutdated(long nowNs) {
         long usedBytes = memory.usedBytes();
-        boolean hasLostData = measuredWithBytes - usedBytes > Math.max(usedBytes, assumedSurplus());
+        long dataBytes = memory.dataBytes();
         boolean isFullWithLittle = usedBytes < heapBytes / 4 && usedBytes > heapBytes * MOST_USED - minSurplus();
-        if (hasLostData || isFullWithLittle && nowNs - measuredAtNs >= TRUSTED_NS) {
+        if (measuredWithBytes - dataBytes > Math.max(dataBytes, assumedSurplus())) {
             Arrays.fill(surplus, Math.min(minSurplus(), assumedSurplus()));
             measuredWithBytes = 0;
+        } else if (isFullWithLittle && nowNs - measuredAtNs >= TRUSTED_NS) {
+            surplus[collections % COLLECTIONS] = assumedSurplus(); // the next measurement replaces it
         }
     }
 

@@ -242,6 +242,8 @@ class RosterTest {
         roster.heard(TWO, news);
         roster.heard(TWO, news);
         assertEquals(numbers(TWO), roster.counted(MAX_AGE_NS));
+        assertEquals(numbers(TWO, THREE), roster.counted(6 * MAX_AGE_NS), "the news is only taken for older");
+        assertTrue(roster.wasHeardAfter(THREE, nowNs - MAX_AGE_NS), "requests may wait for an election");
 
         nowNs += Roster.RECOVERY_NS;
         roster.heard(TWO, news);

@@ -147,9 +147,9 @@ public final class JedisLoad implements AutoCloseable {
         return next;
     }
 
-    /** Records no latencies until the next phase begins. Errors still count in {@link #errorCount}. */
+    /** Adds no more latencies to the present phase. Errors still count there, until the next phase begins. */
     public void endPhase() {
-        phase = new Phase("none");
+        phase = phase.afterwards();
     }
 
     /** Discards all phases so far. */

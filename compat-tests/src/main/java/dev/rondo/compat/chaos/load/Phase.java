@@ -14,7 +14,7 @@ public final class Phase {
 
     final String name;
     final Latencies latencies = new Latencies();
-    final LongAdder errors = new LongAdder();
+    final LongAdder errors;
     private final long beginNs = System.nanoTime();
 
     double seconds;
@@ -22,7 +22,17 @@ public final class Phase {
     private double movedBytes;
 
     Phase(String name) {
+        this(name, new LongAdder());
+    }
+
+    private Phase(String name, LongAdder errors) {
         this.name = name;
+        this.errors = errors;
+    }
+
+    /** The time after this phase. Its errors count in this one. */
+    Phase afterwards() {
+        return new Phase("after " + name, errors);
     }
 
     /** Notes the duration of the phase. */

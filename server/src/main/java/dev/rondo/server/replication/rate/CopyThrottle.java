@@ -12,7 +12,10 @@ public final class CopyThrottle {
         FULL_SPEED
     }
 
-    /** The sync thread sleeps until it may send this much. Waking up takes longer than copying a small slot. */
+    /**
+     * The sync thread sleeps until it may send this much, within the limits below. Waking up takes longer than copying
+     * a small slot.
+     */
     private static final double BURST_BYTES = 32 * 1024;
 
     private static final long MIN_REST_NS = 1_000_000;

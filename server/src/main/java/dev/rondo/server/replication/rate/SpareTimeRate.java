@@ -39,9 +39,10 @@ public final class SpareTimeRate implements CopyRate {
             this.lastMinimum = lastMinimum;
         }
 
-        double minimumAfter(long ns) {
+        double minimumAfter(long ns, long movedForNs) {
             double minimum = Math.min(lastMinimum, doubled(firstMinimum, ns, doubledEachNs));
-            return this == LEAVE ? Math.min(minimum, doubled(LEAVE_START, ns, LEAVE_START_DOUBLED_NS)) : minimum;
+            double start = doubled(LEAVE_START, Math.max(ns, movedForNs), LEAVE_START_DOUBLED_NS);
+            return this == LEAVE ? Math.min(minimum, start) : minimum;
         }
 
         private static double doubled(double first, long ns, long doubledEachNs) {
@@ -55,7 +56,7 @@ public final class SpareTimeRate implements CopyRate {
 
     static final double MOST = 4e9;
 
-    /** The slow start of a leave, in bytes per second. It makes a leave at most 4 s longer. */
+    /** The slow start of a leave, in bytes per second. It makes a leave at most 5 s longer. */
     static final double LEAVE_START = 1e6;
 
     private static final long LEAVE_START_DOUBLED_NS = 2_500_000_000L;
@@ -84,6 +85,7 @@ public final class SpareTimeRate implements CopyRate {
     private final BooleanSupplier hasNoClients;
     private Purpose purpose = Purpose.BALANCE;
     private long lastsNs; // how long the purpose has held
+    private long movedForNs; // how long slots have been moving for any purpose; negative if none are
     private double bytesPerSecond;
     private double meanLateNs;
     private double meanChunkBytes = 1;
@@ -162,11 +164,12 @@ public final class SpareTimeRate implements CopyRate {
         }
         purpose = present;
         lastsNs = presentNs;
+        movedForNs = movingNs;
     }
 
     private double withinLimits(double rate) {
         double cheapness = USUAL_NS_PER_BYTE * meanChunkBytes / Math.max(1, meanChunkNs);
-        double minimum = purpose.minimumAfter(lastsNs) * Math.max(1, Math.min(MAX_CHEAPNESS, cheapness));
+        double minimum = purpose.minimumAfter(lastsNs, movedForNs) * Math.max(1, Math.min(MAX_CHEAPNESS, cheapness));
         return Math.min(MOST, Math.max(rate, minimum));
     }
 }

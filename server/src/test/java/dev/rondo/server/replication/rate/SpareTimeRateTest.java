@@ -124,6 +124,13 @@ final class SpareTimeRateTest {
     }
 
     @Test
+    void aLeaveDuringOtherMovesNeedsNoSlowStart() {
+        movingForNs = 60_000 * MS;
+        urgentForNs = 0;
+        assertEquals(8_000_000, rate.getAsLong());
+    }
+
+    @Test
     void aLeaveBeginsSlowly() {
         long[] timesMs = {0, 2500, 5000, 7500, 10_000, 20_000};
         long[] megabytesPerSecond = {1, 2, 4, 8, 16, 32};

@@ -115,7 +115,6 @@ public final class SlotState {
 
     // The position of the slot's contents in its history: the term, and the slot's sequence number.
     private @Nullable Term term;
-    private long termEpoch; // saves each report a cache miss for each slot
     private boolean isRestored; // the copy is from the disk, and was not compared with any other
     private @Nullable Term nextTerm; // the new primary's term, during a handover
     private volatile @Nullable RecentChanges changes; // null unless this node serves the slot
@@ -247,7 +246,6 @@ public final class SlotState {
 
     private void begin(@Nullable Term newTerm) {
         term = newTerm;
-        termEpoch = epochOf(newTerm);
         termTexts[slot.index()] = null;
     }
 
@@ -266,10 +264,7 @@ public final class SlotState {
 
     /** The epoch of the copy's term; 0 if it is unknown. During a handover, the term of the new primary counts. */
     public long termEpoch() {
-        return phase == Phase.HANDING_OVER ? epochOf(nextTerm) : termEpoch;
-    }
-
-    private static long epochOf(@Nullable Term of) {
+        Term of = phase == Phase.HANDING_OVER ? nextTerm : term;
         return of == null ? 0 : of.epoch();
     }
 

@@ -79,7 +79,7 @@ groups:
 
       # ---- a limit is near ----
       - alert: RondoMemoryNearlyFull
-        expr: rondo_memory_used_bytes / (rondo_memory_max_bytes > 0) > 0.9
+        expr: (rondo_memory_used_bytes - rondo_memory_uncounted_bytes) / (rondo_memory_max_bytes > 0) > 0.9
         for: 5m
         labels:
           severity: warning

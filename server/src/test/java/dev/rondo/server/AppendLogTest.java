@@ -316,4 +316,21 @@ class AppendLogTest {
             assertEquals("OK", client.call("SET", "a", "1"));
         }
     }
+
+    @Test
+    void aFirstRewriteThatHasFailedIsScheduledAgain() throws Exception {
+        Path obstacle = Files.createFile(folder.resolve("appendonlydir"));
+        try (RondoServer server = start("appendonly", "no");
+                WireClient client = WireClient.to(server.port())) {
+            client.call("CONFIG", "SET", "appendonly", "yes");
+            await().until(() -> info(client, "aof_last_bgrewrite_status").equals("err")
+                    && info(client, "aof_rewrite_scheduled").equals("1"));
+            client.call("CONFIG", "SET", "appendonly", "no");
+            assertEquals("0", info(client, "aof_rewrite_scheduled"));
+            Files.delete(obstacle);
+            client.call("CONFIG", "SET", "appendonly", "yes");
+            await().until(() -> info(client, "aof_last_bgrewrite_status").equals("ok"));
+            assertEquals("0", info(client, "aof_rewrite_scheduled"));
+        }
+    }
 }

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Asks nodes as Prometheus and Kubernetes do. */
 @Timeout(120)
@@ -84,6 +85,21 @@ class MonitoringTest {
     }
 
     @Test
+    void aLogThatCannotBeginIsEnabledAsInInfo(@TempDir Path folder) throws Exception {
+        Files.createFile(folder.resolve("appendonlydir"));
+        int port = PlainNode.freePort();
+        try (RondoServer server = PlainNode.on(folder, "metrics-port", Integer.toString(port));
+                WireClient client = WireClient.to(server.port())) {
+            assertTrue(has(get(port, "/metrics").body(), "rondo_aof_enabled 0.0"));
+            client.call("CONFIG", "SET", "appendonly", "yes");
+            assertTrue(client.call("INFO", "persistence").toString().contains("aof_enabled:1"));
+            await().until(() -> has(get(port, "/metrics").body(), "rondo_aof_enabled 1.0"));
+            client.call("CONFIG", "SET", "appendonly", "no");
+            await().until(() -> has(get(port, "/metrics").body(), "rondo_aof_enabled 0.0"));
+        }
+    }
+
+    @Test
     void noNodeIsReadyWhileCopiesAreMissing() throws IOException {
         int port = PlainNode.freePort();
         int otherPort = PlainNode.freePort();
@@ -104,8 +120,18 @@ class MonitoringTest {
                 assertEquals("OK", client.call("CONFIG", "SET", "copy-rate", "100mb"));
                 await().until(() -> get(port, "/ready").statusCode() == 200
                         && get(otherPort, "/ready").statusCode() == 200);
+                assertCopiesDoNotCountForMaxmemory(client, port);
             }
         }
+    }
+
+    private void assertCopiesDoNotCountForMaxmemory(WireClient client, int metricsPort) {
+        await().until(() -> {
+            Matcher field = Pattern.compile("mem_not_counted_for_evict:([1-9]\\d*)")
+                    .matcher(client.call("INFO", "memory").toString());
+            String metrics = get(metricsPort, "/metrics").body();
+            return field.find() && has(metrics, "rondo_memory_uncounted_bytes " + Double.valueOf(field.group(1)));
+        });
     }
 
     /** The names of all metrics that a node has, and of their values. */

@@ -25,10 +25,16 @@ import org.jspecify.annotations.Nullable;
  *       for all slots and hold back requests meanwhile, so one message for each slot would do more harm than MOVED.
  * </ul>
  *
+ * <p>Some clients count both messages, and accept longer waits until the counts are equal. So when nothing moves any
+ * more, each SMIGRATING gets its SMIGRATED, even if no slot has moved. These last messages share one number, so that
+ * clients ask for the slots only once.
+ *
  * <p>The messages have the form that redis-py 8, node-redis 6 and go-redis 9 read. Thread-safe; never blocks.
  */
 final class MoveNotices {
     static final long MAX_DELAY_MS = 5000;
+    /** The last SMIGRATED is sent at most this often. */
+    private static final int MAX_REPETITIONS = 1024;
     /** The lower bits of a message's number come from the id of the node. With more bits, JavaScript would round it. */
     private static final int NODE_BITS = 10;
 
@@ -42,6 +48,7 @@ final class MoveNotices {
     private BitSet served = new BitSet(); // at the last look; guarded by this, like the other fields
     private BitSet leaving = new BitSet();
     private final BitSet moved = new BitSet(); // and not reported yet
+    private int unanswered; // SMIGRATING messages that no SMIGRATED has followed yet
     private long movedSinceMs;
     private long lastNumberMs;
 
@@ -75,6 +82,7 @@ final class MoveNotices {
             served.clear();
             leaving.clear();
             moved.clear();
+            unanswered = 0;
             return;
         }
         BitSet now = new BitSet();
@@ -90,7 +98,8 @@ final class MoveNotices {
         announced.andNot(leaving);
         leaving = willLeave;
         if (!announced.isEmpty()) {
-            tell("SMIGRATING", (message, withTls) -> message.bulk(text(announced)));
+            tell("SMIGRATING", 1, (message, withTls) -> message.bulk(text(announced)));
+            unanswered = Math.min(MAX_REPETITIONS, unanswered + 1);
         }
         movedSinceMs = moved.isEmpty() ? clock.nowMs() : movedSinceMs;
         moved.or(served);
@@ -111,8 +120,10 @@ final class MoveNotices {
             }
         });
         byOwner.values().forEach(moved::andNot);
-        if (!byOwner.isEmpty()) {
-            tell("SMIGRATED", (message, withTls) -> writeMoves(message, byOwner, withTls));
+        int times = Math.max(byOwner.isEmpty() ? 0 : 1, leaving.isEmpty() ? unanswered : 0);
+        if (times > 0) {
+            tell("SMIGRATED", times, (message, withTls) -> writeMoves(message, byOwner, withTls));
+            unanswered = Math.max(0, unanswered - times);
         }
     }
 
@@ -127,9 +138,13 @@ final class MoveNotices {
         });
     }
 
-    private void tell(String type, BiConsumer<ReplyWriter, Boolean> content) {
+    private void tell(String type, int times, BiConsumer<ReplyWriter, Boolean> content) {
         long number = nextNumber();
-        audience.accept(message(type, number, content, false), message(type, number, content, true));
+        byte[] plain = message(type, number, content, false);
+        byte[] withTls = message(type, number, content, true);
+        for (int i = 0; i < times; i++) {
+            audience.accept(plain, withTls);
+        }
     }
 
     private static byte[] message(String type, long number, BiConsumer<ReplyWriter, Boolean> content, boolean withTls) {
@@ -143,8 +158,8 @@ final class MoveNotices {
     }
 
     /**
-     * A number that no node has used before. Clients ignore a message if they have seen its number, on whichever
-     * connection.
+     * A number that no node has used before. Clients don't ask for the slots again if they have seen the number of a
+     * message, on whichever connection.
      */
     private long nextNumber() {
         lastNumberMs = Math.max(lastNumberMs + 1, clock.nowMs());

@@ -239,7 +239,7 @@ public final class AppendLog implements SlotLog.Target {
 
     /** Why the log can't be written now; null if it can. */
     @Nullable LogFailure failure() {
-        if (rewrites.failedInARow() > 0 && isBeginning()) {
+        if (hasFailedToBegin()) {
             return NOT_STARTED;
         }
         LogWriter present = writer;
@@ -388,6 +388,11 @@ public final class AppendLog implements SlotLog.Target {
     /** Whether the configuration asks for a log that has no base file yet. A restart would not find the keys. */
     public boolean isBeginning() {
         return config.get(Config.APPEND_ONLY) && !(isInUse && isOn());
+    }
+
+    /** Whether the first base file could not be written. Then {@link #tick} tries again from time to time. */
+    public boolean hasFailedToBegin() {
+        return rewrites.failedInARow() > 0 && isBeginning();
     }
 
     /** Whether the log can't be written now. */

@@ -274,6 +274,8 @@ public final class NodeInfo {
         AppendLog appendLog = storage.appendLog();
         LogRewrites rewrites = appendLog.rewrites();
         boolean isRewriteScheduled = rewrites.isScheduled(); // read first, because it may start meanwhile
+        boolean isRewriting = rewrites.isRunning();
+        boolean isRetryScheduled = !isRewriting && appendLog.hasFailedToBegin();
         Storage.Load load = storage.lastLoad();
         text.field("loading", storage.isLoading() ? 1 : 0)
                 .field("async_loading", 0)
@@ -294,8 +296,8 @@ public final class NodeInfo {
                 .field("rdb_last_load_keys_expired", load == null ? 0 : load.expired())
                 .field("rdb_last_load_keys_loaded", load == null ? 0 : load.keys())
                 .field("aof_enabled", appendLog.isEnabled() ? 1 : 0)
-                .field("aof_rewrite_in_progress", rewrites.isRunning() ? 1 : 0)
-                .field("aof_rewrite_scheduled", isRewriteScheduled ? 1 : 0)
+                .field("aof_rewrite_in_progress", isRewriting ? 1 : 0)
+                .field("aof_rewrite_scheduled", isRewriteScheduled || isRetryScheduled ? 1 : 0)
                 .field("aof_last_rewrite_time_sec", rewrites.lastSeconds())
                 .field("aof_current_rewrite_time_sec", rewrites.presentSeconds())
                 .field("aof_last_bgrewrite_status", rewrites.failedInARow() > 0 ? "err" : "ok")

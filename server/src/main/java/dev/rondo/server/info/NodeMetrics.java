@@ -121,7 +121,11 @@ public final class NodeMetrics {
 
     private void memory(Metrics metrics) {
         MemoryFigures memory = MemoryFigures.of(node);
-        metrics.gauge("rondo_memory_used_bytes", "Memory that counts for maxmemory", memory.used())
+        metrics.gauge("rondo_memory_used_bytes", "Memory of keys, copies, clients and scripts", memory.used())
+                .gauge(
+                        "rondo_memory_uncounted_bytes",
+                        "The part of the used memory that does not count for maxmemory",
+                        node.databases().memory().uncountedBytes())
                 .gauge("rondo_memory_max_bytes", "The directive maxmemory; 0 = no limit", config.get(Config.MAX_MEMORY))
                 .gauge("rondo_memory_data_bytes", "Memory of keys and values, with copies", memory.data())
                 .gauge("rondo_memory_clients_bytes", "Memory of clients and their buffers", memory.clients());
@@ -157,7 +161,7 @@ public final class NodeMetrics {
                         "rondo_snapshot_missing_changes",
                         "Changes since the last snapshot",
                         snapshots.changesSinceSave())
-                .gauge("rondo_aof_enabled", "Whether the append-only log is on", log.isOn())
+                .gauge("rondo_aof_enabled", "Whether the append-only log is switched on", log.isEnabled())
                 .gauge("rondo_aof_failed", "Whether the append-only log can't be written", log.hasFailed())
                 .gauge("rondo_aof_size_bytes", "Size of the append-only log", log.bytes())
                 .gauge(

@@ -102,6 +102,34 @@ class MoveNoticesTest {
     }
 
     @Test
+    void movesThatAreTakenBackEndWithAnEmptyReport() {
+        plan(1, 2);
+        next();
+        plan();
+        assertEquals(">3 $9 SMIGRATED :N *0 ", next());
+        notices.look();
+        assertEquals(List.of(), messages);
+    }
+
+    @Test
+    void theLastReportIsRepeatedWithItsNumberUntilEachAnnouncementHasOne() {
+        plan(1);
+        plan(1, 2);
+        plan(1, 2, 3);
+        become(1, Slot.Role.REPLICA);
+        notices.look();
+        nowMs += MoveNotices.MAX_DELAY_MS;
+        notices.look();
+        assertEquals(4, messages.size(), "three announcements and one report");
+        messages.clear();
+        become(2, Slot.Role.REPLICA);
+        plan(1, 2);
+        notices.look();
+        assertEquals(List.of(messages.get(0), messages.get(0)), messages);
+        assertTrue(next().endsWith("$1 2 "));
+    }
+
+    @Test
     void everyMessageHasALargerNumberThanTheLast() {
         plan(1);
         plan(1, 2);

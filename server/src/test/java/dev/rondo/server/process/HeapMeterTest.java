@@ -96,6 +96,38 @@ class HeapMeterTest {
     }
 
     @Test
+    void aSurplusThatIsStillThereCountsAgainAfterOneMeasurement() {
+        hold(1);
+        measureThreeTimes(95);
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
+        meter.tick();
+        assertFalse(memory.isHeapFull());
+        meter.collected(() -> 95L * MB);
+        meter.tick();
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void theSurplusDoesNotGoWithTheBuffersOfClients() {
+        hold(1);
+        memory.other(40 * MB);
+        measureThreeTimes(91);
+        memory.other(0);
+        meter.tick();
+        hold(40);
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void theSurplusGoesWithTheDataEvenIfClientsTakeItsPlace() {
+        hold(45);
+        measureThreeTimes(95);
+        memory.other(45 * MB);
+        hold(0);
+        assertFalse(memory.isHeapFull());
+    }
+
+    @Test
     void dataThatComesDuringTheMeasurementDoesNotHideTheSurplus() {
         hold(30);
         meter.collected(() -> {

@@ -40,7 +40,7 @@ public final class Client implements Receiver {
     private final long id;
     private final Connection connection;
     private final long connectedAtMs;
-    private final Transaction transaction = new Transaction();
+    private final Transaction transaction;
 
     private volatile String name = "";
     private volatile String libraryName = "";
@@ -77,6 +77,7 @@ public final class Client implements Receiver {
     public Client(long id, Connection connection, long connectedAtMs, Account account, boolean authenticated) {
         this.id = id;
         this.connection = connection;
+        this.transaction = new Transaction(this::stateResized);
         this.connectedAtMs = connectedAtMs;
         this.lastRequestMs = connectedAtMs;
         this.account = account;
@@ -254,6 +255,7 @@ public final class Client implements Receiver {
         patterns = newPatterns;
         shardChannels = newShardChannels;
         subscribedBytes = nameBytes;
+        stateResized();
     }
 
     public boolean isSubscribed() {
@@ -361,13 +363,20 @@ public final class Client implements Receiver {
      * The memory of the client in bytes: objects, subscriptions, buffers and queued commands. Any thread may call it.
      */
     public long memoryBytes() {
+        return stateBytes() + connection.pendingInputBytes() + connection.pendingOutputBytes();
+    }
+
+    /** The memory without input and output. {@link #stateResized} must follow each change of one of its terms. */
+    long stateBytes() {
         return CLIENT_BYTES
                 + (connection.usesTls() ? TLS_BYTES : 0)
-                + connection.pendingInputBytes()
-                + connection.pendingOutputBytes()
                 + transaction.bytes()
                 + (long) SUBSCRIPTION_BYTES * (channels + patterns + shardChannels)
                 + subscribedBytes;
+    }
+
+    private void stateResized() {
+        connection.activity().note();
     }
 
     /** The wait of the client's command; null if it does not wait. Any thread may call it. */

@@ -10,8 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the sum of the memory of all clients. It measures only active clients: those that were used lately, or have
- * input or output pending. So idle connections cost no time. Thread-safe.
+ * Keeps the sum of the memory of all clients. It measures only active clients: those whose memory has changed lately,
+ * and those with pending input or output. So a client costs no time if it is idle, or if each of its requests is read,
+ * answered and sent in one turn. Thread-safe.
  */
 public final class ClientMemory {
     private final Clock clock;
@@ -50,7 +51,7 @@ public final class ClientMemory {
             boolean wasUsed = connection.activity().takeUse(); // first, so that no later change goes unnoticed
             long input = connection.pendingInputBytes();
             long output = connection.pendingOutputBytes();
-            long bytes = client.memoryBytes();
+            long bytes = client.stateBytes() + input + output; // a second reading could count bytes that nobody notes
             Long before = measured.replace(client, bytes);
             if (before == null) { // closed meanwhile
                 each.remove();
@@ -74,7 +75,7 @@ public final class ClientMemory {
         return sumBytes.get();
     }
 
-    /** A live view that has every client with pending input or output, and those that were used lately. */
+    /** A live view that has every client with pending input or output, and those that have changed lately. */
     public Collection<Client> active() {
         return active;
     }

@@ -27,6 +27,7 @@ public final class Transaction implements KeyWatcher {
 
     private record Watched(Slot slot, Key key) {}
 
+    private final Runnable whenResized;
     private final List<Queued> queue = new ArrayList<>();
     /** The watched keys. The value tells whether the key had already expired when the watch began. */
     private Map<Watched, Boolean> watched = new LinkedHashMap<>();
@@ -44,6 +45,11 @@ public final class Transaction implements KeyWatcher {
     private volatile boolean touched;
     private long queuedBytes;
     private long argumentBytes;
+
+    /** @param whenResized called after each change of {@link #bytes} */
+    public Transaction(Runnable whenResized) {
+        this.whenResized = whenResized;
+    }
 
     public boolean isOpen() {
         return open;
@@ -72,7 +78,7 @@ public final class Transaction implements KeyWatcher {
             throw new CommandException("ERR too many commands in one transaction");
         }
         queue.add(new Queued(spec, arguments));
-        queuedBytes += ObjectSize.ofArrays(arguments);
+        resize(queuedBytes + ObjectSize.ofArrays(arguments), watchedBytes);
         argumentBytes += Effects.sizeBytes(arguments);
         grows |= spec.is(Flag.DENYOOM);
         writes |= spec.is(Flag.WRITE) || spec.is(Flag.MAY_REPLICATE);
@@ -92,6 +98,13 @@ public final class Transaction implements KeyWatcher {
     /** The bytes of the queued commands and the watched keys. */
     long bytes() {
         return queuedBytes + watchedBytes;
+    }
+
+    /** The only method that may change the terms of {@link #bytes}. */
+    private void resize(long newQueuedBytes, long newWatchedBytes) {
+        queuedBytes = newQueuedBytes;
+        watchedBytes = newWatchedBytes;
+        whenResized.run();
     }
 
     /** Whether a watched key was reported as changed. */
@@ -121,7 +134,7 @@ public final class Transaction implements KeyWatcher {
     /** Ends the transaction, executed or not, and all watches. */
     public void close() {
         queue.clear();
-        queuedBytes = 0;
+        resize(0, watchedBytes);
         argumentBytes = 0;
         open = false;
         broken = false;
@@ -137,7 +150,7 @@ public final class Transaction implements KeyWatcher {
         Entry entry = slot.find(key);
         if (watched.putIfAbsent(new Watched(slot, new Key(key)), entry != null && entry.isExpired(nowMs)) == null) {
             slot.watch(key, this);
-            watchedBytes += ObjectSize.ofArray(key.length) + WATCH_BYTES;
+            resize(queuedBytes, watchedBytes + ObjectSize.ofArray(key.length) + WATCH_BYTES);
         }
     }
 
@@ -147,7 +160,7 @@ public final class Transaction implements KeyWatcher {
      */
     public void watch(byte[] key, long version) {
         if (versions.putIfAbsent(new Key(key), version) == null) {
-            watchedBytes += ObjectSize.ofArray(key.length) + WATCH_BYTES;
+            resize(queuedBytes, watchedBytes + ObjectSize.ofArray(key.length) + WATCH_BYTES);
         }
     }
 
@@ -170,7 +183,7 @@ public final class Transaction implements KeyWatcher {
             watched = new LinkedHashMap<>();
             versions = new LinkedHashMap<>();
         }
-        watchedBytes = 0;
+        resize(queuedBytes, 0);
         touched = false;
     }
 

@@ -1,11 +1,12 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.server.type.Limits;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public final class Databases {
     private final TrackingTable tracking = new TrackingTable();
     private final MemoryUse memory = new MemoryUse();
     private final AtomicInteger flushes = new AtomicInteger();
+    private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
 
     /**
@@ -29,7 +31,9 @@ public final class Databases {
     public Databases(int count, Slot.Role roleOfNewSlots) {
         this.keyspaces = new AtomicReferenceArray<>(count);
         this.roleOfNewSlots = roleOfNewSlots;
-        keyspaces.set(0, create(0));
+        Keyspace first = create(0);
+        this.existing = List.of(first);
+        keyspaces.set(0, first);
     }
 
     private Keyspace create(int number) {
@@ -78,7 +82,11 @@ public final class Databases {
         }
         synchronized (this) {
             if (keyspaces.get(number) == null) {
-                keyspaces.set(number, create(number));
+                Keyspace created = create(number);
+                existing = Stream.concat(existing.stream(), Stream.of(created))
+                        .sorted(Comparator.comparingInt(Keyspace::database))
+                        .toList();
+                keyspaces.set(number, created); // last, so that nobody writes to a database that the list lacks
             }
             return keyspaces.get(number);
         }
@@ -99,15 +107,8 @@ public final class Databases {
         action.accept(existing());
     }
 
-    /** The databases that were created so far, in ascending order. */
+    /** The databases that were created so far, in ascending order. The list never changes. */
     public List<Keyspace> existing() {
-        List<Keyspace> result = new ArrayList<>();
-        for (int i = 0; i < keyspaces.length(); i++) {
-            Keyspace keyspace = keyspaces.get(i);
-            if (keyspace != null) {
-                result.add(keyspace);
-            }
-        }
-        return result;
+        return existing;
     }
 }

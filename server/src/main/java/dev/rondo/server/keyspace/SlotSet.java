@@ -1,6 +1,7 @@
 package dev.rondo.server.keyspace;
 
 import java.util.BitSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
@@ -19,10 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotSet {
     private final AtomicLongArray words = new AtomicLongArray(KeySlot.SLOTS / Long.SIZE);
+    private final AtomicInteger size = new AtomicInteger(); // so that a search of an empty set reads no words
 
     /** Adds a locked slot. */
     public void add(int slot) {
         if (!contains(slot)) {
+            size.incrementAndGet();
             words.accumulateAndGet(slot / Long.SIZE, 1L << slot, (word, bit) -> word | bit);
         }
     }
@@ -56,6 +59,9 @@ public final class SlotSet {
 
     /** All slots that have the property, as a new set. Otherwise like {@link #next}. */
     public BitSet all(IntFunction<Slot> slots, Predicate<Slot> hasProperty) {
+        if (size.get() == 0) {
+            return new BitSet();
+        }
         long[] found = new long[words.length()];
         for (int i = 0; i < found.length; i++) {
             for (long rest = words.get(i); rest != 0; rest &= rest - 1) {
@@ -73,8 +79,9 @@ public final class SlotSet {
     private void removeUnless(Predicate<Slot> hasProperty, Slot slot) {
         if (slot.tryLock()) {
             try {
-                if (!hasProperty.test(slot)) {
+                if (contains(slot.index()) && !hasProperty.test(slot)) { // another search may have been faster
                     words.accumulateAndGet(slot.index() / Long.SIZE, 1L << slot.index(), (word, bit) -> word & ~bit);
+                    size.decrementAndGet();
                 }
             } finally {
                 slot.unlock();
@@ -84,6 +91,9 @@ public final class SlotSet {
 
     /** The first wanted slot of the set from {@code from} on; -1 if there is none. */
     private int next(int from, IntPredicate isWanted) {
+        if (size.get() == 0) {
+            return -1;
+        }
         long mask = -1L << from;
         for (int i = from / Long.SIZE; i < words.length(); i++) {
             for (long rest = words.get(i) & mask; rest != 0; rest &= rest - 1) {

@@ -3,9 +3,9 @@ package dev.rondo.server.net;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 
 /**
- * Tells a regular task whether a connection is in use, so that the task can leave idle connections alone. A node can
- * have thousands of those. Noting a use costs one volatile read, except the first time after each look of the task.
- * Thread-safe, but only one task may look.
+ * Tells a regular task whether a client has used memory, so that the task can leave all others alone. A node can have
+ * thousands of clients that are idle, or whose requests leave nothing behind. Noting a use costs one volatile read,
+ * except the first time after each look of the task. Thread-safe, but only one task may look.
  */
 public final class Activity {
     private enum State {
@@ -23,8 +23,8 @@ public final class Activity {
     private volatile State state = State.USED;
     private Runnable whenUsedAgain = () -> {}; // written before the state becomes IDLE
 
-    /** Must be called after anything that can change the memory of the client. */
-    void note() {
+    /** Notes a use. Must be called after the change of the memory, not before it. */
+    public void note() {
         if (state != State.USED && STATE.getAndSet(this, State.USED) == State.IDLE) {
             whenUsedAgain.run();
         }

@@ -116,9 +116,22 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return input.pendingBytes();
     }
 
-    /** Notes every read, every batch of requests, and all output that is added or released. */
+    /**
+     * Notes every push, and all input and output that is still pending at the end of a turn. It does not note that they
+     * shrink. So the task that looks must go on until it has seen that nothing is pending.
+     */
     public Activity activity() {
         return activity;
+    }
+
+    /**
+     * Must end every turn of this connection on its loop: a read, a task, or the release of held output. While output
+     * moves from one place to the next, a measurement can see none of it. So old output is noted again.
+     */
+    private void notePending() {
+        if (pendingInputBytes() > 0 || pendingOutputBytes() > 0) {
+            activity.note();
+        }
     }
 
     /** Creates a connection to another server, which belongs to the same event loop. */
@@ -165,7 +178,6 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         input.read((ByteBuf) message);
-        activity.note();
     }
 
     @Override
@@ -217,13 +229,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             releaseHeld();
         }
         reply.reset();
-        activity.note();
     }
 
     /** Sends the held output that may leave now, as far as the client takes it. Event loop only. */
     public void releaseHeld() {
         output.release();
-        activity.note(); // while output moves from one place to the next, a measurement can see none of it
+        notePending();
         if (input.readsAhead()) {
             input.updateReading();
         }
@@ -269,8 +280,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Sends the replies that were written. Every read ends with this call. */
     void flush() {
         output.flush();
+        notePending();
         enforceOutputLimit();
     }
 
@@ -515,6 +528,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private void runOrClose(Runnable task) {
         try {
             task.run();
+            notePending();
         } catch (RuntimeException | Error e) {
             exceptionCaught(context, e);
         }

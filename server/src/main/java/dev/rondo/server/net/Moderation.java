@@ -10,7 +10,9 @@ import jdk.internal.vm.annotation.Contended;
  * <p>A nap delays requests, so all of these must be true:
  *
  * <ul>
- *   <li>The loop would be busy for most of the time without naps. Then requests often wait for one another.
+ *   <li>The loop would be busy for most of the time without naps.
+ *   <li>Requests would often wait for one another without naps. On a slow machine, waking up alone can keep a loop busy
+ *       that has only half of its peak.
  *   <li>Almost all requests come from clients that send only once in {@link #MIN_CYCLE_NS} or less often. A client that
  *       sends its next request at once would lose most of its throughput.
  *   <li>The last round was short. After a long one, enough requests are waiting.
@@ -32,7 +34,10 @@ final class Moderation {
      */
     private static final double MIN_AVERAGE_LOAD = 0.6;
 
-    /** The weight of the newest window in the average. So the backlog after a short pause does not start naps. */
+    /** Naps need so many reads that share their round with an earlier one, on average. They are counted likewise. */
+    private static final double MIN_AVERAGE_QUEUEING = 0.15;
+
+    /** The weight of the newest window in the averages. So the backlog after a short pause does not start naps. */
     private static final double WINDOW_WEIGHT = 0.125;
 
     /** After so many windows with naps comes one without, which shows whether they are still needed. */
@@ -48,10 +53,12 @@ final class Moderation {
     private int readsBeforeRound;
     private int readsBeforeWindow;
     private int fastReads; // in this window
+    private int roundsWithReads; // in this window
     /** How many reads the loop makes in {@link #MIN_CYCLE_NS}. Counting reads is cheaper than asking the clock. */
     private int readsInCycle = Integer.MAX_VALUE;
 
     private double averageLoad;
+    private double averageQueueing;
     private int windowsInARow; // with naps, including the present one
 
     /**
@@ -80,19 +87,23 @@ final class Moderation {
         int count = reads - readsBeforeWindow;
         if (windowsInARow == 0) {
             averageLoad += WINDOW_WEIGHT * (load - averageLoad);
+            double queueing = (double) Math.max(0, count - roundsWithReads) / Math.max(1, count);
+            averageQueueing += WINDOW_WEIGHT * (queueing - averageQueueing);
         }
-        boolean isBusy = averageLoad >= MIN_AVERAGE_LOAD && load >= MIN_LOAD;
+        boolean isBusy = averageLoad >= MIN_AVERAGE_LOAD && averageQueueing >= MIN_AVERAGE_QUEUEING && load >= MIN_LOAD;
         boolean areClientsSlow = (long) fastReads * READS_FOR_A_FAST_ONE < count;
         windowsInARow = isBusy && areClientsSlow && windowsInARow < MAX_WINDOWS_IN_A_ROW ? windowsInARow + 1 : 0;
         readsInCycle = (int) (count * MIN_CYCLE_NS / lengthNs) + 1;
         readsBeforeWindow = reads;
         fastReads = 0;
+        roundsWithReads = 0;
     }
 
     /** Called after each round with its duration. Returns whether the loop should nap now. */
     boolean roundEnded(long busyNs) {
         boolean hasRead = reads != readsBeforeRound;
         readsBeforeRound = reads;
+        roundsWithReads += hasRead ? 1 : 0;
         return windowsInARow > 0 && hasRead && busyNs < LONG_ROUND_NS;
     }
 }

@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
+import dev.rondo.server.net.tls.TestAuthority;
+import dev.rondo.server.process.FreePorts;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that together take too much memory are disconnected, largest first. */
 class ClientEvictorTest {
@@ -95,6 +99,59 @@ class ClientEvictorTest {
             letOthersBecomeIdle(admin);
 
             blocked.send("ECHO", "v".repeat((1 << 20) + 1000));
+
+            awaitEviction(admin);
+        }
+    }
+
+    @Test
+    void anIdleClientIsMeasuredAgainWhenItQueuesCommands() {
+        assertEvictedAfterMany("MULTI", "GET");
+    }
+
+    @Test
+    void anIdleClientIsMeasuredAgainWhenItWatchesKeys() {
+        assertEvictedAfterMany("PING", "WATCH");
+    }
+
+    @Test
+    void anIdleClientIsMeasuredAgainWhenItSubscribes() {
+        assertEvictedAfterMany("PING", "SUBSCRIBE");
+    }
+
+    /** Each request is small and gets its reply, so no input or output stays. */
+    private static void assertEvictedAfterMany(String first, String command) {
+        try (PlainNode node = new PlainNode()) {
+            WireClient admin = node.connect();
+            WireClient greedy = node.connect();
+            greedy.call(first);
+            letOthersBecomeIdle(admin);
+            admin.call("CONFIG", "SET", "maxmemory-clients", "1gb");
+
+            for (int i = 0; i < 1100; i++) {
+                greedy.call(command, i + "k".repeat(1000));
+            }
+            admin.call("CONFIG", "SET", "maxmemory-clients", "1mb");
+
+            awaitEviction(admin);
+        }
+    }
+
+    @Test
+    void aClientWithTlsIsMeasuredAgainWhenItDoesNotRead(@TempDir Path folder) {
+        TestAuthority authority = new TestAuthority(folder).sign("node");
+        int port = FreePorts.takeOne();
+        try (PlainNode node = new PlainNode(
+                        "tls-port", Integer.toString(port),
+                        "tls-cert-file", authority.file("node.crt").toString(),
+                        "tls-key-file", authority.file("node.key").toString(),
+                        "tls-ca-cert-file", authority.file("ca.crt").toString());
+                WireClient deaf = new WireClient(port, authority.client("node"))) {
+            WireClient admin = withLargeList(node);
+            assertTrue(isServed(deaf));
+            letOthersBecomeIdle(admin);
+
+            deaf.send("LPOP", "large");
 
             awaitEviction(admin);
         }

@@ -66,6 +66,20 @@ class SlotSetTest {
     }
 
     @Test
+    void aSlotThatTwoSearchesRemoveDoesNotHideTheOthers() {
+        add(7, 8);
+        Locked.lock(keyspace.slot(7)).clear();
+        keyspace.slot(7).unlock();
+        set.all(
+                index -> {
+                    assertEquals(List.of(8), found()); // overtakes the outer search
+                    return keyspace.slot(index);
+                },
+                slot -> slot.size() > 0);
+        assertEquals(List.of(8), found());
+    }
+
+    @Test
     void aSlotWithNothingIsNotVisited() {
         add(7);
         assertEquals(keyspace.slot(7), keyspace.nextWithKeys(0));

@@ -128,8 +128,9 @@ class ConnectionTest {
     }
 
     @Test
-    void releasingHeldOutputCountsAsAUse() throws Exception {
-        connect().call("echo", "x");
+    void releasingAPartOfTheHeldOutputCountsAsAUse() throws Exception {
+        connect().sendRaw(times(10, WireClient.request("value")));
+        await().until(() -> handled.get() > 0);
         Connection connection = connections.element();
         connection.loop().submit(connection.activity()::takeUse).get();
         connection.loop().submit(connection::releaseHeld).get();

@@ -13,6 +13,7 @@ class ModerationTest {
 
     private final Moderation moderation = new Moderation();
     private final int[] lastReads = new int[100];
+    private int readsInRound = 2;
 
     private void read(int client) {
         lastReads[client] = moderation.read(lastReads[client]);
@@ -29,6 +30,9 @@ class ModerationTest {
         for (int window = 0; window < windows; window++) {
             for (int i = 0; i < READS; i++) {
                 read(i % clients);
+                if (i % readsInRound == 0) {
+                    moderation.roundEnded(SHORT_ROUND_NS);
+                }
             }
             moderation.windowEnded(LoopLoad.WINDOW_NS, load);
             withNaps += napsAfterRound(SHORT_ROUND_NS) ? 1 : 0;
@@ -48,6 +52,14 @@ class ModerationTest {
         assertTrue(napsAfterRound(SHORT_ROUND_NS));
         assertFalse(moderation.roundEnded(SHORT_ROUND_NS));
         assertFalse(napsAfterRound(Moderation.LONG_ROUND_NS));
+    }
+
+    @Test
+    void requestsThatComeOneByOneAreAnsweredAtOnce() {
+        readsInRound = 1;
+        clientsTakeTurns(50, 0.7);
+
+        assertFalse(napsAfterRound(SHORT_ROUND_NS));
     }
 
     @Test

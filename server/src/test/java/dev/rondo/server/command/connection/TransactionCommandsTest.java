@@ -201,7 +201,7 @@ class TransactionCommandsTest {
     @Test
     @Timeout(20)
     void aLargeWatchDoesNotSlowDownLaterOnes() {
-        Transaction transaction = new Transaction();
+        Transaction transaction = new Transaction(() -> {});
         Slot slot = Locked.slot(0);
         for (int i = 0; i < 200_000; i++) {
             transaction.watch(slot, Ascii.decimal(i), 0);

@@ -17,10 +17,10 @@ public final class PlanSchedule {
     private static final long MAX_USUAL_NS = 500_000_000;
 
     /** The longest time between two plans, while the nodes have enough to do without a new table. */
-    private static final long LONG_NS = 2_000_000_000L;
+    static final long LONG_NS = 4_000_000_000L;
 
     /** So many moves are enough to do. */
-    private static final int MANY_MOVES = 512;
+    private static final int MANY_MOVES = 256;
 
     private long newsNs;
 
@@ -48,10 +48,34 @@ public final class PlanSchedule {
             }
         }
         long usualNs = Math.min(MAX_USUAL_NS, members * PER_MEMBER_NS);
-        if (goingOn >= MANY_MOVES && !hasFurtherReplicas) {
+        if (goingOn >= MANY_MOVES
+                && !hasFurtherReplicas
+                && !newest.anyRun(first -> hasLostCopy(newest, first, reported))) {
             return Math.max(usualNs, Math.min(LONG_NS, plannedNs - newsNs));
         }
         return goingOn == 0 ? 0 : usualNs;
+    }
+
+    /**
+     * Whether the primary of a run has handed slots over, and has lost its copy of them since. It was their only
+     * replica, and asks for a new copy only when a table names the new primary.
+     */
+    private static boolean hasLostCopy(SlotTable newest, int first, Function<Member, Holdings> reported) {
+        Member primary = newest.primary(first);
+        if (primary == null
+                || !isHandover(newest, first)
+                || newest.target(first).size() == 1) {
+            return false;
+        }
+        Holdings holdings = reported.apply(primary);
+        BitSet held = holdings.primary();
+        held.or(holdings.inSync());
+        return held.nextClearBit(first) < newest.runEnd(first);
+    }
+
+    private static boolean isHandover(SlotTable newest, int slot) {
+        List<Member> target = newest.target(slot);
+        return newest.isMoving(slot) && !target.isEmpty() && !target.get(0).equals(newest.primary(slot));
     }
 
     /**
@@ -60,7 +84,7 @@ public final class PlanSchedule {
      */
     private static int movesNeedingTable(SlotTable newest, int first, Function<Member, Holdings> reported) {
         List<Member> target = newest.target(first);
-        boolean isHandover = !target.isEmpty() && !target.get(0).equals(newest.primary(first));
+        boolean isHandover = isHandover(newest, first);
         BitSet arrived = new BitSet();
         arrived.set(first, newest.runEnd(first));
         for (int i = 0; i < (isHandover ? 1 : target.size()); i++) {

@@ -49,8 +49,8 @@ public final class ReportAlarm {
     }
 
     /** Called when the node has applied a table. The next report confirms it. */
-    public void tableApplied() {
-        schedule.tableApplied();
+    public void tableApplied(SlotTable previous, SlotTable next, long nowNs) {
+        schedule.tableApplied(previous.hasMoves() && next.isProgressAfter(previous), nowNs);
         changed();
     }
 

@@ -1,7 +1,10 @@
 package dev.rondo.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.bus.BusConfig;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -57,14 +60,40 @@ class ReportScheduleTest {
 
     @Test
     void theEffectsOfATableAreReportedSoon() {
-        schedule.tableApplied();
+        schedule.tableApplied(false, 0);
         assertEquals(2, reportsOfSlowMoves(200));
+    }
+
+    private void tablesCome(long apartNs, boolean isProgress) {
+        schedule.tableApplied(false, -apartNs);
+        schedule.tableApplied(isProgress, 0);
+    }
+
+    @Test
+    void whileTablesAreFarApartReportsOfProgressAreToo() {
+        tablesCome(PlanSchedule.LONG_NS, true);
+        assertEquals(2 + 3, reportsOfSlowMoves(7000));
+    }
+
+    @Test
+    void theTimeBeforeMovesBeginDoesNotDelayReports() {
+        tablesCome(PlanSchedule.LONG_NS, false);
+        assertEquals(2 + 9, reportsOfSlowMoves(7000));
+    }
+
+    @Test
+    void aTableIsConfirmedBeforeTheCoordinatorRepeatsIt() {
+        tablesCome(PlanSchedule.LONG_NS, true);
+        keepsChanging = true;
+        long twoWalksMs = 200; // through all slots, with pauses
+        long timeoutMs = BusConfig.of("127.0.0.1", 1, List.of()).reportTimeoutMs();
+        assertTrue(reportedAtNs() / 1_000_000 + twoWalksMs < timeoutMs);
     }
 
     @Test
     void reportsFollowEachOtherLessCloselyInALargerCluster() {
         schedule.reporting(0);
-        schedule.tableApplied();
+        schedule.tableApplied(false, 0);
         assertEquals(MEMBERS * ReportSchedule.PERIOD_PER_MEMBER_NS, reportedAtNs());
     }
 

@@ -140,7 +140,7 @@ final class Assembly {
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(clustered), this::holdBack);
         this.cluster = clustered ? rollback.add(clusterService(databases), ClusterService::close) : null;
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
-        this.departure = cluster == null ? null : new Departure(cluster, databases.get(0));
+        this.departure = cluster == null ? null : new Departure(cluster, databases.get(0), seams.redirectTime());
         Users users = new Users();
         Clients clients = new Clients(clock, users);
         this.scripts = new ScriptLanes(node::get, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));

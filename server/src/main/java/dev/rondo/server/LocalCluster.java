@@ -40,11 +40,13 @@ public final class LocalCluster implements AutoCloseable {
     /** What suits short tests. The caller's directives override it. */
     private static final List<String> DEFAULTS = List.of("io-threads 1", "rebalance-slots 16384", "loglevel warning");
 
+    private final Seams seams;
     private final List<String> directives;
     private final List<RondoServer> nodes = new CopyOnWriteArrayList<>();
     private volatile boolean isClosed;
 
-    private LocalCluster(List<String> directives) {
+    private LocalCluster(Seams seams, List<String> directives) {
+        this.seams = seams;
         this.directives = directives;
     }
 
@@ -56,8 +58,12 @@ public final class LocalCluster implements AutoCloseable {
      * @throws StartException with a sentence that says why a node can't start
      */
     public static LocalCluster start(int size, String... directives) throws StartException {
+        return start(Seams.NONE, size, directives);
+    }
+
+    static LocalCluster start(Seams seams, int size, String... directives) throws StartException {
         for (int attempt = 1; ; attempt++) {
-            LocalCluster cluster = new LocalCluster(List.of(directives));
+            LocalCluster cluster = new LocalCluster(seams, List.of(directives));
             try {
                 cluster.add(FreePorts.take(size));
                 return cluster;
@@ -108,6 +114,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private RondoServer start(int port, String seeds) throws StartException {
         RondoServer node = RondoServer.builder()
+                .with(seams)
                 .lines(DEFAULTS)
                 .lines(directives)
                 .set("port", Integer.toString(port))

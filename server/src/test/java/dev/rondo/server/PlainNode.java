@@ -6,6 +6,7 @@ import dev.rondo.server.process.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** A plain server inside the test, on a free port, with a folder of its own, and the clients that a test opened. */
@@ -34,6 +35,12 @@ public final class PlainNode implements AutoCloseable {
     /** A node that takes the time from this clock. */
     public static PlainNode withClock(Clock clock) {
         return with(Seams.NONE.withClock(clock));
+    }
+
+    /** Starts a cluster whose nodes measure by this clock how long they redirect clients before they stop. */
+    public static LocalCluster clusterWithRedirectTime(LongSupplier nanoTime, int size, String... directives)
+            throws StartException {
+        return LocalCluster.start(Seams.NONE.withRedirectTime(nanoTime), size, directives);
     }
 
     /** Starts a node with what a configuration file says. */

@@ -31,6 +31,11 @@ final class TailBench implements Callable<Integer> {
     private static final int PIPELINE = 1000;
     /** Much shorter than the lease of a node, so that a frozen node need not renew its membership. */
     private static final Duration TURN = Duration.ofMillis(250);
+    /**
+     * The start of a turn does not count. Sending the signals takes processor time, and all overdue tasks of the server
+     * run at once. So a fifth of these requests are slow, which would hide the difference between the servers.
+     */
+    private static final Duration LEAD_IN = Duration.ofMillis(50);
 
     private static final List<Double> PERCENTILES = List.of(50.0, 99.0, 99.9, 100.0);
 
@@ -120,6 +125,7 @@ final class TailBench implements Callable<Integer> {
     private static long[] turn(PacedLoad load, int perSecond, ServerProcess other) throws IOException {
         other.pause();
         try {
+            load.run(perSecond, LEAD_IN);
             return load.run(perSecond, TURN);
         } finally {
             other.resume();

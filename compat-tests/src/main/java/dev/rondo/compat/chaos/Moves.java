@@ -60,8 +60,12 @@ final class Moves {
         Lab.awaitWhole(cluster, Duration.ZERO);
         phase.end();
         load.endPhase(); // the checks below are no part of the move, and delay clients
+        List<List<Integer>> atEnd = cluster.owners();
         Lab.awaitWhole(cluster);
         List<List<Integer>> after = cluster.owners();
+        if (!after.equals(atEnd)) {
+            System.out.println("Slots have moved after the end of \"" + name + "\". Its latencies lack that time.");
+        }
         double[] bytes = slotBytes.get();
         for (int slot = 0; slot < ChaosCluster.SLOTS; slot++) {
             for (int owner : after.get(slot)) {

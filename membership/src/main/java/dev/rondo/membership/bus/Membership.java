@@ -369,9 +369,9 @@ final class Membership implements AutoCloseable {
             tellReachable();
             tellSettings();
             listener.tableChanged(actedBy, next);
+            reportAlarm.tableApplied(actedBy, next, nowNs);
             actedBy = next;
             clusterId = next.member(identity.id()) == null ? clusterId : next.clusterId();
-            reportAlarm.tableApplied();
         }
     }
 

@@ -97,11 +97,11 @@ class CoordinatorOfMovesTest extends CoordinatorFixture {
     void whileTheNodesHaveMuchToDoTablesAreRare() {
         Coordinator coordinator = coordinatorOfManyMoves(0);
         handedOver(coordinator, handovers(coordinator.newest()).subList(0, 100), 10_001 * MS);
-        assertNull(coordinator.step(11_999 * MS).publish());
-        published(coordinator.step(12_000 * MS));
+        assertNull(coordinator.step(13_999 * MS).publish());
+        published(coordinator.step(14_000 * MS));
 
-        handedOver(coordinator, handovers(coordinator.newest()).subList(0, 600), 12_001 * MS);
-        published(coordinator.step(12_300 * MS));
+        handedOver(coordinator, handovers(coordinator.newest()).subList(0, 800), 14_001 * MS);
+        published(coordinator.step(14_300 * MS));
     }
 
     @Test
@@ -109,13 +109,13 @@ class CoordinatorOfMovesTest extends CoordinatorFixture {
         Coordinator coordinator = coordinatorOfManyMoves(0);
         coordinator.lead(10, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 20_000 * MS);
         List<Long> tablesMs = new ArrayList<>();
-        for (long ms = 0; ms < 7000; ms += 100) {
+        for (long ms = 0; ms < 13_000; ms += 100) {
             handedOver(coordinator, handovers(coordinator.newest()).subList(0, 1), (20_000 + ms) * MS);
             if (coordinator.step((20_000 + ms) * MS).publish() != null) {
                 tablesMs.add(ms);
             }
         }
-        assertEquals(List.of(0L, 300L, 600L, 1200L, 2400L, 4400L, 6400L), tablesMs);
+        assertEquals(List.of(0L, 300L, 600L, 1200L, 2400L, 4800L, 8800L, 12_800L), tablesMs);
     }
 
     @Test

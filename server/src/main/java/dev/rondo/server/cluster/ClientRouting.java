@@ -94,6 +94,9 @@ final class ClientRouting {
      * successor are checked again.
      */
     synchronized void lookWhoIsGone() {
+        if (leftAtNs.isEmpty() && suspects.isEmpty() && gone.isEmpty()) {
+            return;
+        }
         long nowNs = nanoTime.getAsLong();
         leftAtNs.values().removeIf(atNs -> nowNs - atNs >= GONE_NS);
         SlotAuthority other = authority;

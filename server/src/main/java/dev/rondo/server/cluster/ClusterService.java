@@ -20,6 +20,7 @@ import dev.rondo.server.replication.EffectApplier;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationListener;
 import dev.rondo.server.replication.ReplicationSettings;
+import dev.rondo.server.replication.rate.WalkPauses;
 import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.stats.Watchdog;
@@ -32,7 +33,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -68,6 +71,7 @@ public final class ClusterService implements AutoCloseable {
     private final Acceptance acceptance;
     private final ClusterTasks tasks = new ClusterTasks();
     private volatile SlotTable table = SlotTable.NONE;
+    private SlotTable reported = SlotTable.NONE; // by reportPeers; confined to the thread of the tasks
     private volatile List<Member> reachable;
     private @Nullable SlotAuthority authority; // null if the slot tables decide
     private final Keyspace keyspace;
@@ -78,6 +82,7 @@ public final class ClusterService implements AutoCloseable {
     private final CopiesElsewhere copiesElsewhere;
     private final MoveTimer allMoves = MoveTimer.ofAllMoves(System::nanoTime);
     private final MoveTimer urgentMoves = MoveTimer.ofUrgentMoves(System::nanoTime);
+    private final RoutineMoves routineMoves = new RoutineMoves();
     private final AwayMembers awayMembers;
     private final ServingLease lease = new ServingLease();
     private final CompletableFuture<LeaseRenewal> leaseRenewal = new CompletableFuture<>();
@@ -126,8 +131,10 @@ public final class ClusterService implements AutoCloseable {
                 applier,
                 new SlotEvents(),
                 messages);
-        this.roles = new SlotRoles(self.id(), replication, this::table, System::nanoTime, slotLeft);
-        this.heldSlots = new HeldSlots(replication);
+        WalkPauses pauses = new WalkPauses(
+                () -> routineMoves.isRoutine() && replication.hasClients(), System::nanoTime, LockSupport::parkNanos);
+        this.roles = new SlotRoles(self.id(), replication, this::table, System::nanoTime, pauses, slotLeft);
+        this.heldSlots = new HeldSlots(replication, pauses);
         this.clientRouting = new ClientRouting(self, this::table, roles, System::nanoTime);
         this.dueSlots = new DueSlots(keyspace, self.id(), this::table, roles, clientRouting);
         this.ownership = new ClusterOwnership(self, replication.states(), clientRouting, dueSlots, lease);
@@ -388,16 +395,23 @@ public final class ClusterService implements AutoCloseable {
     }
 
     /**
-     * Regularly passes the bus addresses of the other members to {@code action}: first those that stay, then those that
-     * are leaving. The action may wait for the disk.
+     * Passes the bus addresses of the other members to {@code action} soon after each new table: first those that stay,
+     * then those that are leaving. The action may wait for the disk. It is repeated until it returns true.
      */
-    public void reportPeers(BiConsumer<List<String>, List<String>> action) {
-        tasks.repeat(() -> action.accept(busAddresses(false), busAddresses(true)), RETRY_MS);
+    public void reportPeers(BiPredicate<List<String>, List<String>> action) {
+        tasks.repeat(() -> reportNewPeers(action), RETRY_MS);
     }
 
-    private List<String> busAddresses(boolean leaving) {
+    private void reportNewPeers(BiPredicate<List<String>, List<String>> action) {
+        SlotTable now = table;
+        if (!now.equals(reported) && action.test(busAddresses(now, false), busAddresses(now, true))) {
+            reported = now;
+        }
+    }
+
+    private List<String> busAddresses(SlotTable of, boolean leaving) {
         List<String> addresses = new ArrayList<>();
-        for (Member each : table.members()) {
+        for (Member each : of.members()) {
             if (!each.id().equals(self.id()) && leaving == (each.weight() == 0)) {
                 addresses.add(each.host() + ":" + each.busPort());
             }
@@ -467,6 +481,7 @@ public final class ClusterService implements AutoCloseable {
             clientRouting.tableChanged(previous, next);
             allMoves.tableChanged(next);
             urgentMoves.tableChanged(next);
+            routineMoves.tableChanged(previous, next);
             if (awayMembers.tableChanged(previous, next, System.currentTimeMillis())) {
                 replication.announceAway(); // before any node serves the slots of that member
             }
@@ -494,6 +509,7 @@ public final class ClusterService implements AutoCloseable {
             }
             replication.reachable(peers);
             clientRouting.viewChanged(reachable);
+            routineMoves.viewChanged(reachable);
         }
 
         private void tellWhoChanged(List<Member> before, List<Member> now) {
@@ -511,6 +527,7 @@ public final class ClusterService implements AutoCloseable {
 
         @Override
         public void suspected(Set<Identity> members) {
+            routineMoves.suspected(members);
             clientRouting.suspected(members);
         }
 

@@ -1,10 +1,12 @@
 package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,15 +33,24 @@ public final class Departure {
     private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long LONGEST_LINGER_NS = TimeUnit.SECONDS.toNanos(3);
+    /** The handovers to replicas may be spread over this share of the timeout. The copies need the rest. */
+    private static final double HANDOVER_SHARE = 1 / 8.0;
 
     private final ClusterService cluster;
     private final Keyspace keyspace;
+    private final LongSupplier redirectTime;
     private final CountDownLatch hurried = new CountDownLatch(1);
     private volatile boolean underWay;
 
-    public Departure(ClusterService cluster, Keyspace keyspace) {
+    /**
+     * Prepares the departure.
+     *
+     * @param redirectTime the clock of {@link #redirectClients}, on the scale of {@link System#nanoTime}
+     */
+    public Departure(ClusterService cluster, Keyspace keyspace, LongSupplier redirectTime) {
         this.cluster = cluster;
         this.keyspace = keyspace;
+        this.redirectTime = redirectTime;
     }
 
     /** Whether the node is leaving. */
@@ -71,6 +82,7 @@ public final class Departure {
         underWay = true;
         long startNs = System.nanoTime();
         log.info("Leaving the cluster: {} slots to hand over", served());
+        cluster.replication().spreadHandovers((long) (timeoutMs * 1_000_000L * HANDOVER_SHARE));
         cluster.bus().setWeight(0);
         try {
             String outcome = await(startNs, timeoutMs * 1_000_000L);
@@ -128,13 +140,13 @@ public final class Departure {
         cluster.announceMoves();
         long shortestNs = hasClients ? QUIET_NS : 0;
         long longestNs = Math.min(LONGEST_LINGER_NS, timeoutMs * 1_000_000L);
-        long startNs = System.nanoTime();
+        long startNs = redirectTime.getAsLong();
         long nowNs = startNs;
         try {
             while (nowNs - startNs < longestNs
                     && (nowNs - startNs < shortestNs || nowNs - cluster.redirectedAtNs() < QUIET_NS)
                     && !hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
-                nowNs = System.nanoTime();
+                nowNs = redirectTime.getAsLong();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -155,7 +167,13 @@ public final class Departure {
      * on.
      */
     private boolean isFree() {
-        return held() == 0 && served() == 0 && !cluster.isMerging(); // the first is far cheaper than the second
+        return !isOwner() && served() == 0 && !cluster.isMerging(); // the first is far cheaper than the second
+    }
+
+    /** Whether the table names this node as an owner of any slot. */
+    private boolean isOwner() {
+        SlotTable table = cluster.table();
+        return table.anyRun(first -> table.isOwner(cluster.self().id(), first));
     }
 
     /** The number of slots for which the table names this node as an owner. */

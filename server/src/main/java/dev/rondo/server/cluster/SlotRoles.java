@@ -10,6 +10,7 @@ import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.SlotState;
 import dev.rondo.server.replication.SlotState.Phase;
 import dev.rondo.server.replication.SlotStates;
+import dev.rondo.server.replication.rate.WalkPauses;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -64,6 +65,7 @@ final class SlotRoles {
     private final LongSupplier nanoTime;
     private final Consumer<Slot> slotLeft;
     private final SlotStates states;
+    private final WalkPauses pauses;
     /**
      * For each slot, the last table of this node's side of a split. It stays from the end of the split until a table
      * names a primary, which can take long if the slot waits for an owner's disk. Guarded by the slot's lock.
@@ -80,7 +82,9 @@ final class SlotRoles {
             Replication replication,
             Supplier<SlotTable> table,
             LongSupplier nanoTime,
+            WalkPauses pauses,
             Consumer<Slot> slotLeft) {
+        this.pauses = pauses;
         this.nanoTime = nanoTime;
         this.self = self;
         this.replication = replication;
@@ -125,7 +129,7 @@ final class SlotRoles {
         PendingWork pendingWork = new PendingWork(isSettled(next));
         List<Throwable> failures = new ArrayList<>();
         boolean endsSplit = !ownSide.equals(SlotTable.NONE);
-        states.forEachLocked(state -> {
+        states.forEachLocked(pauses, state -> {
             int slot = state.slot().index();
             if (endsSplit && sides[slot] == null) {
                 sides[slot] = ownSide;
@@ -236,12 +240,8 @@ final class SlotRoles {
             replication.retainFollowers(slot, next.owners(slot.index()));
             return;
         }
-        Member newOwner = state.newOwner();
-        Member present = newOwner == null ? null : next.member(newOwner.id());
-        if (present != null
-                && present.incarnation() == newOwner.incarnation()
-                && next.isHandover(self, newOwner.id(), slot.index())) {
-            return; // the table does not know of the handover: the new primary serves the slot, or will answer soon
+        if (state.isHandedOverSince(next, self)) {
+            return;
         }
         state.newOwner(null);
         state.settle();
@@ -391,7 +391,10 @@ final class SlotRoles {
      */
     boolean isDue(Slot slot) {
         SlotTable now = table.get();
-        return states.of(slot).appliedEpoch() < now.epoch() && now.ownerIndex(self, slot.index()) == 0;
+        SlotState state = states.of(slot);
+        return state.appliedEpoch() < now.epoch()
+                && now.isPrimary(self, slot.index())
+                && !state.isHandedOverSince(now, self);
     }
 
     /** Sends the requests that wait for a slot's role through all gates again. They may have to wait again. */
@@ -440,6 +443,9 @@ final class SlotRoles {
     /** Repeats requests for copies that are neither complete nor under way, and repeats failed merges. */
     void requestMissing() {
         BitSet unsettled = states.unsettled();
+        if (unsettled.isEmpty()) {
+            return;
+        }
         long nowNs = nanoTime.getAsLong();
         SlotTable now = table.get();
         PendingWork pendingWork = new PendingWork(isSettled(now));

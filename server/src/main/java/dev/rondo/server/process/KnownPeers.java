@@ -100,15 +100,17 @@ public final class KnownPeers {
 
     /**
      * Keeps the addresses of the other nodes in the cluster, and forgets those of nodes that are leaving. Waits for the
-     * disk if they have changed. If they can't be written, the next call tries again.
+     * disk if they have changed.
+     *
+     * @return false if they can't be written; the caller should try again
      */
-    public void met(Collection<String> present, Collection<String> leaving) {
+    public boolean met(Collection<String> present, Collection<String> leaving) {
         Set<String> all = new LinkedHashSet<>(present);
         all.addAll(addresses);
         all.removeAll(leaving);
         List<String> next = all.stream().limit(MAX_PEERS).toList();
         if (next.equals(addresses)) {
-            return;
+            return true;
         }
         try {
             SecretFile.replace(file, (String.join("\n", next) + "\n").getBytes(StandardCharsets.ISO_8859_1));
@@ -120,5 +122,6 @@ public final class KnownPeers {
             }
             isKept = false;
         }
+        return isKept;
     }
 }

@@ -6,6 +6,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState.Phase;
+import dev.rondo.server.replication.rate.HandoverSchedule;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Hands slots over to the new primaries that the slot table names:
  *
  * <ol>
- *   <li>While more slots are being copied, a ready one waits for a moment, so that they can go together.
+ *   <li>Ready slots wait until the {@link HandoverSchedule} allows the next group.
  *   <li>The new primary catches up until its backlog is small, so that clients wait only for a short time. If there are
  *       no clients, any backlog will do.
  *   <li>The slot is parked, and the new primary is asked to take it. The question is repeated until there is an answer.
@@ -35,8 +36,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>{@linkplain Copy#isRefill Refills} go first. While a node with clients sends any, it pauses after each group of
- * handovers. The requests for these few slots let the JVM of a new node compile its code. Thousands of slots can be
- * ready after the refills. Their groups keep a short distance, so that the clients move gradually. There are no pauses
+ * handovers. The requests for these few slots let the JVM of a new node compile its code. There are no such pauses
  * while a node is leaving.
  *
  * <p>No handover begins to a node that is leaving according to this node's table. The planner relies on this when it
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>A parked slot is released by the new primary's answer, by its first effect, or by a slot table without the new
  * primary. If a table names the new primary, and no answer comes for 5 s, that table releases the slot.
  *
- * <p>Confined to the sync thread, except for the statistics.
+ * <p>Confined to the sync thread, except for the statistics and where noted.
  */
 final class Handovers {
     private static final Logger log = LoggerFactory.getLogger(Handovers.class);
@@ -57,14 +57,8 @@ final class Handovers {
      */
     private static final long PATIENCE_NS = 1_000_000_000;
 
-    /** How long a slot waits at most for others that are still being copied. */
-    private static final long GATHER_NS = 100_000_000;
     /** The time between two groups of handovers while refills go first. */
     private static final long PAUSE_NS = 2_000_000_000L;
-    /** The time between two groups while more than {@link #MANY_GROUPS} are ready. */
-    private static final long SPREAD_NS = 25_000_000;
-
-    private static final int MANY_GROUPS = 16;
     /** The time between two checks of all parked slots. */
     private static final long CHECK_NS = 5_000_000;
     /** Without clients, this many times the usual number of slots may be parked. */
@@ -105,11 +99,13 @@ final class Handovers {
     private final Map<Slot, Asked> asked = new LinkedHashMap<>();
     private final List<PeerStream> askedOver = new ArrayList<>(); // in this step
     private volatile BooleanSupplier hasNoClients = () -> false;
+    private volatile boolean hadClients; // in the last step
     private boolean isPaused; // refills go first
+    private boolean mustWait; // in the last step
     private long lastNumber;
-    private long lastGroupNs; // when slots were last parked, or when there were none to hand over
     private long checkedAtNs;
     private volatile int size;
+    final HandoverSchedule schedule;
     final LongAdder handedOver = new LongAdder();
 
     Handovers(
@@ -130,12 +126,17 @@ final class Handovers {
         this.listener = listener;
         this.table = table;
         this.checkedAtNs = settings.nanoTime().getAsLong();
-        this.lastGroupNs = checkedAtNs;
+        this.schedule = new HandoverSchedule(settings.maxParked(), checkedAtNs);
     }
 
     /** Sets the check for a node without clients. Such a node ignores the backlog, and parks more slots. Any thread. */
     void hurryWhile(BooleanSupplier nobodyWouldWait) {
         hasNoClients = nobodyWouldWait;
+    }
+
+    /** Whether this node had clients at the last step. Any thread. */
+    boolean hadClients() {
+        return hadClients;
     }
 
     /** The number of slots that are about to be handed over, or parked. */
@@ -148,8 +149,10 @@ final class Handovers {
         slot.lock();
         try {
             if (slot.isPrimary() && follows(slot, stream)) {
-                long nowNs = settings.nanoTime().getAsLong();
-                Ready former = ready.put(slot, new Ready(stream, stream.end(), nowNs));
+                Ready former = ready.get(slot); // each table repeats the moves that are not finished
+                boolean isRepeated = former != null && former.stream == stream;
+                long sinceNs = isRepeated ? former.sinceNs : settings.nanoTime().getAsLong();
+                ready.put(slot, new Ready(stream, stream.end(), sinceNs));
                 count(stream, former == null ? null : former.stream);
             }
         } finally {
@@ -193,15 +196,20 @@ final class Handovers {
         // Asks even if there is no work, because the check looks at all requests since its last call. Otherwise the
         // next copies would begin slowly, because of clients that have long gone.
         boolean isIdle = hasNoClients.getAsBoolean();
+        hadClients = !isIdle;
         if (size == 0) {
-            lastGroupNs = nowNs;
+            schedule.restart(nowNs);
             return false;
         }
-        pause(isRefilling && !isIdle && nowNs - lastGroupNs < PAUSE_NS && !isAnyoneLeaving(), nowNs);
-        boolean mustWait = isPaused || !isIdle && isSpreading(nowNs) || isCopying && isGathering(isIdle, nowNs);
+        boolean isAnyoneLeaving = isAnyoneLeaving();
+        pause(isRefilling && !isIdle && schedule.sinceLastGroupNs(nowNs) < PAUSE_NS && !isAnyoneLeaving, nowNs);
+        boolean mustHurry = isIdle || isRefilling && isAnyoneLeaving; // refills wait for ready slots (isWaitedFor)
+        mustWait = isPaused
+                || !mustHurry && schedule.isTooSoon(ready.size(), isAnyoneLeaving, nowNs)
+                || isCopying && isGathering(isIdle, nowNs);
         boolean progress = !mustWait && handOverReady(isIdle, nowNs);
         if (progress) {
-            lastGroupNs = nowNs;
+            schedule.restart(nowNs);
         }
         if (nowNs - checkedAtNs >= CHECK_NS) {
             checkedAtNs = nowNs;
@@ -213,18 +221,15 @@ final class Handovers {
         return progress;
     }
 
-    /** Whether the next group must keep its distance from the last one, because very many slots are ready. */
-    private boolean isSpreading(long nowNs) {
-        return ready.size() > MANY_GROUPS * settings.maxParked()
-                && nowNs - lastGroupNs < SPREAD_NS
-                && !isAnyoneLeaving();
+    /** Whether there are handovers, and they wait for nothing but their time. */
+    boolean isResting() {
+        return size > 0 && mustWait && asked.isEmpty();
     }
 
-    /** Whether the ready slots should wait for more. A handover takes several messages, for one slot as for many. */
     private boolean isGathering(boolean isIdle, long nowNs) {
         return !ready.isEmpty()
-                && (isIdle || ready.size() < settings.maxParked())
-                && nowNs - ready.values().iterator().next().sinceNs < GATHER_NS;
+                && schedule.isGathering(
+                        ready.size(), nowNs - ready.values().iterator().next().sinceNs, isIdle);
     }
 
     /** After a pause, the peers must catch up again: they have received more copies meanwhile, or may have stopped. */

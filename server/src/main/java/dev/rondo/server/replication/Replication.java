@@ -388,6 +388,16 @@ public final class Replication implements SlotHistory, AutoCloseable {
         sync.handovers.hurryWhile(bytesPerSecond::hasNoClients);
     }
 
+    /** Whether this node had {@linkplain CopyRate#hasNoClients clients} a moment ago. */
+    public boolean hasClients() {
+        return sync.handovers.hadClients();
+    }
+
+    /** Called when this node begins to leave. If it has clients, its handovers may take this long. */
+    public void spreadHandovers(long overNs) {
+        sync.handovers.schedule.spreadUntil(settings.nanoTime().getAsLong() + overNs);
+    }
+
     /** For how many nanoseconds this node has been copying slots that lack replicas; negative if it copies none. */
     public long refillLastsNs() {
         return sync.copies.refillLastsNs();

@@ -522,6 +522,18 @@ public final class SlotState {
                 && (table.epoch() <= takenEpoch || table.isHandover(from.id(), self, slot.index()));
     }
 
+    /**
+     * Whether this node, {@code self}, has begun a handover that the table still only plans. Then the new primary
+     * serves the slot, or will answer soon. Needs no lock.
+     */
+    public boolean isHandedOverSince(SlotTable table, NodeId self) {
+        Member asked = newOwner;
+        Member present = asked == null ? null : table.member(asked.id());
+        return present != null
+                && present.incarnation() == asked.incarnation()
+                && table.isHandover(self, asked.id(), slot.index());
+    }
+
     // ---- the slot table ----
 
     /** The epoch of the newest table that was applied to the slot. Needs no lock. */

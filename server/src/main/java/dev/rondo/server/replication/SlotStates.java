@@ -4,6 +4,7 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
+import dev.rondo.server.replication.rate.WalkPauses;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link SlotState} of every slot. Thread-safe. */
 public final class SlotStates {
+    /** A walk may pause after so many slots. */
+    private static final int SLOTS_OF_A_STEP = 64;
+
     private final Keyspace keyspace;
     private final SlotSet unsettled = new SlotSet();
     private final SlotSet inHandover = new SlotSet();
@@ -36,15 +40,24 @@ public final class SlotStates {
     }
 
     /** Runs an action on each state in ascending order, without a lock. */
-    public void forEach(Consumer<SlotState> action) {
-        for (SlotState state : all) {
-            action.accept(state);
+    public void forEach(WalkPauses pauses, Consumer<SlotState> action) {
+        Runnable pause = pauses.begin();
+        for (int i = 0; i < all.length; i++) {
+            if (i % SLOTS_OF_A_STEP == 0) {
+                pause.run();
+            }
+            action.accept(all[i]);
         }
     }
 
     /** Runs an action on each state in ascending order, under the lock of its slot. */
     public void forEachLocked(Consumer<SlotState> action) {
-        for (SlotState state : all) {
+        forEachLocked(WalkPauses.NONE, action);
+    }
+
+    /** The same with pauses, in which no slot is locked. */
+    public void forEachLocked(WalkPauses pauses, Consumer<SlotState> action) {
+        forEach(pauses, state -> {
             Slot slot = state.slot();
             slot.lock();
             try {
@@ -52,7 +65,7 @@ public final class SlotStates {
             } finally {
                 slot.unlock();
             }
-        }
+        });
     }
 
     /** The slots that are not {@linkplain SlotState#isSettled settled}, as a new set. */

@@ -43,6 +43,8 @@ final class SlotSync implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SlotSync.class);
     /** The time between two checks of peers that must catch up or answer. */
     private static final long POLL_NS = 1_000_000;
+    /** The same while handovers only wait for their time. */
+    private static final long HANDOVER_REST_NS = 5_000_000;
 
     private static final long IDLE_PARK_NS = 200_000_000;
     /** Streams that could not be opened are retried after this time. */
@@ -268,7 +270,7 @@ final class SlotSync implements AutoCloseable {
             if (isIdle()) {
                 LockSupport.parkNanos(IDLE_PARK_NS);
             } else {
-                long sleepNs = Math.max(POLL_NS, copies.size() == 0 ? 0 : copies.throttle.restNs());
+                long sleepNs = Math.max(POLL_NS, restNs());
                 long fromNs = settings.nanoTime().getAsLong();
                 LockSupport.parkNanos(sleepNs);
                 copies.throttle.slept(sleepNs, settings.nanoTime().getAsLong() - fromNs);
@@ -279,6 +281,14 @@ final class SlotSync implements AutoCloseable {
         public boolean isOver() {
             return closed;
         }
+    }
+
+    /** How long the thread may sleep although it has work. */
+    private long restNs() {
+        if (copies.size() > 0) {
+            return copies.throttle.restNs();
+        }
+        return handovers.isResting() && merges.isEmpty() && requests.isEmpty() ? HANDOVER_REST_NS : 0;
     }
 
     private boolean isIdle() {

@@ -145,7 +145,7 @@ final class Takeovers {
 
     /**
      * Tells the other nodes that this node serves the slots. Clients ask any node for the slots, and the next table may
-     * come two seconds later.
+     * come four seconds later.
      */
     private void tellOthers(NodeId oldOwner, List<Integer> slots) {
         byte[] news = Messages.served(slots);

@@ -168,7 +168,11 @@ class HandoverTest {
         boolean isFullGroup = oldOwner.maxParked == 1;
         assertEquals(isFullGroup, newOwner.holdings().isPrimary(SLOT));
 
-        nowNs += 100 * MS;
+        nowNs += 200 * MS;
+        publish(table(4).owners(SLOT, present, List.of(newOwner.id(), oldOwner.id()))
+                .owners(OTHER_SLOT, all, moved));
+        quiet();
+        nowNs += 200 * MS;
         quiet();
         assertTrue(newOwner.holdings().isPrimary(SLOT));
         assertFalse(witness.holdings().isInSync(OTHER_SLOT));
@@ -189,6 +193,22 @@ class HandoverTest {
         nowNs += 1001 * MS;
         quiet();
         assertEquals(Slot.Role.PRIMARY, role());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void requestsForASlotThatWasHandedOverDoNotWaitForATableThatLagsBehind(long seed) {
+        begin(seed);
+        quiet();
+        assertTrue(newOwner.holdings().isPrimary(SLOT));
+        List<NodeId> present = List.of(oldOwner.id(), newOwner.id());
+        SlotTable applied = oldOwner.table;
+        oldOwner.table = table(3).owners(SLOT, present, List.of(newOwner.id(), oldOwner.id()))
+                .build();
+        assertFalse(oldOwner.roles.isDue(oldOwner.keyspace.slot(SLOT)));
+        oldOwner.table = table(3).owners(SLOT, present).build();
+        assertTrue(oldOwner.roles.isDue(oldOwner.keyspace.slot(SLOT)), "this table takes the move back");
+        oldOwner.table = applied;
     }
 
     /** Clients may ask a node that is not involved in the handover, before a slot table contains it. */

@@ -84,6 +84,33 @@ class RefillsFirstTest {
     }
 
     @Test
+    void aNodeThatLeavesSpreadsItsHandoversOverTheTimeThatItHas() {
+        join();
+        runUntilCopied(SLOTS);
+        int before = handedOver();
+        members.set(0, first.member.withWeight(0));
+        first.replication.spreadHandovers(20 * STEP_NS);
+        publish(shared(3));
+        for (int steps = 0; steps < 5; steps++) {
+            step();
+        }
+        assertTrue(handedOver() > before && handedOver() < MOVING, handedOver() + " slots were handed over");
+        for (int steps = 5; steps < 20; steps++) {
+            step();
+        }
+        assertEquals(MOVING, handedOver());
+    }
+
+    @Test
+    void aNodeThatLeavesDoesNotSpreadItsHandoversWhileSlotsLackReplicas() {
+        members.set(0, first.member.withWeight(0));
+        first.replication.spreadHandovers(MAX_STEPS * STEP_NS);
+        join();
+        runUntilCopied(SLOTS * 9 / 10);
+        assertEquals(MOVING, handedOver());
+    }
+
+    @Test
     void aNodeThatLeavesWhileItIsFilledGetsNoMoreCopies() {
         join();
         runUntilCopied(SLOTS / 10);
@@ -102,11 +129,8 @@ class RefillsFirstTest {
 
     private void join() {
         SlotTable.Builder alone = SlotTable.builder(1, List.of(first.member, second.member));
-        SlotTable.Builder shared = SlotTable.builder(2, members);
-        List<NodeId> owners = List.of(first.id(), second.id());
         for (int slot = 0; slot < SLOTS; slot++) {
             alone.owners(slot, List.of(first.id())).born(slot);
-            shared.owners(slot, owners, slot < MOVING ? List.of(second.id(), first.id()) : owners);
         }
         for (SimulatedNode node : List.of(first, second)) {
             node.nextView = Set.of(first.member, second.member);
@@ -127,7 +151,16 @@ class RefillsFirstTest {
                 return isIdle;
             }
         });
-        publish(shared.build());
+        publish(shared(2));
+    }
+
+    private SlotTable shared(long epoch) {
+        SlotTable.Builder shared = SlotTable.builder(epoch, members);
+        List<NodeId> owners = List.of(first.id(), second.id());
+        for (int slot = 0; slot < SLOTS; slot++) {
+            shared.owners(slot, owners, slot < MOVING ? List.of(second.id(), first.id()) : owners);
+        }
+        return shared.build();
     }
 
     private void write(Slot slot) {

@@ -20,6 +20,7 @@ import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationListener;
 import dev.rondo.server.replication.ReplicationSettings;
 import dev.rondo.server.replication.rate.CopyRate;
+import dev.rondo.server.replication.rate.WalkPauses;
 import dev.rondo.server.replication.stream.Loops;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.resp.Ascii;
@@ -125,8 +126,8 @@ final class SimulatedNode {
                 new NoMessages());
         long bytesPerSecond = random.nextInt(3) == 0 ? 50_000 : 0;
         replication.limitCopies(() -> bytesPerSecond);
-        roles = new SlotRoles(member.id(), replication, () -> table, nanoTime, slot -> {});
-        heldSlots = new HeldSlots(replication);
+        roles = new SlotRoles(member.id(), replication, () -> table, nanoTime, WalkPauses.NONE, slot -> {});
+        heldSlots = new HeldSlots(replication, WalkPauses.NONE);
         disk.load(keyspace, replication);
         keyspace.slots().stream().filter(slot -> slot.size() > 0).forEach(journal::becameUncertain);
         bus.connect(

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.LocalCluster;
+import dev.rondo.server.PlainNode;
 import dev.rondo.server.RondoServer;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.resp.Ascii;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,24 +40,38 @@ class LastRepliesTest {
         }
     }
 
+    /** The test sets the node's clock, so late that no redirect is recent. So only the connection keeps the node. */
     @ParameterizedTest
     @ValueSource(strings = {"async", "raft"})
     void aClientThatHasNotAskedDuringTheHandoverIsStillRedirected(String mode) throws StartException {
-        try (LocalCluster cluster = LocalCluster.start(3, "commit-mode " + mode)) {
+        AtomicLong nowNs = new AtomicLong(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+        try (LocalCluster cluster = PlainNode.clusterWithRedirectTime(nowNs::get, 3, "commit-mode " + mode)) {
             RondoServer leaver = cluster.primaryOf("key");
             try (WireClient client = WireClient.to(leaver.port())) {
                 assertEquals("OK", client.call("SET", "key", "value"));
                 CompletableFuture<Void> stopped = CompletableFuture.runAsync(leaver::close);
-                await().atMost(Duration.ofSeconds(60))
-                        .pollInterval(Duration.ofMillis(10))
-                        .until(() -> isNotNeeded(String.valueOf(client.call("INFO", "cluster")), mode));
-                for (int i = 0; i < 5; i++) {
-                    assertTrue(client.isSilentFor(100));
-                    assertTrue(client.call("GET", "key") instanceof WireClient.Err error
-                            && error.text().startsWith("MOVED "));
+                try {
+                    assertRedirectedAfterTheHandover(client, mode, nowNs);
+                } finally {
+                    await().atMost(Duration.ofSeconds(60)).until(() -> {
+                        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
+                        return stopped.isDone();
+                    });
                 }
                 stopped.join();
             }
+        }
+    }
+
+    private static void assertRedirectedAfterTheHandover(WireClient client, String mode, AtomicLong nowNs) {
+        await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> isNotNeeded(String.valueOf(client.call("INFO", "cluster")), mode));
+        for (int i = 0; i < 5; i++) {
+            nowNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(99));
+            assertTrue(client.isSilentFor(100)); // gives a node that does not wait the time to close
+            assertTrue(client.call("GET", "key") instanceof WireClient.Err error
+                    && error.text().startsWith("MOVED "));
         }
     }
 

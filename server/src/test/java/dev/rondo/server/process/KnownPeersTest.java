@@ -3,6 +3,7 @@ package dev.rondo.server.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.server.config.StartException;
@@ -85,6 +86,16 @@ class KnownPeersTest {
     void aNodeThatWasAlwaysAloneWritesNothing() throws StartException {
         KnownPeers.load(directory).met(List.of(), List.of());
         assertFalse(Files.exists(folder.resolve(KnownPeers.FILE_NAME)));
+    }
+
+    @Test
+    void theCallerIsToldToTryAgainAfterADiskError() throws StartException, IOException {
+        KnownPeers peers = KnownPeers.load(directory);
+        Path obstacle = Files.createDirectory(folder.resolve(KnownPeers.FILE_NAME));
+        assertFalse(peers.met(List.of("127.0.0.1:2"), List.of()));
+        Files.delete(obstacle);
+        assertTrue(peers.met(List.of("127.0.0.1:2"), List.of()));
+        assertEquals(List.of("127.0.0.1:2"), seeds());
     }
 
     @Test

@@ -18,10 +18,10 @@ public final class SpareTimeRate implements CopyRate {
     /** The purpose of the copies. It sets how late the thread may wake up, and the minimum rate. */
     enum Purpose {
         /**
-         * Slots move only to balance the load. The start is slow, because all nodes then run code that their JVMs have
-         * not compiled yet.
+         * Slots move only to balance the load. Clients go first, most of all at the start: all nodes then run code that
+         * their JVMs have not compiled yet.
          */
-        BALANCE(300_000, 250e3, 5_000_000_000L, 4e6),
+        BALANCE(300_000, 500e3, 30_000_000_000L, 4e6),
         /** A node waits to leave. The start is slow for the same reason, but only for ten seconds. */
         LEAVE(500_000, 8e6, 10_000_000_000L, MOST),
         /** Slots lack replicas, so a crash could lose data. */

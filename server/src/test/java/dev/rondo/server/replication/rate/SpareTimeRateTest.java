@@ -89,8 +89,8 @@ final class SpareTimeRateTest {
 
     @Test
     void movesForBalanceBeginSlowlyAndGetAFixedMinimumLater() {
-        long[] seconds = {0, 5, 10, 20, 3600};
-        long[] rates = {250_000, 500_000, 1_000_000, 4_000_000, 4_000_000};
+        long[] seconds = {0, 30, 60, 90, 3600};
+        long[] rates = {500_000, 1_000_000, 2_000_000, 4_000_000, 4_000_000};
         for (int i = 0; i < seconds.length; i++) {
             movingForNs = seconds[i] * 1000 * MS;
             sleep(1000, 10 * MS);
@@ -103,11 +103,11 @@ final class SpareTimeRateTest {
         movingForNs = 30_000 * MS;
         sleep(10_000, MS / 20);
         movingForNs = 0;
-        assertEquals(250_000, rate.getAsLong());
+        assertEquals(500_000, rate.getAsLong());
         urgentForNs = 0;
         sleep(1000, MS / 20);
         urgentForNs = -1;
-        assertEquals(250_000, rate.getAsLong());
+        assertEquals(500_000, rate.getAsLong());
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class PlainNode implements AutoCloseable {
         return with(Seams.NONE.withClock(clock));
     }
 
-    /** Starts a cluster whose nodes measure by this clock how long they redirect clients before they stop. */
+    /** Starts a cluster. A node that stops uses this clock to decide how long it redirects clients. */
     public static LocalCluster clusterWithRedirectTime(LongSupplier nanoTime, int size, String... directives)
             throws StartException {
         return LocalCluster.start(Seams.NONE.withRedirectTime(nanoTime), size, directives);

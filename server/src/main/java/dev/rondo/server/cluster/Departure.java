@@ -167,21 +167,17 @@ public final class Departure {
      * on.
      */
     private boolean isFree() {
-        return !isOwner() && served() == 0 && !cluster.isMerging(); // the first is far cheaper than the second
-    }
-
-    /** Whether the table names this node as an owner of any slot. */
-    private boolean isOwner() {
-        SlotTable table = cluster.table();
-        return table.anyRun(first -> table.isOwner(cluster.self().id(), first));
+        return held() == 0 && served() == 0 && !cluster.isMerging(); // the first is far cheaper than the second
     }
 
     /** The number of slots for which the table names this node as an owner. */
     private int held() {
-        return cluster.table().ranges().stream()
-                .filter(range -> range.owners().stream().anyMatch(this::isSelf))
-                .mapToInt(range -> range.last() - range.first() + 1)
-                .sum();
+        SlotTable table = cluster.table();
+        int held = 0;
+        for (int first = 0; first < SlotTable.SLOTS; first = table.runEnd(first)) {
+            held += table.isOwner(cluster.self().id(), first) ? table.runEnd(first) - first : 0;
+        }
+        return held;
     }
 
     private int served() {

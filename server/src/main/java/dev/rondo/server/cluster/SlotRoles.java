@@ -443,9 +443,6 @@ final class SlotRoles {
     /** Repeats requests for copies that are neither complete nor under way, and repeats failed merges. */
     void requestMissing() {
         BitSet unsettled = states.unsettled();
-        if (unsettled.isEmpty()) {
-            return;
-        }
         long nowNs = nanoTime.getAsLong();
         SlotTable now = table.get();
         PendingWork pendingWork = new PendingWork(isSettled(now));

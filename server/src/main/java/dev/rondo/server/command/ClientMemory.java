@@ -10,9 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the sum of the memory of all clients. It measures only active clients: those whose memory has changed lately,
- * and those with pending input or output. So a client costs no time if it is idle, or if each of its requests is read,
- * answered and sent in one turn. Thread-safe.
+ * Keeps the sum of the memory of all clients. It measures only active clients. A client is active if its memory has
+ * changed lately, or if it has pending input or output. All other clients cost no time, even busy ones. Thread-safe.
  */
 public final class ClientMemory {
     private final Clock clock;

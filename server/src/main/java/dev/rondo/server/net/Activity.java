@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 
 /**
  * Tells a regular task whether a client has used memory, so that the task can leave all others alone. A node can have
- * thousands of clients that are idle, or whose requests leave nothing behind. Noting a use costs one volatile read,
- * except the first time after each look of the task. Thread-safe, but only one task may look.
+ * thousands of clients without pending input or output. Noting a use costs one volatile read, except the first time
+ * after each look of the task. Thread-safe, but only one task may look.
  */
 public final class Activity {
     private enum State {

@@ -12,12 +12,12 @@ public final class HandoverSchedule {
     static final long IDLE_GATHER_NS = 100_000_000;
 
     /** The time between two groups while more than {@link #MANY_GROUPS} are ready. */
-    static final long DISTANCE_NS = 25_000_000;
+    private static final long DISTANCE_NS = 25_000_000;
 
     static final int MANY_GROUPS = 16;
 
     /** The time between two groups of a node that is leaving, if its time allows that. */
-    static final long LEAVE_DISTANCE_NS = 80_000_000;
+    private static final long LEAVE_DISTANCE_NS = 80_000_000;
 
     private final int groupSlots;
     private long lastGroupNs;

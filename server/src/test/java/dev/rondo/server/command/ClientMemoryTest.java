@@ -187,13 +187,14 @@ class ClientMemoryTest {
     @Test
     void shortRepliesThatTheSocketDoesNotTakeCount() {
         int requests = 0;
-        while (connection.pendingOutputBytes() == 0) {
+        while (memory.bytes() == idleBytes) {
             wire.send("echo", TEXT.repeat(8));
             requests++;
             onLoop(() -> {});
             onLoop(() -> {}); // after the flush
+            // The socket may still take a reply that is pending now. One that stays must count.
+            measureUntil(() -> connection.pendingOutputBytes() == 0 || memory.bytes() > idleBytes);
         }
-        measureUntil(() -> memory.bytes() > idleBytes);
         for (int i = 0; i < requests; i++) {
             wire.read();
         }

@@ -14,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,8 +67,8 @@ final class CheckpointCopies {
     private final Predicate<Path> isSound;
     private final Map<Integer, Snapshot> offered = new ConcurrentHashMap<>();
     private final Map<Integer, Long> requestedAtNs = new ConcurrentHashMap<>();
-    private final Map<Integer, Copy> copies = new HashMap<>(); // confined to the thread for files
-    private final Map<Integer, Snapshot> checked = new HashMap<>(); // the same
+    private final Map<Integer, Copy> copies = new ConcurrentHashMap<>(); // changed by the thread for files
+    private final Map<Integer, Snapshot> checked = new ConcurrentHashMap<>(); // the same
 
     /**
      * Creates an object without copies.
@@ -153,6 +152,9 @@ final class CheckpointCopies {
 
     /** Repeats lost requests, and gives up copies that do not go on. Must be called several times a second. */
     void tick() {
+        if (copies.isEmpty() && checked.isEmpty()) {
+            return; // the thread for files may sleep
+        }
         files.execute(() -> {
             long nowNs = nanoTime.getAsLong();
             copies.forEach((group, copy) -> {

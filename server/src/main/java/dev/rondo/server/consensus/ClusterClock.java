@@ -31,6 +31,8 @@ public final class ClusterClock implements Clock {
     static final long TOLERANCE_MS = 2000;
     /** Ticks instead of a time, because a pause of this node must not count. */
     static final int MAX_DISPUTED_TICKS = 100;
+    /** The size of a {@link #reading}. */
+    static final int READING_BYTES = 2 * Long.BYTES;
 
     private static final Logger log = LoggerFactory.getLogger(ClusterClock.class);
     private static final long FRESH_MS = 1000;
@@ -86,7 +88,7 @@ public final class ClusterClock implements Clock {
 
     /** The message for the other nodes. */
     synchronized byte[] reading() {
-        ByteBuffer message = ByteBuffer.allocate(2 * Long.BYTES).putLong(machine.nowMs());
+        ByteBuffer message = ByteBuffer.allocate(READING_BYTES).putLong(machine.nowMs());
         return message.putLong(isConfirmed ? nowMs() : UNCONFIRMED).array();
     }
 
@@ -123,7 +125,10 @@ public final class ClusterClock implements Clock {
         List<Long> clocks = new ArrayList<>(List.of(own));
         readings.values().forEach(each -> clocks.add(each.machine));
         for (long clock : clocks) {
-            long votes = clocks.stream().filter(other -> agree(clock, other)).count();
+            int votes = 0;
+            for (long other : clocks) {
+                votes += agree(clock, other) ? 1 : 0;
+            }
             if (votes > 1 && 2 * votes > clocks.size()) {
                 return OptionalLong.of(clock);
             }

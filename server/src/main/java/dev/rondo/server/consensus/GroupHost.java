@@ -230,17 +230,22 @@ final class GroupHost implements AutoCloseable {
             LeaderTerm term = served.of(group);
             List<MemberId> known = needed.get(group);
             if (term != null) {
-                List<Long> others = known == null
-                        ? List.of()
-                        : known.stream()
-                                .map(MemberId::node)
-                                .filter(number -> number != store.self().node())
-                                .toList();
+                List<Long> others = known == null ? List.of() : otherNodes(known);
                 led.add(new News.Led(group, term.term(), store.self().node(), 0, others));
             }
         }
         return new News(
                 cluster, store.self(), founders, isLeaving ? 0 : slots.loaded(), identities.departures(), led, seen);
+    }
+
+    private List<Long> otherNodes(List<MemberId> some) {
+        List<Long> others = new ArrayList<>(some.size());
+        for (MemberId member : some) {
+            if (member.node() != store.self().node()) {
+                others.add(member.node());
+            }
+        }
+        return others;
     }
 
     void tick(Roster roster) {
@@ -330,7 +335,7 @@ final class GroupHost implements AutoCloseable {
 
     /** The plan for the nodes that count; null if this node does not know them yet. */
     private @Nullable GroupPlan plan(Roster roster) {
-        if (!roster.areAllLed(FRESH_NS) && nanoTime.getAsLong() - startedNs < MAX_SURVEY_NS) {
+        if (nanoTime.getAsLong() - startedNs < MAX_SURVEY_NS && !roster.areAllLed(FRESH_NS)) {
             return null;
         }
         Set<Long> nodes = roster.counted(REPLACE_NS);

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -53,9 +54,13 @@ final class GroupPlan {
     }
 
     /** Whether the plan is for exactly these nodes. */
-    boolean isFor(Collection<Long> others) {
-        return others.stream().mapToLong(node -> node).distinct().count() == nodes.length
-                && others.stream().allMatch(node -> Arrays.binarySearch(nodes, node) >= 0);
+    boolean isFor(Set<Long> others) {
+        for (long node : nodes) {
+            if (!others.contains(node)) {
+                return false;
+            }
+        }
+        return others.size() == nodes.length;
     }
 
     /** The nodes that should have a copy of a group. */

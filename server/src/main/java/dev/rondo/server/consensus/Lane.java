@@ -7,7 +7,7 @@ interface Lane {
 
     /** The kinds of messages. The first byte of each message is the index of its kind. */
     enum Kind {
-        /** A node says what it knows of the groups. See {@link News}. */
+        /** A node says its time, and what it knows of the groups. See {@link ClusterClock} and {@link News}. */
         NEWS,
         /** Messages of Raft groups. */
         RAFT,
@@ -17,8 +17,6 @@ interface Lane {
         CHECKPOINT_PART,
         /** A message about a transaction over several slots. */
         TRANSACTION,
-        /** The time of a node. See {@link ClusterClock}. */
-        TIME,
         /** The function libraries of a node. See {@link LibraryCopies}. */
         LIBRARIES,
         /** Says that the libraries are on disk. */

@@ -26,10 +26,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,7 +45,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +80,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private static final int MARK_DIGITS = 16;
     private static final News NOTHING = new News("", null, List.of(), 0, List.of());
+    private static final Comparator<Member> BY_ID = Comparator.comparing(Member::id);
 
     private final ClusterService service;
     private final ClusterFile file;
@@ -324,26 +327,38 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 : running.news(founders(), roster.heardOf(SILENT_NS), roster.seen(GroupHost.REMEMBER_NS));
         roster.heard(service.self().id(), own);
         clock.tick();
-        sendToAll(Lane.Kind.TIME, clock.reading());
-        sendToAll(Lane.Kind.NEWS, own.toBytes());
+        sendToAll(Lane.Kind.NEWS, withTime(own.toBytes()));
         if (isRetiring) {
             roster.retires(service.self().id());
             sendToAll(Lane.Kind.RETIRING, new byte[0]);
         }
-        List<NodeId> others = service.reachable().stream()
-                .map(Member::id)
-                .filter(id -> !id.equals(service.self().id()))
-                .toList();
         if (running == null) {
-            join(others);
+            join(reachableOthers());
         } else {
-            found(running, others);
+            if (!hasFounded) {
+                found(running, reachableOthers());
+            }
             running.tick(roster);
             copies.tick();
             transactions.tick();
         }
         publishTable();
         limitWaitingBytes();
+    }
+
+    /** Puts the reading of the clock before the news. A message of its own would cost more than its content. */
+    private byte[] withTime(byte[] news) {
+        return ByteBuffer.allocate(ClusterClock.READING_BYTES + news.length)
+                .put(clock.reading())
+                .put(news)
+                .array();
+    }
+
+    private List<NodeId> reachableOthers() {
+        return service.reachable().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(service.self().id()))
+                .toList();
     }
 
     private void limitWaitingBytes() {
@@ -410,9 +425,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      * every reachable node has an identity.
      */
     private void found(GroupHost running, List<NodeId> others) {
-        if (hasFounded) {
-            return;
-        }
         List<@Nullable News> heard =
                 others.stream().map(id -> roster.newsOf(id, FRESH_NS)).toList();
         boolean areAllReady = heard.stream().allMatch(news -> news != null && news.member() != null);
@@ -451,7 +463,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 patience.leaderFound(group); // perhaps the same one again, so the table need not have changed
             }
         }
-        isKnown |= groups.stream().noneMatch(List::isEmpty);
+        isKnown = isKnown || groups.stream().noneMatch(List::isEmpty);
     }
 
     // ---- messages ----
@@ -482,10 +494,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      * seconds before the bus merges its views.
      */
     private void sendToAll(Lane.Kind kind, byte[] body) {
-        Stream.concat(members().stream().map(Member::id), roster.recentRaftSenders(SILENT_NS).stream())
-                .distinct()
-                .filter(id -> !id.equals(service.self().id()))
-                .forEach(id -> send(id, kind, body));
+        Set<NodeId> receivers = new HashSet<>(roster.recentRaftSenders(SILENT_NS));
+        for (Member member : members()) {
+            receivers.add(member.id());
+        }
+        receivers.remove(service.self().id());
+        for (NodeId id : receivers) {
+            send(id, kind, body);
+        }
     }
 
     private void sendOfTransaction(NodeId to, byte[] body) {
@@ -518,15 +534,19 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             ByteBuffer message = ByteBuffer.wrap(buffer, offset, length);
             Lane.Kind kind = Lane.Kind.of(message.get());
             long theirs = message.getLong();
-            boolean isBeginning =
-                    (kind == Lane.Kind.NEWS || kind == Lane.Kind.TIME) && (theirs == 0 || clusterMark == 0);
+            boolean isBeginning = kind == Lane.Kind.NEWS && (theirs == 0 || clusterMark == 0);
             if (theirs != clusterMark && !isBeginning) {
                 strangers.happened(from.hex());
                 return;
             }
             Supplier<byte[]> body = () -> Arrays.copyOfRange(buffer, offset + HEAD_BYTES, offset + length);
             switch (kind) {
-                case NEWS -> roster.heard(from, News.of(body.get()));
+                case NEWS -> {
+                    byte[] reading = new byte[ClusterClock.READING_BYTES];
+                    message.get(reading);
+                    clock.heard(from, reading);
+                    roster.heard(from, News.of(Arrays.copyOfRange(buffer, message.position(), message.limit())));
+                }
                 case RAFT -> {
                     GroupHost running = host;
                     if (running != null) {
@@ -537,7 +557,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case CHECKPOINT_REQUEST -> copies.requested(from, body.get());
                 case CHECKPOINT_PART -> copies.received(from, body.get());
                 case TRANSACTION -> transactions.received(from, body.get());
-                case TIME -> clock.heard(from, body.get());
                 case LIBRARIES -> libraries.received(from, body.get());
                 case LIBRARIES_KEPT -> libraries.kept(from, body.get());
                 case RETIRING -> roster.retires(from);
@@ -592,10 +611,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      */
     private List<Member> members() {
         List<Member> together = agreed;
-        return met.values().stream()
-                .filter(member -> together.contains(member) || roster.isThere(member.id(), SILENT_NS))
-                .sorted(Comparator.comparing(Member::id))
-                .toList();
+        List<Member> members = new ArrayList<>();
+        for (Member member : met.values()) {
+            if (together.contains(member) || roster.isThere(member.id(), SILENT_NS)) {
+                members.add(member);
+            }
+        }
+        members.sort(BY_ID);
+        return members;
     }
 
     private int replicas(Slot slot) {

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -156,14 +155,14 @@ final class Roster {
      */
     synchronized List<News.Seen> seen(long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
-        return heard.values().stream()
-                .filter(each -> nowNs - each.atNs <= maxAgeNs)
-                .filter(each -> each.news.member() != null
-                        && !isRetired(each.news.member().node()))
-                .map(each -> new News.Seen(
-                        Objects.requireNonNull(each.news.member()).node(),
-                        TimeUnit.NANOSECONDS.toMillis(nowNs - each.atNs) + 1))
-                .toList();
+        List<News.Seen> seen = new ArrayList<>();
+        for (Heard each : heard.values()) {
+            MemberId member = each.news.member();
+            if (member != null && nowNs - each.atNs <= maxAgeNs && !isRetired(member.node())) {
+                seen.add(new News.Seen(member.node(), TimeUnit.NANOSECONDS.toMillis(nowNs - each.atNs) + 1));
+            }
+        }
+        return seen;
     }
 
     /**
@@ -191,16 +190,20 @@ final class Roster {
             unseen.removeAll(seenNs.keySet());
             counted.addAll(unseen);
         }
-        if (counted.stream().filter(node -> !isRetired(node)).count() >= Placement.COPIES) {
-            counted.removeIf(this::isRetired);
-        }
-        return counted;
+        Set<Long> staying = new HashSet<>(counted);
+        staying.removeIf(this::isRetired);
+        return staying.size() >= Placement.COPIES ? staying : counted;
     }
 
     /** Whether every group has a leader that was heard within the last {@code maxAgeNs} nanoseconds. */
     synchronized boolean areAllLed(long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
-        return Arrays.stream(leaders).allMatch(leader -> leader != null && nowNs - leader.atNs <= maxAgeNs);
+        for (Leader leader : leaders) {
+            if (leader == null || nowNs - leader.atNs > maxAgeNs) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -321,11 +324,12 @@ final class Roster {
      * not heard within the last {@code maxAgeNs} nanoseconds.
      */
     synchronized List<List<NodeId>> groups(long maxAgeNs) {
-        List<List<NodeId>> groups = new ArrayList<>();
+        long nowNs = nanoTime.getAsLong();
+        List<List<NodeId>> groups = new ArrayList<>(leaders.length);
         for (Leader leader : leaders) {
             List<NodeId> members = new ArrayList<>();
             NodeId node = leader == null ? null : nodes.get(leader.node);
-            if (leader != null && node != null && nanoTime.getAsLong() - leader.atNs <= maxAgeNs) {
+            if (leader != null && node != null && nowNs - leader.atNs <= maxAgeNs) {
                 members.add(node);
                 for (Long other : leader.others) {
                     NodeId known = nodes.get(other);

@@ -144,6 +144,10 @@ final class Leadership {
         return successor != null;
     }
 
+    void advanceHeartbeat() {
+        ticksToHeartbeat = 0;
+    }
+
     // ---- news ----
 
     void tick() {

@@ -196,6 +196,13 @@ public final class RaftGroup {
         return leadership != null && leadership.transferTo(successor);
     }
 
+    /** Lets a leader send its next heartbeat with the next step, even if it is not due yet. */
+    public void advanceHeartbeat() {
+        if (leadership != null) {
+            leadership.advanceHeartbeat();
+        }
+    }
+
     // ---- checkpoints ----
 
     /**

@@ -50,6 +50,7 @@ class RaftClusterTest {
 
     private final Databases databases = new Databases(1, Slot.Role.ABSENT);
     private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final ClusterClock clock = new ClusterClock(Clock.system(), System::nanoTime);
     private ClusterService service;
     private RaftCluster cluster;
 
@@ -84,7 +85,7 @@ class RaftClusterTest {
                 databases,
                 NO_EFFECTS,
                 RaftCommitsTest.RULES,
-                new ClusterClock(Clock.system(), System::nanoTime),
+                clock,
                 folder,
                 0,
                 slot -> {},
@@ -114,8 +115,14 @@ class RaftClusterTest {
     /** The other node says that it leads a group. */
     private void hear(long mark, int group) {
         News.Led led = new News.Led(group, LATE_TERM, Roster.number(OTHER.id()), 0, List.of());
-        byte[] body = new News(ID, null, List.of(), 0, List.of(led)).toBytes();
-        receive(OTHER.id(), Lane.Kind.NEWS, mark, body);
+        hear(OTHER.id(), mark, Clock.system(), List.of(led));
+    }
+
+    private void hear(NodeId from, long mark, Clock itsClock, List<News.Led> led) {
+        byte[] news = new News(ID, null, List.of(), 0, led).toBytes();
+        ByteBuffer body = ByteBuffer.allocate(ClusterClock.READING_BYTES + news.length);
+        body.put(new ClusterClock(itsClock, System::nanoTime).reading()).put(news);
+        receive(from, Lane.Kind.NEWS, mark, body.array());
     }
 
     private void receive(NodeId from, Lane.Kind kind, long mark, byte[] body) {
@@ -138,6 +145,18 @@ class RaftClusterTest {
             return isElsewhere(4) && isElsewhere(5);
         });
         assertFalse(isElsewhere(3));
+    }
+
+    @Test
+    void newsBringTheTimeOfOtherNodes() throws IOException, InterruptedException {
+        serve();
+        long hourMs = Duration.ofHours(1).toMillis();
+        Clock ahead = () -> System.currentTimeMillis() + hourMs;
+        await().until(() -> {
+            hear(OTHER.id(), MARK, ahead, List.of());
+            hear(new NodeId("3".repeat(40)), MARK, ahead, List.of());
+            return clock.nowMs() > System.currentTimeMillis() + hourMs / 2;
+        });
     }
 
     @Test

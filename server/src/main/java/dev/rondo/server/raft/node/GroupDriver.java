@@ -104,8 +104,15 @@ final class GroupDriver {
         return applier.isBehindBy(node.options().maxUnappliedBytes());
     }
 
-    /** A tick has passed. Returns whether the group needs a step. */
-    boolean tick() {
+    /**
+     * A tick has passed. Returns whether the group needs a step.
+     *
+     * @param isBeat whether all leaders of the node send their heartbeats now, so that these share packets
+     */
+    boolean tick(boolean isBeat) {
+        if (isBeat) {
+            group.advanceHeartbeat();
+        }
         boolean mayApply = applier.tick();
         return group.tick() || mayApply;
     }

@@ -60,6 +60,7 @@ public final class RaftNode {
     private final Map<MemberId, List<GroupMessage>> outgoing = new LinkedHashMap<>();
     private final Alarms alarms;
     private long nextTickNs;
+    private long ticks;
     private boolean hasProgressed;
     /** The groups that this node is leaving. It can join them again when that is on disk. */
     private final BitSet leaving = new BitSet();
@@ -313,8 +314,10 @@ public final class RaftNode {
             return false;
         }
         nextTickNs = nowNs + options.tick().toNanos();
+        ticks++;
+        boolean isBeat = ticks % options.raft().heartbeatTicks() == 0;
         for (GroupDriver driver : groups) {
-            if (driver != null && driver.tick()) {
+            if (driver != null && driver.tick(isBeat)) {
                 touch(driver);
             }
         }

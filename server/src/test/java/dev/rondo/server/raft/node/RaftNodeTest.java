@@ -195,10 +195,12 @@ class RaftNodeTest {
             }
             return true;
         });
+        cluster.runFor(100);
         int messages = cluster.messages();
         int packets = cluster.packets();
         cluster.runFor(1000);
-        assertTrue(cluster.messages() - messages > 5 * (cluster.packets() - packets));
+        int perPacket = (cluster.messages() - messages) / (cluster.packets() - packets);
+        assertTrue(perPacket > 64 / 4, "each node sends all its heartbeats in the same tick: " + perPacket);
     }
 
     /** The machine of a follower hangs, for example because a change takes long. */

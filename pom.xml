@@ -54,6 +54,7 @@
     <jqwik.version>1.10.1</jqwik.version>
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <asm.version>9.10.1</asm.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.74.0</palantir.version>
@@ -178,6 +179,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -2,10 +2,12 @@ package dev.rondo.server.appendonly;
 
 import dev.rondo.server.persistence.Crc64;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.Padding;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Large arguments are not copied, because that would hold up everyone who waits to append. So their arrays must not
  * change.
  */
+@Contended
 final class Block {
     /** A block that has reached this size is full. */
     static final int FULL_BYTES = 192 * 1024;
@@ -29,6 +32,8 @@ final class Block {
     private static final byte[] NOTE = Ascii.bytes(SlotNote.PREFIX);
 
     private static final int MAX_LINE_BYTES = 1 + Ascii.MAX_LONG_DIGITS + 2;
+    /** Where the commands begin in the first array. The bytes before are for the header, or padding in a draft. */
+    private static final int START = Math.max(BlockHeader.MAX_BYTES, Padding.BYTES);
 
     /** The bytes {@code array[from..to)}. */
     private record Segment(byte[] array, int from, int to) {
@@ -41,8 +46,8 @@ final class Block {
     private final List<Segment> segments = new ArrayList<>();
     private long segmentBytes;
     private byte[] chunk;
-    private int from = BlockHeader.MAX_BYTES; // the bytes chunk[from..at) are not in a segment yet
-    private int at = BlockHeader.MAX_BYTES;
+    private int from = START; // the bytes chunk[from..at) are not in a segment yet
+    private int at = START;
     private long complete;
 
     private long end;
@@ -244,9 +249,9 @@ final class Block {
             checksum = Crc64.update(checksum, each.array, each.from, each.to);
         }
         byte[] header = Ascii.bytes(new BlockHeader(checksum, complete, unsynced).line(offset));
-        int start = BlockHeader.MAX_BYTES - header.length;
+        int start = START - header.length;
         System.arraycopy(header, 0, first, start, header.length);
-        int firstEnd = segments.isEmpty() ? BlockHeader.MAX_BYTES : segments.get(0).to;
+        int firstEnd = segments.isEmpty() ? START : segments.get(0).to;
         write(file, first, start, firstEnd);
         for (int i = 1; i < segments.size(); i++) {
             Segment each = segments.get(i);
@@ -285,7 +290,7 @@ final class Block {
         segments.clear();
         segmentBytes = 0;
         chunk = first;
-        from = BlockHeader.MAX_BYTES;
+        from = START;
         at = from;
         complete = 0;
     }

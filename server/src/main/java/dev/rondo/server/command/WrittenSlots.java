@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.resp.Padding;
 import java.util.BitSet;
 import jdk.internal.vm.annotation.Contended;
 
@@ -10,16 +11,17 @@ import jdk.internal.vm.annotation.Contended;
 @Contended
 final class WrittenSlots {
     private static final int MAX_RECENT = 64;
+    private static final int FIRST = Padding.BYTES / Character.BYTES;
 
     private final BitSet earlier = new BitSet();
-    private final char[] recent = new char[MAX_RECENT];
+    private final char[] recent = new char[FIRST + MAX_RECENT + FIRST];
     private int recentCount;
 
     void add(int slot) {
-        if (recentCount == recent.length) {
+        if (recentCount == MAX_RECENT) {
             addRecent();
         }
-        recent[recentCount++] = (char) slot;
+        recent[FIRST + recentCount++] = (char) slot;
     }
 
     /** Returns the set itself, not a copy. It is complete only until the next {@link #add}. */
@@ -30,7 +32,10 @@ final class WrittenSlots {
 
     private void addRecent() {
         for (int i = 0; i < recentCount; i++) {
-            earlier.set(recent[i]);
+            int slot = recent[FIRST + i];
+            if (!earlier.get(slot)) { // the set has no padding, so it is written only if it changes
+                earlier.set(slot);
+            }
         }
         recentCount = 0;
     }

@@ -14,14 +14,25 @@ import org.jspecify.annotations.Nullable;
  */
 @Contended
 public final class Effects {
+    private static final byte[][][] NO_COMMANDS = {};
+    private static final long[] NO_VERSIONS = {};
+    private static final int[] NO_DATABASES = {};
+
     private @Nullable Slot slot;
     private long stamp;
     private boolean incomplete;
     private boolean lost;
-    private byte[][][] commands = new byte[4][][];
-    private long[] versions = new long[4]; // 0 = the version of the batch
-    private int[] databases = new int[4];
     private int size;
+
+    // Most requests have one effect. It is in fields, because they have padding and the arrays don't.
+    private byte @Nullable [][] firstCommand;
+    private long firstVersion; // 0 = the version of the batch
+    private int firstDatabase;
+
+    // The other effects, at their indexes.
+    private byte[][][] commands = NO_COMMANDS;
+    private long[] versions = NO_VERSIONS;
+    private int[] databases = NO_DATABASES;
 
     /** Removes all effects, and starts to collect the effects on {@code newSlot}. */
     public void begin(Slot newSlot) {
@@ -60,7 +71,18 @@ public final class Effects {
      * @param database the number of the database that the command runs in
      */
     public void add(long version, byte[][] command, int database) {
-        if (size == databases.length) { // grows last, in case the memory runs out
+        if (size == 0) {
+            firstVersion = version;
+            firstDatabase = database;
+            firstCommand = command;
+            size = 1;
+        } else {
+            addOther(version, command, database);
+        }
+    }
+
+    private void addOther(long version, byte[][] command, int database) {
+        if (size >= databases.length) { // grows last, in case the memory runs out
             commands = Arrays.copyOf(commands, 2 * size);
             versions = Arrays.copyOf(versions, 2 * size);
             databases = Arrays.copyOf(databases, 2 * size);
@@ -82,7 +104,7 @@ public final class Effects {
     public long sizeBytes() {
         long bytes = 0;
         for (int i = 0; i < size; i++) {
-            bytes += sizeBytes(commands[i]);
+            bytes += sizeBytes(command(i));
         }
         return bytes;
     }
@@ -98,17 +120,18 @@ public final class Effects {
 
     /** The name and arguments. Whoever needs them after the commit must copy them, because requests reuse arrays. */
     public byte[][] command(int index) {
-        return commands[index];
+        return index == 0 ? Objects.requireNonNull(firstCommand) : commands[index];
     }
 
     /** The number of the database that the command runs in. It can differ from that of {@link #slot}. */
     public int database(int index) {
-        return databases[index];
+        return index == 0 ? firstDatabase : databases[index];
     }
 
     /** The version of the keys that the command has written. */
     public long version(int index) {
-        return versions[index] == 0 ? slot().lastVersion() : versions[index];
+        long version = index == 0 ? firstVersion : versions[index];
+        return version == 0 ? slot().lastVersion() : version;
     }
 
     /** The version that the client's writes in this batch share; 0 until there is one. */
@@ -144,9 +167,11 @@ public final class Effects {
 
     /** Releases the commands. */
     public void clear() {
-        while (size > 0) {
+        while (size > 1) {
             commands[--size] = null;
         }
+        firstCommand = null;
+        size = 0;
         slot = null;
         stamp = 0;
         incomplete = false;

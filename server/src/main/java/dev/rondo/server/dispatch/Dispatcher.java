@@ -132,10 +132,10 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     }
 
     @Override
-    public void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {
+    public void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {
         laps.otherWork();
         if (count >= Prefetcher.MIN_KEYS) {
-            prefetcher.fetch(databases.get(((Client) connection.session()).database()), requests, count);
+            prefetcher.fetch(databases.get(((Client) connection.session()).database()), requests, first, count);
             lockedSlot.begin();
         }
     }

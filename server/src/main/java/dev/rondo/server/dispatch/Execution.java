@@ -184,13 +184,12 @@ final class Execution {
     private void count(@Nullable Client client, CommandSpec spec, byte[][] arguments, long tookNs, ReplyWriter reply) {
         int id = spec.id();
         stats.processed++;
-        stats.calls[id]++;
-        stats.nanoseconds[id] += tookNs;
+        stats.countCall(id, tookNs);
         if (observers.isTimingCommands()) {
             stats.took(id, tookNs);
         }
         if (reply.hasError()) {
-            stats.failed[id]++;
+            stats.countFailure(id);
             countError(reply);
         }
         observers.took(client, spec, arguments, tookNs);
@@ -199,7 +198,7 @@ final class Execution {
     /** Counts a command that is answered later than it ran. Its reply begins at {@code replyStart}. */
     void finished(DeferredCommand late, ReplyWriter reply, int replyStart) {
         if (late.isRefused()) {
-            stats.rejected[late.spec().id()]++;
+            stats.countRejection(late.spec().id());
         } else {
             Client client = late.client();
             count(client, late.spec(), late.arguments(), late.tookNs(), reply);
@@ -217,8 +216,10 @@ final class Execution {
     /** Counts an EXEC that has run or refused its commands, and shows it to MONITOR. */
     void executed(CommandSpec spec, byte[][] arguments) {
         stats.processed++;
-        stats.calls[spec.id()]++;
-        stats.failed[spec.id()] += call.reply().hasError() ? 1 : 0;
+        stats.countCall(spec.id(), 0);
+        if (call.reply().hasError()) {
+            stats.countFailure(spec.id());
+        }
         observers.show(call, spec, arguments, false);
     }
 
@@ -255,7 +256,7 @@ final class Execution {
 
     /** Counts a command that was not run. */
     void refused(CommandSpec spec) {
-        stats.rejected[spec.id()]++;
+        stats.countRejection(spec.id());
     }
 
     /**
@@ -264,7 +265,7 @@ final class Execution {
      */
     void reject(Client client, @Nullable CommandSpec spec, ReplyWriter reply, String error) {
         if (spec != null) {
-            stats.rejected[spec.id()]++;
+            stats.countRejection(spec.id());
             client.requested(spec, nowMs);
         }
         if (spec != null && spec == exec) {

@@ -117,9 +117,9 @@ final class GatewayHandler implements RequestHandler {
     }
 
     @Override
-    public void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {
+    public void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {
         local.otherWork();
-        upcoming.set(requests, count);
+        upcoming.set(requests, first, count);
         if (count >= Prefetcher.MIN_KEYS) {
             local.prefetch(connection, addLocalKeys);
         }

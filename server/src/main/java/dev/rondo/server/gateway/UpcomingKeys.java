@@ -15,11 +15,11 @@ final class UpcomingKeys {
     private int size;
     private int next; // the place of the key that is probably used next
 
-    /** Takes the keys of the first {@code count} requests, and forgets earlier ones. */
-    void set(byte[][] @Nullable [] requests, int count) {
+    /** Takes the keys of {@code count} requests from {@code first} on, and forgets earlier ones. */
+    void set(byte[][] @Nullable [] requests, int first, int count) {
         size = 0;
         next = 0;
-        for (int i = 0; i < count && size < keys.length; i++) {
+        for (int i = first; i < first + count && size < keys.length; i++) {
             byte[] key = Prefetcher.probableKey(requests[i]);
             if (key != null) {
                 keys[size] = key;

@@ -12,12 +12,13 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.security.Denial;
 import dev.rondo.server.stats.CommandStats;
+import dev.rondo.server.stats.CommandStats.Shard;
 import dev.rondo.server.stats.LatencyHistogram;
 import dev.rondo.server.stats.Metrics;
 import dev.rondo.server.stats.Version;
 import dev.rondo.server.stats.Watchdog;
 import java.util.Locale;
-import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 
 /** The metrics of the node as a whole. They come from the same counters as INFO. */
@@ -57,20 +58,20 @@ public final class NodeMetrics {
 
     private void commands(Metrics metrics) {
         CommandStats stats = node.commandStats();
-        metrics.counters("rondo_commands", "Commands that were run", values -> perCommand(values, shard -> shard.calls))
+        metrics.counters("rondo_commands", "Commands that were run", values -> perCommand(values, Shard::calls))
                 .counters(
                         "rondo_commands_failed",
                         "Commands that were run and answered with an error",
-                        values -> perCommand(values, shard -> shard.failed))
+                        values -> perCommand(values, Shard::failed))
                 .counters(
                         "rondo_commands_rejected",
                         "Commands that were refused before they were run",
-                        values -> perCommand(values, shard -> shard.rejected))
+                        values -> perCommand(values, Shard::rejected))
                 .histograms("rondo_command_duration_seconds", "Time that commands took, without the network", times -> {
                     for (CommandSpec spec : node.commands().all()) {
                         LatencyHistogram durations = stats.latency(spec.id());
                         if (durations != null) {
-                            long totalNs = stats.sum(shard -> shard.nanoseconds[spec.id()]);
+                            long totalNs = stats.sum(shard -> shard.nanoseconds(spec.id()));
                             times.add(durations, totalNs, "command", spec.fullName());
                         }
                     }
@@ -81,12 +82,12 @@ public final class NodeMetrics {
     }
 
     /** Adds a counter of each command that was used. */
-    private void perCommand(Metrics.Values values, Function<CommandStats.Shard, long[]> counter) {
+    private void perCommand(Metrics.Values values, ToLongBiFunction<Shard, Integer> counter) {
         CommandStats stats = node.commandStats();
         for (CommandSpec spec : node.commands().all()) {
             int id = spec.id();
-            if (stats.sum(shard -> shard.calls[id] + shard.rejected[id]) > 0) {
-                values.add(stats.sum(shard -> counter.apply(shard)[id]), "command", spec.fullName());
+            if (stats.sum(shard -> shard.calls(id) + shard.rejected(id)) > 0) {
+                values.add(stats.sum(shard -> counter.applyAsLong(shard, id)), "command", spec.fullName());
             }
         }
     }

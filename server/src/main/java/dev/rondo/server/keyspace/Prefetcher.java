@@ -1,6 +1,9 @@
 package dev.rondo.server.keyspace;
 
+import static dev.rondo.server.resp.Padding.FIRST;
+
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.Padding;
 import dev.rondo.server.type.HashTable;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
@@ -35,21 +38,23 @@ public final class Prefetcher {
     private static final int KEYS_OF_SCRIPT = 3;
     /** Maximum number of steps along one chain of a table. */
     private static final int MAX_CHAIN = 4;
+    /** The length of the arrays. The key at place 0 has the index {@link Padding#FIRST}. */
+    private static final int LENGTH = Padding.length(MAX_KEYS);
 
-    private final byte[] @Nullable [] keys = new byte[MAX_KEYS][];
-    private final int[] slots = new int[MAX_KEYS];
-    private final Slot[] homes = new Slot[MAX_KEYS]; // the slots themselves
-    private final int[] hashes = new int[MAX_KEYS];
-    private final @Nullable Entry[] entries = new Entry[MAX_KEYS];
-    private final int[] searching = new int[MAX_KEYS]; // places of keys that still need their entries
+    private final byte[] @Nullable [] keys = new byte[LENGTH][];
+    private final int[] slots = new int[LENGTH];
+    private final Slot[] homes = new Slot[LENGTH]; // the slots themselves
+    private final int[] hashes = new int[LENGTH];
+    private final @Nullable Entry[] entries = new Entry[LENGTH];
+    private final int[] searching = new int[LENGTH]; // indexes of keys that still need their entries
     private int size;
     private int next; // the place of the key that is probably used next
     private int seen; // keeps the compiler from removing the reads as useless
 
-    /** Loads the data of the {@link #probableKey} of each of {@code count} requests. */
-    public void fetch(Keyspace keyspace, byte[][] @Nullable [] requests, int count) {
+    /** Loads the data of the {@link #probableKey} of each of {@code count} requests, from {@code first} on. */
+    public void fetch(Keyspace keyspace, byte[][] @Nullable [] requests, int first, int count) {
         clear();
-        for (int i = 0; i < count; i++) {
+        for (int i = first; i < first + count; i++) {
             byte[] key = probableKey(requests[i]);
             if (key != null) {
                 add(key, KeySlot.of(key));
@@ -89,9 +94,9 @@ public final class Prefetcher {
     /** Adds a key for {@link #fetch(Keyspace)}, unless there are {@link #MAX_KEYS} already. */
     public void add(byte[] key, int slot) {
         if (size < MAX_KEYS) {
-            keys[size] = key;
-            slots[size] = slot;
-            hashes[size++] = HashTable.hash(key);
+            keys[FIRST + size] = key;
+            slots[FIRST + size] = slot;
+            hashes[FIRST + size++] = HashTable.hash(key);
         }
     }
 
@@ -104,7 +109,7 @@ public final class Prefetcher {
             left = followChains(left);
         }
         loadValues();
-        Arrays.fill(entries, 0, size, null);
+        Arrays.fill(entries, FIRST, FIRST + size, null);
     }
 
     /**
@@ -114,7 +119,7 @@ public final class Prefetcher {
     public void fetchAlso(IntUnaryOperator loadOfSlot) {
         int sum = 0;
         for (int i = 0; i < size; i++) {
-            sum += loadOfSlot.applyAsInt(slots[i]);
+            sum += loadOfSlot.applyAsInt(slots[FIRST + i]);
         }
         seen += sum;
     }
@@ -122,19 +127,19 @@ public final class Prefetcher {
     private void loadSlots(Keyspace keyspace) {
         Slot[] found = homes;
         int[] indexes = slots;
-        int count = size;
+        int end = FIRST + size;
         int sum = 0;
-        for (int i = 0; i < count; i++) {
+        for (int i = FIRST; i < end; i++) {
             found[i] = keyspace.slot(indexes[i]);
         }
-        for (int i = 0; i < count; i++) {
+        for (int i = FIRST; i < end; i++) {
             sum += found[i].load();
         }
-        for (int i = 0; i < count; i++) {
+        for (int i = FIRST; i < end; i++) {
             sum += found[i].loadParts();
         }
         int[] keyHashes = hashes;
-        for (int i = 0; i < count; i++) {
+        for (int i = FIRST; i < end; i++) {
             sum += found[i].table().loadBucket(keyHashes[i]);
         }
         seen += sum;
@@ -144,15 +149,15 @@ public final class Prefetcher {
         @Nullable Entry[] found = entries;
         Slot[] inSlots = homes;
         int[] keyHashes = hashes;
-        int[] places = searching;
-        int count = size;
+        int[] indexes = searching;
+        int end = FIRST + size;
         int sum = 0;
-        for (int i = 0; i < count; i++) {
+        for (int i = FIRST; i < end; i++) {
             found[i] = inSlots[i].glance(keyHashes[i]);
         }
-        for (int i = 0; i < count; i++) {
+        for (int i = FIRST; i < end; i++) {
             Entry entry = found[i];
-            places[i] = i;
+            indexes[i] = i;
             sum += entry == null ? 0 : entry.load();
         }
         seen += sum;
@@ -162,16 +167,16 @@ public final class Prefetcher {
     private int followChains(int count) {
         @Nullable Entry[] found = entries;
         int[] keyHashes = hashes;
-        int[] places = searching;
+        int[] indexes = searching;
         int left = 0;
         int sum = 0;
         for (int i = 0; i < count; i++) {
-            int place = places[i];
-            Entry entry = found[place];
-            if (entry != null && entry.hash() != keyHashes[place]) {
+            int index = indexes[FIRST + i];
+            Entry entry = found[index];
+            if (entry != null && entry.hash() != keyHashes[index]) {
                 Entry after = HashTable.glanceAfter(entry);
-                found[place] = after;
-                places[left++] = place;
+                found[index] = after;
+                indexes[FIRST + left++] = index;
                 sum += after == null ? 0 : after.load();
             }
         }
@@ -181,9 +186,9 @@ public final class Prefetcher {
 
     private void loadValues() {
         @Nullable Entry[] found = entries;
-        int count = size;
+        int end = FIRST + size;
         int sum = 0;
-        for (int i = 0; i < count; i++) {
+        for (int i = FIRST; i < end; i++) {
             Entry entry = found[i];
             sum += entry == null ? 0 : entry.loadParts();
         }
@@ -198,7 +203,7 @@ public final class Prefetcher {
      */
     public int placeOf(byte[] key) {
         for (int place = next; place < size; place++) {
-            if (keys[place] == key) {
+            if (keys[FIRST + place] == key) {
                 next = place + 1;
                 return place;
             }
@@ -209,22 +214,22 @@ public final class Prefetcher {
 
     /** Whether the key after the one at this place is in the same slot. */
     public boolean hasSuccessorInSlot(int place) {
-        return place + 1 < size && slots[place + 1] == slots[place];
+        return place + 1 < size && slotAt(place + 1) == slotAt(place);
     }
 
     /** Whether there are several keys, and the first and the last one are in the same slot. */
     public boolean isInOneSlot() {
-        return size > 1 && slots[0] == slots[size - 1];
+        return size > 1 && slotAt(0) == slotAt(size - 1);
     }
 
     /** {@link KeySlot#of} the key. */
     public int slotAt(int place) {
-        return slots[place];
+        return slots[FIRST + place];
     }
 
     /** The {@link HashTable#hash} of the key. */
     public int hashAt(int place) {
-        return hashes[place];
+        return hashes[FIRST + place];
     }
 
     /** A value without a meaning that depends on everything that was read. */

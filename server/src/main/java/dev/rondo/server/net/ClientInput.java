@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.resp.Padding;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.resp.RequestDecoder;
@@ -25,6 +26,8 @@ final class ClientInput {
     private static final byte[] NOTHING = {};
     /** A client gets long reads if its requests have at least this average size. So one read has few requests. */
     private static final int LONG_REQUEST_BYTES = 8 * 1024;
+    /** More than the line before an array or a bulk string takes. */
+    private static final int MAX_HEADER_BYTES = 16;
 
     private final Connection connection;
     private final ClientOutput output;
@@ -92,6 +95,7 @@ final class ClientInput {
         listener.stats().received(received);
         lastRead = worker.moderation.read(lastRead);
         byte[] input;
+        int kept;
         try {
             if (received <= SmallInputs.MAX_BYTES && collects) {
                 worker.smallInputs.add(this, bytes, context.executor());
@@ -99,12 +103,18 @@ final class ClientInput {
                 return;
             }
             worker.smallInputs.deliver(); // they were read first
-            input = worker.input(received);
-            bytes.readBytes(input, 0, received);
+            // A read of a long pipeline often ends within a header. Joining its parts here needs no new array.
+            kept = leftover.length <= MAX_HEADER_BYTES && takesAtOnce() ? leftover.length : 0;
+            input = worker.input(kept + received);
+            bytes.readBytes(input, kept, received);
         } finally {
             bytes.release();
         }
-        take(input, 0, received);
+        if (kept > 0) {
+            System.arraycopy(leftover, 0, input, 0, kept);
+            leftover = NOTHING;
+        }
+        take(input, 0, kept + received);
     }
 
     /** Called when the socket has nothing more to read for now. */
@@ -183,10 +193,10 @@ final class ClientInput {
 
     /** Processes new input, or keeps it for later. */
     private void take(byte[] input, int from, int to) {
-        if (connection.isClosing() || isCutOff) { // input after the last request that gets a reply
+        if (dropsInput()) {
             return;
         }
-        if (mustWait() || !waiting.isEmpty()) {
+        if (!takesAtOnce()) {
             waiting.add(input, from, to);
             waitingGrewAtNs = System.nanoTime();
             updateReading();
@@ -198,6 +208,15 @@ final class ClientInput {
             System.arraycopy(input, from, leftover, kept, to - from);
             processLeftover();
         }
+    }
+
+    /** Whether new input comes after the last request that gets a reply. */
+    private boolean dropsInput() {
+        return connection.isClosing() || isCutOff;
+    }
+
+    private boolean takesAtOnce() {
+        return !dropsInput() && !mustWait() && waiting.isEmpty();
     }
 
     /** Processes a part of the input that had to wait, if possible. The next part comes after other clients. */
@@ -237,7 +256,7 @@ final class ClientInput {
             boolean goesOn = !connection.isClosing();
             while (goesOn && batch.fill(decoder, input, limit)) {
                 requests += batch.size();
-                worker.handler.upcoming(connection, batch.requests(), batch.size());
+                worker.handler.upcoming(connection, batch.requests(), Padding.FIRST, batch.size());
                 try {
                     if (worker.handler.couldUseHelp()) {
                         worker.balancer.willAnswer(movable, batch.size());

@@ -18,9 +18,9 @@ public interface RequestHandler {
      * Announces the next requests of one client, so that the handler can look ahead. A request may be announced again,
      * or never follow.
      *
-     * @param requests only the first {@code count} elements are valid; the handler must not keep the array
+     * @param requests only {@code count} elements from {@code first} on are valid; the handler must not keep the array
      */
-    default void upcoming(Connection connection, byte[][] @Nullable [] requests, int count) {}
+    default void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {}
 
     /**
      * Whether another event loop could help with requests like the {@linkplain #upcoming announced} ones. If so, their
@@ -40,7 +40,7 @@ public interface RequestHandler {
      * bytes that clients have sent, also before they have authenticated.
      *
      * @param first the client that is answered first
-     * @param keys only the first {@code count} elements are valid
+     * @param keys only the first {@code count} elements are valid; the handler must not keep or change them
      */
     default void upcomingKeys(Connection first, byte[] @Nullable [] keys, int count) {}
 

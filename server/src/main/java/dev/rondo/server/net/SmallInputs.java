@@ -80,9 +80,8 @@ final class SmallInputs {
     private void announceKeys() {
         int found = 0;
         for (int i = 0; i < size; i++) {
-            byte[] key = decoder.peekFirstArgument(bytes, starts[i], starts[i + 1]);
-            if (key != null) {
-                keys[found++] = key;
+            if (decoder.peekFirstArgument(bytes, starts[i], starts[i + 1], keys, found)) {
+                found++;
             }
         }
         handler.upcomingKeys(readers[0].connection(), keys, found);

@@ -42,7 +42,7 @@ public final class RequestDecoder {
     private int scanned; // how far usualRequest has come
     /**
      * The head of the last usual request: all bytes up to the end of the command's name. Requests of a pipeline often
-     * have the same head. The decoder skips a repeated head. Such requests share one array for the name.
+     * have the same head. The decoder skips a repeated head.
      */
     private final byte[] head = new byte[MAX_HEAD_BYTES];
 
@@ -179,12 +179,7 @@ public final class RequestDecoder {
             if (length == NONE) {
                 return null;
             }
-            byte[] spare = request[i];
-            if (spare != null && spare.length == length) {
-                System.arraycopy(input, scanned, spare, 0, length);
-            } else {
-                request[i] = copy(input, scanned, length);
-            }
+            copyInto(request, i, input, length);
             scanned += length + 2;
         }
         int mostBytes = scanned - position + request.length * ARRAY_OVERHEAD_BYTES;
@@ -196,18 +191,33 @@ public final class RequestDecoder {
     }
 
     /**
-     * Returns a copy of the argument after the command's name, if {@code input[from..limit)} begins like a usual
-     * request; otherwise null. Consumes nothing.
+     * Copies the argument after the command's name into {@code target[index]}, and overwrites the array there if it
+     * has the same length. Consumes nothing.
+     *
+     * @return false unless {@code input[from..limit)} begins like a usual request with such an argument
      */
-    public byte @Nullable [] peekFirstArgument(byte[] input, int from, int limit) {
+    public boolean peekFirstArgument(byte[] input, int from, int limit, byte[] @Nullable [] target, int index) {
         scanned = from;
         int nameLength = usualNumber(input, limit, '*') > 1 ? usualBulkLength(input, limit) : NONE;
         if (nameLength == NONE) {
-            return null;
+            return false;
         }
         scanned += nameLength + 2;
         int length = usualBulkLength(input, limit);
-        return length == NONE ? null : copy(input, scanned, length);
+        if (length != NONE) {
+            copyInto(target, index, input, length);
+        }
+        return length != NONE;
+    }
+
+    /** Copies the bytes at {@link #scanned} into {@code target[index]}. Needs a new array only if the length differs. */
+    private void copyInto(byte[] @Nullable [] target, int index, byte[] input, int length) {
+        byte[] spare = target[index];
+        if (spare != null && spare.length == length) {
+            System.arraycopy(input, scanned, spare, 0, length);
+        } else {
+            target[index] = copy(input, scanned, length);
+        }
     }
 
     /** Whether the request has the same head as the last one. Sets {@link #scanned} to where that head would end. */
@@ -227,7 +237,7 @@ public final class RequestDecoder {
             return false;
         }
         headArguments = count;
-        headName = copy(input, scanned, length);
+        headName = spares.name(input, scanned, scanned + length);
         scanned += length + 2;
         headBytes = scanned - position;
         System.arraycopy(input, position, head, 0, headBytes);

@@ -1,5 +1,8 @@
 package dev.rondo.server.stats;
 
+import static dev.rondo.server.resp.Padding.FIRST;
+
+import dev.rondo.server.resp.Padding;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -83,13 +86,9 @@ public final class CommandStats {
     /** The counters of one thread. */
     @Contended
     public static final class Shard {
-        public final long[] calls;
-        public final long[] nanoseconds;
         /** The part of all {@link #nanoseconds} in which another thread has worked. */
         public long elsewhereNs;
 
-        public final long[] rejected;
-        public final long[] failed;
         public long processed;
         public long hits;
         public long misses;
@@ -100,16 +99,52 @@ public final class CommandStats {
         /** Number of changes, counted in effects. {@link #reset} does not change it. */
         public long changes;
 
+        private final long[] calls;
+        private final long[] nanoseconds;
+        private final long[] rejected;
+        private final long[] failed;
         private final boolean isEventLoop;
         private final @Nullable LatencyHistogram[] latency;
 
         Shard(int commands, boolean isEventLoop) {
             this.isEventLoop = isEventLoop;
             latency = new LatencyHistogram[commands];
-            calls = new long[commands];
-            nanoseconds = new long[commands];
-            rejected = new long[commands];
-            failed = new long[commands];
+            calls = new long[Padding.length(commands)];
+            nanoseconds = new long[Padding.length(commands)];
+            rejected = new long[Padding.length(commands)];
+            failed = new long[Padding.length(commands)];
+        }
+
+        /** Counts a command that has run for this time. */
+        public void countCall(int command, long ns) {
+            calls[FIRST + command]++;
+            nanoseconds[FIRST + command] += ns;
+        }
+
+        /** Counts a command that was refused before it ran. */
+        public void countRejection(int command) {
+            rejected[FIRST + command]++;
+        }
+
+        /** Counts a command that has run, and was answered with an error. */
+        public void countFailure(int command) {
+            failed[FIRST + command]++;
+        }
+
+        public long calls(int command) {
+            return calls[FIRST + command];
+        }
+
+        public long nanoseconds(int command) {
+            return nanoseconds[FIRST + command];
+        }
+
+        public long rejected(int command) {
+            return rejected[FIRST + command];
+        }
+
+        public long failed(int command) {
+            return failed[FIRST + command];
         }
 
         /** Records the duration of a command. */

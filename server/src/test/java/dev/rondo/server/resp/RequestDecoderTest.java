@@ -2,6 +2,7 @@ package dev.rondo.server.resp;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -51,11 +52,13 @@ class RequestDecoderTest {
     @Test
     void theFirstArgumentCanBeSeenOnlyIfItIsComplete() {
         byte[] input = Ascii.bytes("..*3\r\n$3\r\nSET\r\n$10\r\n0123456789\r\n");
+        byte[][] target = new byte[1][];
 
-        assertEquals("0123456789", Ascii.string(decoder.peekFirstArgument(input, 2, input.length)));
-        assertNull(decoder.peekFirstArgument(input, 0, input.length));
+        assertTrue(decoder.peekFirstArgument(input, 2, input.length, target, 0));
+        assertEquals("0123456789", Ascii.string(target[0]));
+        assertFalse(decoder.peekFirstArgument(input, 0, input.length, target, 0));
         for (int limit = 2; limit < input.length; limit++) {
-            assertNull(decoder.peekFirstArgument(Arrays.copyOf(input, limit), 2, limit));
+            assertFalse(decoder.peekFirstArgument(Arrays.copyOf(input, limit), 2, limit, target, 0));
         }
     }
 

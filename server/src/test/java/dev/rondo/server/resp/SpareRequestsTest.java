@@ -3,12 +3,16 @@ package dev.rondo.server.resp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SpareRequestsTest {
     private final SpareRequests spares = new SpareRequests();
@@ -74,16 +78,35 @@ class SpareRequestsTest {
                         .count());
     }
 
-    @Test
-    void arraysDoNotStayForEver() throws ProtocolException {
-        byte[][] first = decode("GET", "a");
-        byte[][] latest = first;
-        for (int i = 0; i < SpareRequests.RENEWAL_PERIOD; i++) {
-            assertSame(first, latest);
-            spares.add(latest);
-            latest = decode("GET", "a");
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, SpareRequests.MAX_REQUESTS})
+    void noArrayStaysForEver(int batchSize) throws ProtocolException {
+        List<byte[][]> first = answerBatch(batchSize);
+        assertTrue(first.containsAll(answerBatch(batchSize)));
+
+        for (int i = 0; i < SpareRequests.RENEWAL_PERIOD + SpareRequests.RENEWED; i += batchSize) {
+            answerBatch(batchSize);
         }
 
-        assertNotSame(first, latest);
+        assertTrue(Collections.disjoint(first, answerBatch(batchSize)));
+    }
+
+    private List<byte[][]> answerBatch(int size) throws ProtocolException {
+        List<byte[][]> batch = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            batch.add(decode("GET", "a"));
+        }
+        batch.forEach(spares::add);
+        return batch;
+    }
+
+    @Test
+    void namesWithTheSameHashAreNotConfused() throws ProtocolException {
+        byte[] first = decode("Aa", "key")[0];
+
+        decode("BB", "key");
+        decode("Aa", "key");
+
+        assertEquals("Aa", Ascii.string(first));
     }
 }

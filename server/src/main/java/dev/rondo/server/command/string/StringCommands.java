@@ -148,7 +148,8 @@ public final class StringCommands {
             }
             return;
         }
-        Entry entry = call.set(key, present, StringValue.of(value), options.keepTtl());
+        // A new expiry replaces the old one below. Removing it first would write counters that all event loops share.
+        Entry entry = call.set(key, present, StringValue.of(value), options.keepTtl() || options.hasExpiry());
         call.event(EventClass.STRING, "set", key);
         if (options.hasExpiry()) {
             expireAt(call, entry, expireAtMs);

@@ -1,0 +1,87 @@
+package dev.rondo.server.dispatch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.rondo.server.LocalCluster;
+import dev.rondo.server.WireClient;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * What an event loop writes for nearly every request of a long pipeline has cache lines of its own. No other loop
+ * writes it, and it has padding: {@code @Contended} for fields, {@code Padding} for arrays.
+ *
+ * <p>The test sees only the code of the server. It misses constructors, static fields, monitors, and what the JDK or
+ * Netty write: collections, atomic variables, {@code VarHandle}s and {@code Arrays.fill}.
+ */
+class FalseSharingTest {
+    private static final int PIPELINE = 1000;
+    private static final int REQUESTS = 8000; // for each loop
+    /**
+     * One write for each batch of 32 requests is just above this limit. What is written for each read of a socket stays
+     * below it. So do slots and entries, because each request has another key.
+     */
+    private static final int MAX_WRITES = REQUESTS / 32;
+
+    private static AutoCloseable cluster;
+    private static int port;
+
+    @BeforeAll
+    static void start() throws ReflectiveOperationException {
+        Class<?> type = new WriteReportingLoader().loadClass(LocalCluster.class.getName());
+        cluster = (AutoCloseable)
+                type.getMethod("start", int.class, String[].class).invoke(null, 1, new String[] {"io-threads 2"});
+        String address = (String) type.getMethod("address").invoke(cluster);
+        port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        cluster.close();
+        Writes.forget();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET string:# value",
+                "GET string:#",
+                "SET string:# value EX 1000",
+                "INCR counter:#",
+                "HSET hash:# field value",
+                "LPUSH list:# element"
+            })
+    void whatALoopWritesForEachRequestHasCacheLinesOfItsOwn(String request) {
+        try (WireClient first = WireClient.to(port);
+                WireClient second = WireClient.to(port)) { // the loops take connections in turns
+            send(request, List.of(first)); // creates the keys
+            Writes.forget();
+
+            send(request, List.of(first, second));
+
+            assertEquals(2, Writes.busyLoops(MAX_WRITES));
+            assertEquals("", String.join("\n", Writes.faults(MAX_WRITES)));
+        }
+    }
+
+    private static void send(String request, List<WireClient> clients) {
+        for (int sent = 0; sent < REQUESTS; sent += PIPELINE) {
+            ByteArrayOutputStream pipeline = new ByteArrayOutputStream();
+            for (int i = sent; i < sent + PIPELINE; i++) {
+                String key = Integer.toString(i);
+                pipeline.writeBytes(WireClient.request(request.replace("#", key).split(" ")));
+            }
+            for (WireClient client : clients) {
+                client.sendRaw(pipeline.toByteArray());
+                for (int i = 0; i < PIPELINE; i++) {
+                    assertFalse(client.read() instanceof WireClient.Err);
+                }
+            }
+        }
+    }
+}

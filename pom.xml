@@ -61,7 +61,8 @@
     <!-- How many classes of unit tests run side by side. Some of them mostly wait. -->
     <test.forks>4</test.forks>
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
-    <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</test.jvm>
+    <!-- As in the launcher, Netty may use Unsafe on Java 24 and newer. Otherwise it leaves garbage. -->
+    <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Dsun.misc.unsafe.memory.access=allow</test.jvm>
   </properties>
 
   <dependencyManagement>

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Contended
 final class Block {
-    /** A block that has reached this size is full. */
-    static final int FULL_BYTES = 192 * 1024;
+    /** A block is full when it has copied this many bytes. */
+    private static final int FULL_COPIED_BYTES = 192 * 1024;
+    /** A block is also full at this size, which includes the arguments that are not copied. */
+    private static final int FULL_BYTES = 4 << 20;
 
     private static final int CHUNK_BYTES = 256 * 1024;
     /** Minimum length of the arguments that are not copied. */
@@ -45,6 +47,7 @@ final class Block {
     private final byte[] first; // the header gets the place before the first segment
     private final List<Segment> segments = new ArrayList<>();
     private long segmentBytes;
+    private long sharedBytes; // of the arguments that are not copied
     private byte[] chunk;
     private int from = START; // the bytes chunk[from..at) are not in a segment yet
     private int at = START;
@@ -69,6 +72,11 @@ final class Block {
         return complete;
     }
 
+    /** Whether the next unit should go to another block. */
+    boolean isFull() {
+        return complete - sharedBytes >= FULL_COPIED_BYTES || complete >= FULL_BYTES;
+    }
+
     /** Whether nobody has to do anything for this block. */
     boolean isIdle() {
         return complete == 0 && next == null && loss == null;
@@ -82,7 +90,7 @@ final class Block {
      */
     int add(LogUnit unit, int database) {
         int selected = database;
-        SlotNote note = unit.note();
+        LogUnit.Note note = unit.note();
         if (note != null) {
             note(note);
         }
@@ -127,6 +135,7 @@ final class Block {
             if (argument.length >= LARGE_BYTES) {
                 closeSegment();
                 add(new Segment(argument, 0, argument.length));
+                sharedBytes += argument.length;
             } else {
                 ensure(argument.length + 2);
                 System.arraycopy(argument, 0, chunk, at, argument.length);
@@ -138,7 +147,7 @@ final class Block {
     }
 
     /** Adds a note to the unit, before its commands. */
-    private void note(SlotNote note) {
+    private void note(LogUnit.Note note) {
         String term = note.term() == null ? "" : " " + note.term();
         ensure(NOTE.length + 4 * (Ascii.MAX_LONG_DIGITS + 1) + term.length() + 2);
         System.arraycopy(NOTE, 0, chunk, at, NOTE.length);
@@ -289,6 +298,7 @@ final class Block {
     void clearCommands() {
         segments.clear();
         segmentBytes = 0;
+        sharedBytes = 0;
         chunk = first;
         from = START;
         at = from;

@@ -2,8 +2,21 @@ package dev.rondo.server.appendonly;
 
 import org.jspecify.annotations.Nullable;
 
-/** Commands that a reader of the log gets together or not at all. */
+/** Commands that a reader of the log gets together or not at all. The log keeps neither a unit nor its note. */
 public interface LogUnit {
+    /** The fields of a {@link SlotNote}. A unit that is reused can have them itself. */
+    interface Note {
+        int slot();
+
+        @Nullable String term();
+
+        long sequence();
+
+        long version();
+
+        long nowMs();
+    }
+
     /** The number of commands. A unit without commands has only a {@link #note}. */
     int size();
 
@@ -14,7 +27,7 @@ public interface LogUnit {
     byte[][] command(int index);
 
     /** What the log says about the slot of the commands; null on a server without a cluster. */
-    default @Nullable SlotNote note() {
+    default @Nullable Note note() {
         return null;
     }
 

@@ -115,7 +115,7 @@ public final class LogWriter implements AutoCloseable {
             if (unit.size() > 0 || unit.note() != null) {
                 try {
                     appended += add(unit, draft);
-                    if (current.size() >= Block.FULL_BYTES) {
+                    if (current.isFull()) {
                         endBlock();
                         lock.notifyAll(); // gathering more would save nothing
                     }

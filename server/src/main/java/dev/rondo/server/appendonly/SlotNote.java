@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the last write
  * @param nowMs Unix time in milliseconds at which the commands ran; 0 if no key may expire in a replay
  */
-public record SlotNote(int slot, @Nullable String term, long sequence, long version, long nowMs) {
+public record SlotNote(int slot, @Nullable String term, long sequence, long version, long nowMs)
+        implements LogUnit.Note {
     /** The term of incomplete contents. */
     public static final String UNKNOWN = "-";
 

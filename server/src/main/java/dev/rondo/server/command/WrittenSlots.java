@@ -11,7 +11,7 @@ import jdk.internal.vm.annotation.Contended;
 @Contended
 final class WrittenSlots {
     private static final int MAX_RECENT = 64;
-    private static final int FIRST = Padding.BYTES / Character.BYTES;
+    private static final int FIRST = Padding.BYTES / Character.BYTES; // like Padding.FIRST, but for chars
 
     private final BitSet earlier = new BitSet();
     private final char[] recent = new char[FIRST + MAX_RECENT + FIRST];

@@ -29,7 +29,7 @@ public final class Effects {
     private long firstVersion; // 0 = the version of the batch
     private int firstDatabase;
 
-    // The other effects, at their indexes.
+    // The other effects, at their indexes. Index 0 is unused.
     private byte[][][] commands = NO_COMMANDS;
     private long[] versions = NO_VERSIONS;
     private int[] databases = NO_DATABASES;

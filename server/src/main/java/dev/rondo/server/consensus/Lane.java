@@ -5,7 +5,7 @@ import dev.rondo.membership.NodeId;
 /** Carries messages between nodes. It may lose, double, delay and reorder them. */
 interface Lane {
 
-    /** The kinds of messages. The first byte of each message is the index of its kind. */
+    /** The kinds of messages. The first byte of each message is the index of its kind, so the order must stay. */
     enum Kind {
         /** A node says its time, and what it knows of the groups. See {@link ClusterClock} and {@link News}. */
         NEWS,

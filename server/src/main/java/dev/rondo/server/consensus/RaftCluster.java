@@ -346,7 +346,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         limitWaitingBytes();
     }
 
-    /** Puts the reading of the clock before the news. A message of its own would cost more than its content. */
+    /** Puts the reading of the clock before the news. A separate message would cost one more packet. */
     private byte[] withTime(byte[] news) {
         return ByteBuffer.allocate(ClusterClock.READING_BYTES + news.length)
                 .put(clock.reading())
@@ -544,8 +544,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case NEWS -> {
                     byte[] reading = new byte[ClusterClock.READING_BYTES];
                     message.get(reading);
-                    clock.heard(from, reading);
-                    roster.heard(from, News.of(Arrays.copyOfRange(buffer, message.position(), message.limit())));
+                    News news = News.of(Arrays.copyOfRange(buffer, message.position(), message.limit()));
+                    clock.heard(from, reading); // only now, because a malformed message must not set the time
+                    roster.heard(from, news);
                 }
                 case RAFT -> {
                     GroupHost running = host;

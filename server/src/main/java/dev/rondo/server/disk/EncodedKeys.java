@@ -102,6 +102,11 @@ final class EncodedKeys {
         add(keys.writeKey(entry.key(), entry.expireAtMs(), value), entry.version());
     }
 
+    /** Adds an entry with a {@linkplain Entry#isPackedString packed string}, and copies neither key nor value first. */
+    void addPackedString(Entry entry) {
+        add(keys.writeStringKey(entry.array(), Entry.KEY_START, entry.keyEnd(), entry.expireAtMs()), entry.version());
+    }
+
     /** Adds a copy and releases it. Moves a long one to the file in parts. Returns its size in bytes. */
     long add(Copy copy, RdbFileWriter file) throws IOException {
         long before = movedBytes + keys.size();

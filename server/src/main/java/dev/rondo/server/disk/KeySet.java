@@ -1,5 +1,6 @@
 package dev.rondo.server.disk;
 
+import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.type.HashTable;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -12,16 +13,20 @@ final class KeySet {
     private int[] hashes = new int[FIRST_PLACES]; // of the keys in places
     private int size;
 
-    /** @param hash the {@link HashTable#hash} of the key */
-    boolean contains(byte[] key, int hash) {
-        return places[placeOf(key, hash)] != null;
+    /** Whether the set has the key of an entry. */
+    boolean contains(Entry entry) {
+        return places[placeOf(entry.array(), Entry.KEY_START, entry.keyEnd(), entry.hash())] != null;
     }
 
-    /** Adds the key, whose array must not change. Returns false if it is present. */
-    boolean add(byte[] key, int hash) {
-        int place = placeOf(key, hash);
+    /**
+     * Adds the key unless it is present. Its array must not change.
+     *
+     * @param hash the {@link HashTable#hash} of the key
+     */
+    void add(byte[] key, int hash) {
+        int place = placeOf(key, 0, key.length, hash);
         if (places[place] != null) {
-            return false;
+            return;
         }
         places[place] = key;
         hashes[place] = hash;
@@ -29,14 +34,13 @@ final class KeySet {
         if (size > places.length / 4 * 3) {
             grow();
         }
-        return true;
     }
 
-    /** The place that has the key, or the free one for it. There is always a free place. */
-    private int placeOf(byte[] key, int hash) {
+    /** The place that has the key {@code bytes[from..to)}, or the free one for it. There is always a free place. */
+    private int placeOf(byte[] bytes, int from, int to, int hash) {
         int place = hash & places.length - 1;
         byte[] found = places[place];
-        while (found != null && !(hashes[place] == hash && Arrays.equals(found, key))) {
+        while (found != null && !(hashes[place] == hash && Arrays.equals(found, 0, found.length, bytes, from, to))) {
             place = place + 1 & places.length - 1;
             found = places[place];
         }
@@ -51,7 +55,7 @@ final class KeySet {
         for (int i = 0; i < oldPlaces.length; i++) {
             byte[] key = oldPlaces[i];
             if (key != null) {
-                int place = placeOf(key, oldHashes[i]);
+                int place = placeOf(key, 0, key.length, oldHashes[i]);
                 places[place] = key;
                 hashes[place] = oldHashes[i];
             }

@@ -78,7 +78,8 @@ final class SlotImage implements Image {
     @Override
     public void changing(Entry entry) {
         try {
-            if (!isOutOfMemory && !isWritten(entry.hash()) && settle(entry.key(), entry.hash())) {
+            if (!has(entry)) {
+                settle(entry.key(), entry.hash());
                 copies.accept(EncodedKeys.Copy.of(home, entry));
             }
         } catch (OutOfMemoryError e) { // the snapshot fails, and not the client's command
@@ -94,12 +95,12 @@ final class SlotImage implements Image {
         }
     }
 
-    /** Notes that the file needs no more of this key from the slot. Returns false if that was known. */
-    private boolean settle(byte[] key, int hash) {
+    /** Notes that the file needs no more of this key from the slot. */
+    private void settle(byte[] key, int hash) {
         if (settled == null) {
             settled = new KeySet();
         }
-        return settled.add(key, hash);
+        settled.add(key, hash);
     }
 
     @Override
@@ -110,9 +111,7 @@ final class SlotImage implements Image {
 
     @Override
     public boolean has(Entry entry) {
-        return isOutOfMemory
-                || isWritten(entry.hash())
-                || settled != null && settled.contains(entry.key(), entry.hash());
+        return isOutOfMemory || isWritten(entry.hash()) || settled != null && settled.contains(entry);
     }
 
     /** Whether the scan has passed the keys with this hash. So no entry needs a mark. */
@@ -208,6 +207,10 @@ final class SlotImage implements Image {
 
     private void encode(Entry entry, EncodedKeys to) {
         if (has(entry)) { // this includes written keys, which a scan meets again after the table has shrunk
+            return;
+        }
+        if (entry.isPackedString()) {
+            to.addPackedString(entry);
             return;
         }
         Object value = entry.value();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,7 @@ public final class SlotLog implements Journal, BaseListener {
     private final Keyspace keyspace;
     private final UnaryOperator<byte[][]> keysOf;
     private final SlotHistory history;
+    private final ThreadLocal<Written> written = ThreadLocal.withInitial(Written::new);
     private final @Nullable String[] noted = new String[KeySlot.SLOTS]; // the terms in the log; guarded by slot locks
     private final int[] notedAfter = new int[KeySlot.SLOTS]; // the number of the base file before each note
     /**
@@ -193,9 +195,10 @@ public final class SlotLog implements Journal, BaseListener {
             becameUncertain(slot);
         } else if (halfDone[slot.index()] != null) {
             writeHalfDone(slot, keysOf(effects, removed));
+        } else if (removed != null) {
+            log.append(withKeys(effects, removed, note(slot, nowMs)));
         } else {
-            SlotNote note = note(slot, nowMs);
-            log.append(removed == null ? new Written(effects, note) : withKeys(effects, removed, note));
+            written.get().appendTo(log, effects, termToNote(slot), nowMs);
         }
     }
 
@@ -287,6 +290,11 @@ public final class SlotLog implements Journal, BaseListener {
     }
 
     private SlotNote note(Slot slot, long nowMs) {
+        return new SlotNote(slot.index(), termToNote(slot), slot.sequence(), slot.lastVersion(), nowMs);
+    }
+
+    /** Returns the term for the slot's next note, which must be appended; null if its last note has that term. */
+    private @Nullable String termToNote(Slot slot) {
         int index = slot.index();
         String term = log.hasBase(neededBase[index]) ? history.termOf(slot) : null;
         String text = term == null ? SlotNote.UNKNOWN : term;
@@ -296,11 +304,56 @@ public final class SlotLog implements Journal, BaseListener {
             noted[index] = text;
             notedAfter[index] = base;
         }
-        return new SlotNote(index, isNews ? text : null, slot.sequence(), slot.lastVersion(), nowMs);
+        return isNews ? text : null;
     }
 
-    /** The effects of a write. */
-    private record Written(Effects effects, SlotNote note) implements LogUnit {
+    /** The effects of a write, and the note on its locked slot. Reused; confined to one thread. */
+    @Contended
+    private static final class Written implements LogUnit, LogUnit.Note {
+        private static final Effects NONE = new Effects();
+
+        private Effects effects = NONE;
+        private @Nullable String term;
+        private long nowMs;
+
+        void appendTo(Target log, Effects newEffects, @Nullable String newTerm, long newNowMs) {
+            effects = newEffects;
+            term = newTerm;
+            nowMs = newNowMs;
+            log.append(this);
+            effects = NONE; // their arguments may be large
+        }
+
+        @Override
+        public Note note() {
+            return this;
+        }
+
+        @Override
+        public int slot() {
+            return effects.slot().index();
+        }
+
+        @Override
+        public @Nullable String term() {
+            return term;
+        }
+
+        @Override
+        public long sequence() {
+            return effects.slot().sequence();
+        }
+
+        @Override
+        public long version() {
+            return effects.slot().lastVersion();
+        }
+
+        @Override
+        public long nowMs() {
+            return nowMs;
+        }
+
         @Override
         public int size() {
             return effects.size();
@@ -319,7 +372,7 @@ public final class SlotLog implements Journal, BaseListener {
         @Override
         public long version(int index) {
             long version = effects.version(index);
-            return version == note.version() ? 0 : version;
+            return version == version() ? 0 : version;
         }
     }
 

@@ -26,7 +26,7 @@ final class ClientInput {
     private static final byte[] NOTHING = {};
     /** A client gets long reads if its requests have at least this average size. So one read has few requests. */
     private static final int LONG_REQUEST_BYTES = 8 * 1024;
-    /** More than the line before an array or a bulk string takes. */
+    /** The longest leftover that {@link #read} joins in place. The line before a bulk string fits. */
     private static final int MAX_HEADER_BYTES = 16;
 
     private final Connection connection;

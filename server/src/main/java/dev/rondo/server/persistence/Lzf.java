@@ -35,42 +35,42 @@ final class Lzf {
     private int outLimit;
 
     /**
-     * Compresses {@code in[0..length)} into {@code target}. Returns the compressed size; 0 if it would be more than
+     * Compresses {@code in[from..to)} into {@code target}. Returns the compressed size; 0 if it would be more than
      * {@code maxBytes}.
      */
-    int compress(byte[] in, int length, byte[] target, int maxBytes) {
+    int compress(byte[] in, int from, int to, byte[] target, int maxBytes) {
+        int length = to - from;
         int bits =
                 Math.max(MIN_TABLE_BITS, Math.min(MAX_TABLE_BITS, Integer.SIZE - Integer.numberOfLeadingZeros(length)));
         if (lastSeen.length < 1 << bits) {
             lastSeen = new int[1 << bits];
-        } else {
-            Arrays.fill(lastSeen, 0, 1 << bits, 0);
         }
+        Arrays.fill(lastSeen, 0, 1 << bits, from);
         out = target;
         outSize = 0;
         outLimit = maxBytes;
         int literals = 0; // number of bytes before the current one that are not written yet
-        int at = 0;
-        while (at + Integer.BYTES <= length) {
+        int at = from;
+        while (at + Integer.BYTES <= to) {
             int three = three(in, at);
             int hash = three * 0x9E3779B1 >>> Integer.SIZE - bits;
             int seen = lastSeen[hash];
             lastSeen[hash] = at;
-            // Empty entries mean position 0. The bytes are compared first, which helps branch prediction.
+            // Empty entries mean the first position. The bytes are compared first, which helps branch prediction.
             if (three(in, seen) != three || seen == at || at - seen > MAX_DISTANCE) {
                 int step = Math.min(MAX_STEP, 1 + literals / LITERALS_PER_STEP);
                 at += step;
                 literals += step;
                 continue;
             }
-            int match = matchLength(in, seen, at, length);
+            int match = matchLength(in, seen, at, to);
             if (!writeLiterals(in, at, literals) || !writeReference(at - seen, match)) {
                 return 0;
             }
             literals = 0;
             at += match;
         }
-        return writeLiterals(in, length, literals + length - at) ? outSize : 0;
+        return writeLiterals(in, to, literals + to - at) ? outSize : 0;
     }
 
     /** The three bytes at a position. A fourth one must follow. */
@@ -78,8 +78,8 @@ final class Lzf {
         return (int) INTS.get(in, at) & 0xffffff;
     }
 
-    private static int matchLength(byte[] in, int earlier, int at, int length) {
-        int most = Math.min(MAX_MATCH, length - at);
+    private static int matchLength(byte[] in, int earlier, int at, int to) {
+        int most = Math.min(MAX_MATCH, to - at);
         int mismatch = Arrays.mismatch(in, earlier, earlier + most, in, at, at + most);
         return mismatch < 0 ? most : mismatch;
     }

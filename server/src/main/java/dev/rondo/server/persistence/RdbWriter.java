@@ -93,16 +93,29 @@ public final class RdbWriter {
         return version;
     }
 
+    /** As {@link #writeKey}, for the key {@code bytes[keyFrom..keyTo)} whose string value is the rest of the array. */
+    public int writeStringKey(byte[] bytes, int keyFrom, int keyTo, long expireAtMs) {
+        writeExpiry(expireAtMs);
+        writeByte(RdbReader.TYPE_STRING);
+        writeString(bytes, keyFrom, keyTo);
+        writeString(bytes, keyTo, bytes.length);
+        return VERSION;
+    }
+
     /** As {@link #writeKey}, but writes only what precedes the value. */
     int beginKey(byte[] key, long expireAtMs, Object value) {
-        if (expireAtMs >= 0) {
-            writeByte(RdbOpcode.EXPIRY_MS);
-            writeLittleEndian(expireAtMs, Long.BYTES);
-        }
+        writeExpiry(expireAtMs);
         int type = typeOf(value);
         writeByte(type);
         writeString(key);
         return versionOf(type);
+    }
+
+    private void writeExpiry(long expireAtMs) {
+        if (expireAtMs >= 0) {
+            writeByte(RdbOpcode.EXPIRY_MS);
+            writeLittleEndian(expireAtMs, Long.BYTES);
+        }
     }
 
     /** Writes the value, without its type. */
@@ -174,14 +187,17 @@ public final class RdbWriter {
             if (number == (int) (long) number) {
                 writeEncodedInteger((int) (long) number);
             } else {
-                writePlain(Ascii.decimal(number), Ascii.length(number));
+                writePlain(Ascii.decimal(number), 0, Ascii.length(number));
             }
             return;
         }
-        byte[] bytes = StringValue.array(string);
-        int length = StringValue.length(string);
-        if (length <= LONGEST_INTEGER_CHARS && Ascii.isLong(bytes, 0, length)) {
-            long number = Ascii.toLong(bytes, 0, length);
+        writeString(StringValue.array(string), 0, StringValue.length(string));
+    }
+
+    private void writeString(byte[] bytes, int from, int to) {
+        int length = to - from;
+        if (length <= LONGEST_INTEGER_CHARS && Ascii.isLong(bytes, from, to)) {
+            long number = Ascii.toLong(bytes, from, to);
             if (number == (int) number) {
                 writeEncodedInteger((int) number);
                 return;
@@ -190,14 +206,14 @@ public final class RdbWriter {
         if (lzf == null
                 || length < SHORTEST_COMPRESSED
                 || !odds.shouldTry(length)
-                || !writeCompressed(lzf, bytes, length)) {
-            writePlain(bytes, length);
+                || !writeCompressed(lzf, bytes, from, length)) {
+            writePlain(bytes, from, length);
         }
     }
 
-    private void writePlain(byte[] bytes, int length) {
+    private void writePlain(byte[] bytes, int from, int length) {
         writeLength(length);
-        writeBytes(bytes, 0, length);
+        writeBytes(bytes, from, length);
     }
 
     private void writeEncodedInteger(int number) {
@@ -213,12 +229,12 @@ public final class RdbWriter {
         }
     }
 
-    private boolean writeCompressed(Lzf lzf, byte[] bytes, int length) {
+    private boolean writeCompressed(Lzf lzf, byte[] bytes, int from, int length) {
         int maxBytes = length - MIN_BYTES_SAVED;
         if (compressed.length < maxBytes || compressed.length > Math.max(maxBytes, MAX_KEPT_BYTES)) {
             compressed = new byte[maxBytes];
         }
-        int compressedLength = lzf.compress(bytes, length, compressed, maxBytes);
+        int compressedLength = lzf.compress(bytes, from, from + length, compressed, maxBytes);
         if (compressedLength == 0) {
             return false;
         }

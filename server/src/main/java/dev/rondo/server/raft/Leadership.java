@@ -144,7 +144,7 @@ final class Leadership {
         return successor != null;
     }
 
-    void advanceHeartbeat() {
+    void makeHeartbeatDue() {
         ticksToHeartbeat = 0;
     }
 

@@ -197,9 +197,9 @@ public final class RaftGroup {
     }
 
     /** Lets a leader send its next heartbeat with the next step, even if it is not due yet. */
-    public void advanceHeartbeat() {
+    public void makeHeartbeatDue() {
         if (leadership != null) {
-            leadership.advanceHeartbeat();
+            leadership.makeHeartbeatDue();
         }
     }
 

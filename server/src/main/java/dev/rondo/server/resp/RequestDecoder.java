@@ -210,7 +210,7 @@ public final class RequestDecoder {
         return length != NONE;
     }
 
-    /** Copies the bytes at {@link #scanned} into {@code target[index]}. Needs a new array only if the length differs. */
+    /** Copies the bytes at {@link #scanned} into {@code target[index]}. Reuses an array of the same length. */
     private void copyInto(byte[] @Nullable [] target, int index, byte[] input, int length) {
         byte[] spare = target[index];
         if (spare != null && spare.length == length) {

@@ -22,13 +22,13 @@ public final class SpareRequests {
     static final int MAX_REQUESTS = 32;
 
     /**
-     * After so many requests, {@link #RENEWED} are left to the garbage collector. Old arrays would end up beside those
-     * of other threads, and share cache lines with them.
+     * After so many requests, {@link #DROPPED_REQUESTS} are left to the garbage collector. Old arrays would end up
+     * beside those of other threads, and share cache lines with them.
      */
     static final int RENEWAL_PERIOD = 16_384;
 
     /** Two batches in a row, so that no place of a pipeline is missed. */
-    static final int RENEWED = 2 * MAX_REQUESTS;
+    static final int DROPPED_REQUESTS = 2 * MAX_REQUESTS;
 
     /** Room for the names of far more commands than one application uses. A power of two. */
     private static final int NAMES = 256;
@@ -46,7 +46,9 @@ public final class SpareRequests {
     public void add(byte[][] request) {
         int count = request.length;
         if (++sinceRenewal > RENEWAL_PERIOD) {
-            sinceRenewal %= RENEWAL_PERIOD + RENEWED;
+            if (sinceRenewal == RENEWAL_PERIOD + DROPPED_REQUESTS) {
+                sinceRenewal = 0;
+            }
         } else if (count <= MAX_ARGUMENTS && sizes[FIRST + count] < MAX_REQUESTS && hasOnlyShortArguments(request)) {
             assert overwrite(request);
             stacks[FIRST + count * MAX_REQUESTS + sizes[FIRST + count]++] = request;

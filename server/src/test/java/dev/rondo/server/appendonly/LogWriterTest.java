@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +62,26 @@ class LogWriterTest {
         }
         String unit = "0:" + String.join("|0:", commands);
         assertEquals(List.of(unit, "0:" + commands[2], "0:" + commands[0]), Logs.read(folder, file.bytes()));
+    }
+
+    /** The log does not copy large values. So they need no new blocks while the disk is busy. */
+    @Test
+    void largeValuesThatWaitTakeLittleMemory() throws IOException {
+        int count = 100;
+        byte[][] command = Logs.command("SET a " + "x".repeat(100_000));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long each;
+        try (LogWriter writer = Logs.writer(file, SyncPolicy.NO)) {
+            file.stick(true);
+            long before = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < count; i++) {
+                writer.append(0, 1, index -> command);
+            }
+            each = (threads.getCurrentThreadAllocatedBytes() - before) / count;
+            file.stick(false);
+        }
+        assertTrue(each < 20_000, each + " bytes for each command");
+        assertEquals(count, Logs.read(folder, file.bytes()).size());
     }
 
     @Test

@@ -33,7 +33,9 @@ final class SimulatedDisk implements SlotLog.Target {
         for (int i = 0; i < unit.size(); i++) {
             commands.add(new LoggedCommand(units.size(), 0, unit.command(i), unit.version(i)));
         }
-        units.add(new Unit(Objects.requireNonNull(unit.note()), commands));
+        LogUnit.Note note = Objects.requireNonNull(unit.note());
+        SlotNote copy = new SlotNote(note.slot(), note.term(), note.sequence(), note.version(), note.nowMs());
+        units.add(new Unit(copy, commands));
         return 0;
     }
 

@@ -160,6 +160,19 @@ class RaftClusterTest {
     }
 
     @Test
+    void malformedNewsDoNotSetTheTime() throws IOException, InterruptedException {
+        serve();
+        long hourMs = Duration.ofHours(1).toMillis();
+        byte[] onlyReading = new ClusterClock(() -> System.currentTimeMillis() + hourMs, System::nanoTime).reading();
+
+        receive(OTHER.id(), Lane.Kind.NEWS, MARK, onlyReading);
+        receive(new NodeId("3".repeat(40)), Lane.Kind.NEWS, MARK, onlyReading);
+        clock.tick();
+
+        assertTrue(clock.nowMs() < System.currentTimeMillis() + hourMs / 2);
+    }
+
+    @Test
     void aLeaderIsKnownByItsFirstMessage() throws IOException, InterruptedException {
         Path raft = Files.createDirectory(folder.resolve("raft"));
         MemberId self;

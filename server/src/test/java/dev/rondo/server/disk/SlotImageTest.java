@@ -81,6 +81,39 @@ class SlotImageTest {
     }
 
     @Test
+    void shortStringsAreWrittenWithoutGarbage() throws IOException {
+        add(0, KEYS, 100);
+        new SlotImage(slot, copies::add).write(encoded, () -> {}); // loads classes
+        SlotImage image = new SlotImage(slot, copies::add);
+        remove(0, 1); // so the image must look up each key
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (FileChannel channel =
+                FileChannel.open(folder.resolve("file"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            RdbFileWriter file = new RdbFileWriter(channel);
+            file.database(0, 0, 0);
+            encoded.writeTo(file);
+            long before = threads.getCurrentThreadAllocatedBytes();
+            image.write(encoded, () -> {});
+            long each = (threads.getCurrentThreadAllocatedBytes() - before) / KEYS;
+            assertTrue(each < 8, each + " bytes for each key");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-12", "012", "3000000000", "text", "again, again, again, again, again, again"})
+    void aPackedStringIsEncodedLikeAnyOther(String text) {
+        byte[] bytes = Ascii.bytes(text);
+        Entry entry = slot.add(bytes, bytes);
+        assertTrue(entry.isPackedString());
+        RdbWriter expected = new RdbWriter();
+        RdbWriter inPlace = new RdbWriter();
+        assertEquals(
+                expected.writeKey(bytes, 77, bytes),
+                inPlace.writeStringKey(entry.array(), Entry.KEY_START, entry.keyEnd(), 77));
+        assertArrayEquals(expected.toByteArray(), inPlace.toByteArray());
+    }
+
+    @Test
     void longStringsAreLeftToTheOutput() throws Exception {
         add(0, 3, 100_000);
         new SlotImage(slot, copies::add).write(encoded, () -> {});

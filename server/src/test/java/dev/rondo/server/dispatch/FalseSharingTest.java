@@ -52,6 +52,7 @@ class FalseSharingTest {
                 "SET string:# value",
                 "GET string:#",
                 "SET string:# value EX 1000",
+                "SETEX string:# 1000 value",
                 "INCR counter:#",
                 "HSET hash:# field value",
                 "LPUSH list:# element"

@@ -8,11 +8,15 @@ import com.sun.management.ThreadMXBean;
 import dev.rondo.server.LocalCluster;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.config.StartException;
+import io.netty.channel.epoll.Epoll;
 import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,14 +28,23 @@ class GarbageTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int REQUESTS = 40_000;
     private static final int KEYS = 1000;
-    /** Half of the smallest array. */
-    private static final int MAX_BYTES_FOR_A_REQUEST = 8;
+    /** Half of the smallest array. Without epoll, Java's selector adds about 13 bytes. */
+    private static final int MAX_BYTES_FOR_A_REQUEST = Epoll.isAvailable() ? 8 : 8 + 13;
 
     @ParameterizedTest
     @CsvSource({"1, 1", "20, 1", "1, 4000"})
     void setAndGetInTurnsLeaveAlmostNoGarbage(int connections, int depth) throws StartException {
+        assertAlmostNoGarbage(connections, depth, "io-threads 1");
+    }
+
+    @Test
+    void theAppendOnlyLogAddsAlmostNoGarbage(@TempDir Path folder) throws StartException {
+        assertAlmostNoGarbage(1, 1, "io-threads 1", "dir " + folder, "appendonly yes", "appendfsync no");
+    }
+
+    private static void assertAlmostNoGarbage(int connections, int depth, String... directives) throws StartException {
         Set<Thread> others = Thread.getAllStackTraces().keySet();
-        try (LocalCluster cluster = LocalCluster.start(1, "io-threads 1")) {
+        try (LocalCluster cluster = LocalCluster.start(1, directives)) {
             int port = cluster.nodes().get(0).port();
             List<WireClient> clients = Stream.generate(() -> WireClient.to(port))
                     .limit(connections)

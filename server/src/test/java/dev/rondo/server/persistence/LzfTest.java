@@ -20,7 +20,7 @@ class LzfTest {
 
     private byte[] compress(byte[] bytes) {
         byte[] target = new byte[bytes.length + bytes.length / 32 + 1];
-        return Arrays.copyOf(target, lzf.compress(bytes, bytes.length, target, target.length));
+        return Arrays.copyOf(target, lzf.compress(bytes, 0, bytes.length, target, target.length));
     }
 
     private static byte[] expand(byte[] compressed, int length) throws RdbFormatException {
@@ -54,6 +54,18 @@ class LzfTest {
         assertArrayEquals(bytes, expand(compress(bytes), bytes.length));
     }
 
+    @Property
+    void theBytesAroundARangeDoNotMatter(@ForAll long seed, @ForAll @IntRange(max = 50) int from) {
+        Random random = new Random(seed);
+        byte[] bytes = new byte[200];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) random.nextInt(3);
+        }
+        byte[] target = new byte[bytes.length];
+        int size = lzf.compress(bytes, from, from + 100, target, target.length);
+        assertArrayEquals(compress(Arrays.copyOfRange(bytes, from, from + 100)), Arrays.copyOf(target, size));
+    }
+
     /** The farthest distance that can be stored is 8192 bytes. */
     @Property(tries = 50)
     void repetitionsAtAnyDistanceSurvive(@ForAll @IntRange(min = 8_180, max = 8_200) int distance)
@@ -71,7 +83,7 @@ class LzfTest {
         assertTrue(compress(new byte[10_000]).length < 200);
         byte[] noise = new byte[1_000];
         new Random(1).nextBytes(noise);
-        assertEquals(0, lzf.compress(noise, noise.length, new byte[2 * noise.length], noise.length - 4));
+        assertEquals(0, lzf.compress(noise, 0, noise.length, new byte[2 * noise.length], noise.length - 4));
     }
 
     /** The search takes long steps through noise. */

@@ -84,7 +84,7 @@ class SpareRequestsTest {
         List<byte[][]> first = answerBatch(batchSize);
         assertTrue(first.containsAll(answerBatch(batchSize)));
 
-        for (int i = 0; i < SpareRequests.RENEWAL_PERIOD + SpareRequests.RENEWED; i += batchSize) {
+        for (int i = 0; i < SpareRequests.RENEWAL_PERIOD + SpareRequests.DROPPED_REQUESTS; i += batchSize) {
             answerBatch(batchSize);
         }
 

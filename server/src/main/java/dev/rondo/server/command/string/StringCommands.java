@@ -133,6 +133,14 @@ public final class StringCommands {
         call.event(EventClass.GENERIC, "expire", entry);
     }
 
+    /** The new expiry replaces the old one. Removing that first would write counters that all event loops share. */
+    private static void setExpiring(Call call, byte[] key, @Nullable Entry present, byte[] value, long atMs) {
+        Entry entry = call.set(key, present, StringValue.of(value), /* keepExpiry= */ true);
+        call.event(EventClass.STRING, "set", key);
+        expireAt(call, entry, atMs);
+        call.propagate(SET, key, value, PXAT, Ascii.decimal(atMs));
+    }
+
     private static void setWithOptions(Call call, StringOptions options) {
         byte[] key = call.argument(1);
         byte[] value = call.argument(2);
@@ -148,16 +156,16 @@ public final class StringCommands {
             }
             return;
         }
-        // A new expiry replaces the old one below. Removing it first would write counters that all event loops share.
-        Entry entry = call.set(key, present, StringValue.of(value), options.keepTtl() || options.hasExpiry());
-        call.event(EventClass.STRING, "set", key);
         if (options.hasExpiry()) {
-            expireAt(call, entry, expireAtMs);
-            call.propagate(SET, key, value, PXAT, Ascii.decimal(expireAtMs));
-        } else if (options.keepTtl()) {
-            call.propagate(SET, key, value, KEEPTTL);
+            setExpiring(call, key, present, value, expireAtMs);
         } else {
-            call.propagate(SET, key, value);
+            call.set(key, present, StringValue.of(value), options.keepTtl());
+            call.event(EventClass.STRING, "set", key);
+            if (options.keepTtl()) {
+                call.propagate(SET, key, value, KEEPTTL);
+            } else {
+                call.propagate(SET, key, value);
+            }
         }
         if (!options.get()) {
             call.reply().ok();
@@ -180,8 +188,7 @@ public final class StringCommands {
         byte[] key = call.argument(1);
         byte[] value = call.argument(3);
         long expireAtMs = KeyExpiry.toUnixMs(call, call.longArgument(2), seconds, false);
-        expireAt(call, set(call, key, value), expireAtMs);
-        call.propagate(SET, key, value, PXAT, Ascii.decimal(expireAtMs));
+        setExpiring(call, key, call.write(key), value, expireAtMs);
         call.reply().ok();
     }
 

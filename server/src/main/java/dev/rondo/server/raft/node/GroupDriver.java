@@ -107,11 +107,11 @@ final class GroupDriver {
     /**
      * A tick has passed. Returns whether the group needs a step.
      *
-     * @param isBeat whether all leaders of the node send their heartbeats now, so that these share packets
+     * @param isHeartbeatTick whether all leaders of the node send their heartbeats now, so that these share packets
      */
-    boolean tick(boolean isBeat) {
-        if (isBeat) {
-            group.advanceHeartbeat();
+    boolean tick(boolean isHeartbeatTick) {
+        if (isHeartbeatTick) {
+            group.makeHeartbeatDue();
         }
         boolean mayApply = applier.tick();
         return group.tick() || mayApply;

@@ -315,9 +315,9 @@ public final class RaftNode {
         }
         nextTickNs = nowNs + options.tick().toNanos();
         ticks++;
-        boolean isBeat = ticks % options.raft().heartbeatTicks() == 0;
+        boolean isHeartbeatTick = ticks % options.raft().heartbeatTicks() == 0;
         for (GroupDriver driver : groups) {
-            if (driver != null && driver.tick(isBeat)) {
+            if (driver != null && driver.tick(isHeartbeatTick)) {
                 touch(driver);
             }
         }

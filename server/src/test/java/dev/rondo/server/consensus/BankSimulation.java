@@ -19,6 +19,8 @@ final class BankSimulation {
     private static final String[] ACCOUNTS = {"a", "b", "c", "{a}2", "{b}2", "{c}2"};
     private static final int BALANCE = 100;
     private static final int ROUNDS = 300;
+    /** More clients would only queue up behind a lost message, until nearly all of their requests time out. */
+    private static final int MAX_WAITING_READERS = 2;
 
     private final Random random;
     private final TransactionCluster cluster;
@@ -50,8 +52,13 @@ final class BankSimulation {
             if (random.nextBoolean()) {
                 cluster.pass();
             }
+            cluster.runUntil("replies", () -> waitingReaders() <= MAX_WAITING_READERS);
         }
         return end();
+    }
+
+    private long waitingReaders() {
+        return readers.stream().filter(reader -> !reader.isOver()).count();
     }
 
     private <T> T any(List<T> some) {

@@ -180,6 +180,6 @@ class SlotTransactionsTest {
         for (int seed = 0; seed < seeds; seed++) {
             totals += new BankSimulation(folder.resolve("seed" + seed), seed).run();
         }
-        assertTrue(totals > 10 * seeds, "only " + totals + " totals");
+        assertTrue(totals > 100 * seeds, "only " + totals + " totals");
     }
 }

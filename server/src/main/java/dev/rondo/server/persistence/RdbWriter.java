@@ -93,7 +93,10 @@ public final class RdbWriter {
         return version;
     }
 
-    /** As {@link #writeKey}, for the key {@code bytes[keyFrom..keyTo)} whose string value is the rest of the array. */
+    /**
+     * Writes a key with a string value, as {@link #writeKey} does. The key is {@code bytes[keyFrom..keyTo)}, and the
+     * value is the rest of the array.
+     */
     public int writeStringKey(byte[] bytes, int keyFrom, int keyTo, long expireAtMs) {
         writeExpiry(expireAtMs);
         writeByte(RdbReader.TYPE_STRING);

@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -79,6 +80,13 @@ class AppendLogTest {
         client.call("SELECT", "0");
     }
 
+    private static void awaitRewrite(WireClient client) {
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> info(client, "aof_rewrite_in_progress").equals("0"));
+        assertEquals("ok", info(client, "aof_last_bgrewrite_status"));
+    }
+
     /** A visit of all slots for each of these commands would take minutes. */
     @Test
     @Timeout(60)
@@ -110,9 +118,7 @@ class AppendLogTest {
                 assertEquals(7L, client.call("FCALL", "f", "0"));
                 assertInstanceOf(WireClient.Err.class, client.call("FCALL", "g", "0"));
                 assertEquals("Background append only file rewriting started", client.call("BGREWRITEAOF"));
-                while (!info(client, "aof_rewrites").equals("1")) {
-                    Thread.sleep(10);
-                }
+                awaitRewrite(client);
             }
         }
         assertEquals(0, Files.size(file("incr.aof")), "all is in the base file");
@@ -125,12 +131,9 @@ class AppendLogTest {
                 WireClient client = WireClient.to(server.port())) {
             do { // until the key outlives a rewrite
                 lifeMs *= 2;
-                String rewrites = info(client, "aof_rewrites");
                 client.call("SET", "a", "1", "PX", Long.toString(lifeMs));
                 client.call("BGREWRITEAOF");
-                while (info(client, "aof_rewrites").equals(rewrites)) {
-                    Thread.sleep(10);
-                }
+                awaitRewrite(client);
             } while (!client.call("PERSIST", "a").equals(1L));
         }
         Thread.sleep(lifeMs);

@@ -92,9 +92,7 @@ class SlotLogTest {
                 assertSame(digest, again);
             }
             assertEquals("Background append only file rewriting started", client.call("BGREWRITEAOF"));
-            while (!client.call("INFO", "persistence").toString().contains("aof_rewrites:2")) {
-                Thread.sleep(10);
-            }
+            awaitRewrite(client);
             Path copy = crashed();
             try (RondoServer again = start(copy)) {
                 assertSame(digest, again);
@@ -152,6 +150,14 @@ class SlotLogTest {
         other.call("BGREWRITEAOF");
     }
 
+    private static void awaitRewrite(WireClient client) throws InterruptedException {
+        while (client.call("INFO", "persistence").toString().contains("aof_rewrite_in_progress:1")) {
+            Thread.sleep(10);
+        }
+        String info = client.call("INFO", "persistence").toString();
+        assertTrue(info.contains("aof_rewrites:1\r\n") && info.contains("aof_last_bgrewrite_status:ok"), info);
+    }
+
     @Test
     void aRewriteDuringAScriptHasAllOrNothingOfIt() throws Exception {
         try (RondoServer server = start(folder.resolve("node"), "auto-aof-rewrite-percentage", "0");
@@ -160,9 +166,7 @@ class SlotLogTest {
             client.call("SET", "{a}gone", "1");
             client.call("SET", "{a}stays", "1");
             rewriteDuringScript(client, other);
-            while (!other.call("INFO", "persistence").toString().contains("aof_rewrites:2")) {
-                Thread.sleep(10);
-            }
+            awaitRewrite(other);
             assertNull(client.readPatiently());
             assertEquals("1000000", client.call("GET", "{a}counter"));
             Object digest = client.call("DEBUG", "DIGEST");

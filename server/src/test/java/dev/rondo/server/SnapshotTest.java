@@ -157,7 +157,8 @@ class SnapshotTest {
             other.call("SCRIPT", "KILL");
             assertTrue(client.read() instanceof WireClient.Err);
             assertEquals("OK", other.call("FLUSHALL"));
-            await(() -> shows(other, "rdb_saves:1"));
+            await(() -> shows(other, "rdb_saves:1", "rdb_bgsave_in_progress:0", "rdb_last_bgsave_status:ok"));
+            assertTrue(Files.exists(folder.resolve("dump.rdb")), "the snapshot was cancelled");
         }
     }
 
@@ -181,7 +182,31 @@ class SnapshotTest {
             assertEquals(
                     List.of("Background saving scheduled", "Background append only file rewriting scheduled"),
                     client.call("EXEC"));
-            await(() -> shows(client, "rdb_saves:1", "aof_rewrites:2"));
+            await(() -> shows(client, "rdb_saves:1", "aof_rewrites:1"));
+        }
+    }
+
+    @Test
+    void infoCountsTheFilesThatWereBegunAfterTheStart() throws Exception {
+        try (RondoServer server = start("save", "", "appendonly", "yes");
+                WireClient client = WireClient.to(server.port());
+                WireClient other = WireClient.to(server.port())) {
+            assertTrue(shows(other, "rdb_saves:0", "aof_rewrites:0"));
+            assertEquals("OK", client.call("SAVE"));
+            holdFiles(client, other);
+            other.call("BGREWRITEAOF");
+            other.call("BGSAVE"); // is refused
+            assertTrue(shows(other, "rdb_saves:1", "aof_rewrites:1", "aof_rewrite_in_progress:1"));
+            other.call("SCRIPT", "KILL");
+            assertTrue(client.read() instanceof WireClient.Err);
+            await(() -> shows(other, "aof_rewrite_in_progress:0"));
+
+            holdFiles(client, other);
+            other.call("BGSAVE");
+            assertTrue(shows(other, "rdb_saves:2", "rdb_bgsave_in_progress:1"));
+            other.call("CONFIG", "RESETSTAT");
+            assertTrue(shows(other, "rdb_saves:0", "aof_rewrites:0"));
+            other.call("SCRIPT", "KILL");
         }
     }
 

@@ -8,9 +8,13 @@ import dev.rondo.server.dispatch.ServingLease;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState;
 import dev.rondo.server.replication.SlotStates;
+import java.util.concurrent.TimeUnit;
 
 /** The {@link Ownership} of a cluster node. Redirects clients to the node that serves their slot. Thread-safe. */
 final class ClusterOwnership implements Ownership {
+    /** The time of a redirect is noted at most this often, because all event loops share its cache line. */
+    private static final long NOTE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final Member self;
     private final SlotStates states;
     private final ClientRouting clientRouting;
@@ -58,7 +62,10 @@ final class ClusterOwnership implements Ownership {
         if (owner == null || owner.id().equals(self.id())) {
             return Errors.SLOT_NOT_SERVED;
         }
-        redirectedAtNs = System.nanoTime();
+        long nowNs = System.nanoTime();
+        if (nowNs - redirectedAtNs >= NOTE_INTERVAL_NS) {
+            redirectedAtNs = nowNs;
+        }
         return moved(slot, owner, withTls);
     }
 
@@ -74,7 +81,7 @@ final class ClusterOwnership implements Ownership {
         return "MOVED " + slot + " " + owner.address(withTls);
     }
 
-    /** The time of the last redirect to another node; the start of this node if there was none. */
+    /** The time of the last redirect to another node, up to 50 ms too early; at first, the start of this node. */
     long redirectedAtNs() {
         return redirectedAtNs;
     }

@@ -1,11 +1,13 @@
 package dev.rondo.server.command;
 
+import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds commands in the {@link CommandTable}, and remembers the last one. Requests of a pipeline often have the same
  * command, and then they share the array of its name. Confined to one thread.
  */
+@Contended
 public final class CommandFinder {
     private final CommandTable table;
     private byte @Nullable [] lastName;

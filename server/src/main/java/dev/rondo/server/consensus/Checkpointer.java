@@ -2,7 +2,7 @@ package dev.rondo.server.consensus;
 
 import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.disk.SlotsFile;
-import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.raft.node.Checkpoint;
 import dev.rondo.server.raft.node.RaftNode;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class Checkpointer {
 
     private final CheckpointFolder folder;
     private final CheckpointCopies copies;
-    private final Keyspace keyspace;
+    private final Databases databases;
     private final Executor writer;
     private final BitSet busy = new BitSet(); // groups with a checkpoint under way; guarded by itself
     private final Queue<Integer> waiting = new ArrayDeque<>(); // busy groups that have not begun; guarded by busy
@@ -64,7 +64,7 @@ final class Checkpointer {
     Checkpointer(
             CheckpointFolder folder,
             CheckpointCopies copies,
-            Keyspace keyspace,
+            Databases databases,
             Executor writer,
             LogBudget budget,
             ServedGroups served,
@@ -74,7 +74,7 @@ final class Checkpointer {
         this.budget = budget;
         this.copies = copies;
         this.folder = folder;
-        this.keyspace = keyspace;
+        this.databases = databases;
         this.writer = writer;
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             pausedUntilNs.set(group, nanoTime.getAsLong());
@@ -86,6 +86,7 @@ final class Checkpointer {
     void tick(RaftNode node) {
         long usedBytes =
                 IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
+        databases.memory().logBytes(usedBytes);
         long[] maxBytes = new long[SlotGroups.GROUPS];
         Arrays.setAll(maxBytes, group -> budget.maxGroupBytes(usedBytes, copies.isCopied(group), fileBytes.get(group)));
         node.logBytes().thenAccept(sizes -> {
@@ -192,7 +193,7 @@ final class Checkpointer {
         int group = checkpoint.group();
         Path temporary = folder.temporary(group, "own");
         try {
-            if (!SlotsFile.write(SlotGroups.slots(keyspace, group), temporary)) {
+            if (!SlotsFile.write(SlotGroups.slots(databases.get(0), group), temporary)) {
                 failed.add(group);
                 return false; // a script runs; the next tick tries again
             }

@@ -216,7 +216,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 budget.options(),
                 this::send,
                 slots,
-                new Checkpointer(checkpoints, copies, databases.get(0), loader, budget, served, System::nanoTime),
+                new Checkpointer(checkpoints, copies, databases, loader, budget, served, System::nanoTime),
                 served,
                 System::nanoTime);
     }

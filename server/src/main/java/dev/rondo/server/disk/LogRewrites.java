@@ -43,7 +43,7 @@ public final class LogRewrites {
     private volatile boolean isScheduled; // waits for the end of a snapshot
     private volatile long triedAtNs = System.nanoTime() - RETRY_NS;
     private volatile long tookNs = -1;
-    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicInteger starts = new AtomicInteger();
     private final AtomicInteger failedInARow = new AtomicInteger();
 
     LogRewrites(Config config, AppendLog appendLog, LogFiles files, SnapshotWriter snapshots) {
@@ -93,7 +93,6 @@ public final class LogRewrites {
             LogWriter present = appendLog.writer();
             boolean done = snapshots.write(Purpose.LOG_BASE, present == null ? new Beginning() : new Rewrite(present));
             if (done) {
-                count.incrementAndGet();
                 failedInARow.set(0);
                 tookNs = System.nanoTime() - startedNs;
             }
@@ -122,6 +121,9 @@ public final class LogRewrites {
                 log.error("The append-only log could not be rewritten", e);
             }
         });
+        if (hasStarted) {
+            starts.incrementAndGet();
+        }
         isScheduled = !hasStarted;
         return hasStarted;
     }
@@ -310,9 +312,14 @@ public final class LogRewrites {
         return snapshots.seconds(Purpose.LOG_BASE);
     }
 
-    /** The number of rewrites since the start. */
-    public int count() {
-        return count.get();
+    /** The number of rewrites that were begun in the background. As in Redis, one during the start does not count. */
+    public int starts() {
+        return starts.get();
+    }
+
+    /** Sets {@link #starts} to 0, for CONFIG RESETSTAT. */
+    public void resetStarts() {
+        starts.set(0);
     }
 
     /** The number of rewrites that have failed since the last one that succeeded. */

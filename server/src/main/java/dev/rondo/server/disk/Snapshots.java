@@ -46,7 +46,8 @@ public final class Snapshots {
     private volatile long savedAtMs = System.currentTimeMillis();
     private volatile long triedAtMs;
     private volatile long tookNs = -1;
-    private final AtomicInteger saves = new AtomicInteger();
+    private final AtomicInteger starts = new AtomicInteger();
+    private volatile boolean hasSaved;
     private volatile boolean hasFailed;
     private boolean isScheduled; // guarded by this
     private volatile boolean isOver; // the node stops; written under the monitor of this
@@ -74,19 +75,23 @@ public final class Snapshots {
             if (isOver) {
                 throw new IOException("the server is stopping");
             }
-            if (saveNow()) {
+            if (saveNow(starts::incrementAndGet)) {
                 return true;
             }
         } while (!isSaving());
         return false;
     }
 
-    /** Returns false if another file is being written. */
     private boolean saveNow() throws IOException {
+        return saveNow(() -> {});
+    }
+
+    /** Returns false if another file is being written. Otherwise calls {@code begun} first. */
+    private boolean saveNow(Runnable begun) throws IOException {
         long startedNs = System.nanoTime();
         triedAtMs = source.nowMs();
         try {
-            return writer.write(Purpose.SNAPSHOT, new Saving(startedNs));
+            return writer.write(Purpose.SNAPSHOT, new Saving(startedNs, begun));
         } catch (SnapshotCancelledException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
@@ -98,14 +103,17 @@ public final class Snapshots {
 
     private final class Saving implements SnapshotWriter.Steps {
         private final long startedNs;
+        private final Runnable begun;
         private final int flushes = databases.flushes();
 
-        Saving(long startedNs) {
+        Saving(long startedNs, Runnable begun) {
             this.startedNs = startedNs;
+            this.begun = begun;
         }
 
         @Override
         public Path begin() {
+            begun.run();
             presentFlushes = flushes;
             return folder.resolve("temp-" + ProcessHandle.current().pid() + ".rdb");
         }
@@ -119,7 +127,7 @@ public final class Snapshots {
             savedAtMs = result.atMs();
             savedFlushes = flushes;
             presentFlushes = NONE;
-            saves.incrementAndGet();
+            hasSaved = true;
             hasFailed = false;
             tookNs = System.nanoTime() - startedNs;
             log.info(
@@ -138,6 +146,14 @@ public final class Snapshots {
 
     /** Starts to save the keys on a new thread. Returns false if another file is being written. */
     public boolean saveInBackground() {
+        boolean hasStarted = startThread();
+        if (hasStarted) {
+            starts.incrementAndGet();
+        }
+        return hasStarted;
+    }
+
+    private boolean startThread() {
         return writer.start(Purpose.SNAPSHOT, "snapshot", () -> {
             try {
                 saveNow();
@@ -172,7 +188,7 @@ public final class Snapshots {
             return;
         }
         if (savedFlushes != databases.flushes()) {
-            saveInBackground(); // as in Redis: after a crash, the keys must not come back
+            startThread(); // as in Redis: after a crash, the keys must not come back; and this save is not counted
             return;
         }
         for (SavePoint point : config.get(Config.SAVE).all()) {
@@ -201,7 +217,7 @@ public final class Snapshots {
     }
 
     private boolean isOutdated() {
-        return savedChanges != source.changes() || saves.get() == 0 || !Files.exists(file());
+        return savedChanges != source.changes() || !hasSaved || !Files.exists(file());
     }
 
     private Path file() {
@@ -242,9 +258,14 @@ public final class Snapshots {
         return savedAtMs;
     }
 
-    /** The number of snapshots since the start. */
-    public int saves() {
-        return saves.get();
+    /** The number of snapshots that were begun, without those after FLUSHALL and at the end, as in Redis. */
+    public int starts() {
+        return starts.get();
+    }
+
+    /** Sets {@link #starts} to 0, for CONFIG RESETSTAT. */
+    public void resetStarts() {
+        starts.set(0);
     }
 
     /** Duration of the last snapshot in seconds; -1 if there was none. */

@@ -273,7 +273,10 @@ public final class NodeInfo {
         Snapshots snapshots = storage.snapshots();
         AppendLog appendLog = storage.appendLog();
         LogRewrites rewrites = appendLog.rewrites();
-        boolean isRewriteScheduled = rewrites.isScheduled(); // read first, because it may start meanwhile
+        // The order matters. A file that is scheduled or counted, and then not in progress, must be finished.
+        int saveStarts = snapshots.starts();
+        int rewriteStarts = rewrites.starts();
+        boolean isRewriteScheduled = rewrites.isScheduled();
         boolean isRewriting = rewrites.isRunning();
         boolean isRetryScheduled = !isRewriting && appendLog.hasFailedToBegin();
         Storage.Load load = storage.lastLoad();
@@ -291,7 +294,7 @@ public final class NodeInfo {
                 .field("rdb_last_bgsave_status", snapshots.hasFailed() ? "err" : "ok")
                 .field("rdb_last_bgsave_time_sec", snapshots.lastSeconds())
                 .field("rdb_current_bgsave_time_sec", snapshots.presentSeconds())
-                .field("rdb_saves", snapshots.saves())
+                .field("rdb_saves", saveStarts)
                 .field("rdb_last_cow_size", 0)
                 .field("rdb_last_load_keys_expired", load == null ? 0 : load.expired())
                 .field("rdb_last_load_keys_loaded", load == null ? 0 : load.keys())
@@ -301,7 +304,7 @@ public final class NodeInfo {
                 .field("aof_last_rewrite_time_sec", rewrites.lastSeconds())
                 .field("aof_current_rewrite_time_sec", rewrites.presentSeconds())
                 .field("aof_last_bgrewrite_status", rewrites.failedInARow() > 0 ? "err" : "ok")
-                .field("aof_rewrites", rewrites.count())
+                .field("aof_rewrites", rewriteStarts)
                 .field("aof_rewrites_consecutive_failures", rewrites.failedInARow())
                 .field("aof_last_write_status", appendLog.hasFailed() ? "err" : "ok")
                 .field("aof_last_cow_size", 0)

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.stats.EstimatedSum;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -10,20 +11,20 @@ import java.util.random.RandomGenerator;
  * counts, and the limits. Slots report each change under their own lock. Sums may be a moment old. Thread-safe.
  */
 public final class MemoryUse {
-    /** With less room than this, clients could fill the heap between two calls of {@link #heapBytes}. */
-    private static final long AMPLE_BYTES = 512L << 20;
+    /** The step of each {@link EstimatedSum}. With it, the bound of a sum is about 16 MB above the sum. */
+    private static final long STEP_BYTES = 64 << 10;
 
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
-    private final LongAdder served = new LongAdder();
-    private final LongAdder copies = new LongAdder();
+    private final EstimatedSum served = new EstimatedSum(STEP_BYTES);
+    private final EstimatedSum copies = new EstimatedSum(STEP_BYTES);
     private final LongAdder expiring = new LongAdder();
     private volatile long otherBytes; // written by one thread, like peakBytes
     private volatile long peakBytes;
+    private volatile long logBytes;
     private volatile EvictionRules rules = EvictionRules.NONE;
     private volatile long heapBytes = Long.MAX_VALUE;
-    private volatile boolean isHeapTight; // lets most requests skip the sums
-    private long exceededSinceNs; // 0 while within the limit; guarded by this, like exceededNs
-    private long exceededNs;
+    private volatile long exceededSinceNs; // 0 while within the limit; written under the monitor of this
+    private long exceededNs; // guarded by this
 
     /** The memory limit and the rules of eviction. */
     public EvictionRules rules() {
@@ -52,7 +53,7 @@ public final class MemoryUse {
 
     /** Whether served slots have keys, or with {@code onlyExpiring}, keys with an expiry. */
     public boolean hasKeys(boolean onlyExpiring) {
-        return (onlyExpiring ? expiring : served).sum() > 0;
+        return (onlyExpiring ? expiring.sum() : served.exact()) > 0;
     }
 
     /** Sets the use mark of a new key. */
@@ -71,6 +72,15 @@ public final class MemoryUse {
         peakBytes = Math.max(peakBytes, usedBytes());
     }
 
+    /** Records the size of the Raft logs. They take room in the heap, but don't count as memory in use. */
+    public void logBytes(long bytes) {
+        logBytes = bytes;
+    }
+
+    public long logBytes() {
+        return logBytes;
+    }
+
     /** The highest memory use that was observed. */
     public long peakBytes() {
         return Math.max(peakBytes, usedBytes());
@@ -78,7 +88,7 @@ public final class MemoryUse {
 
     /** Bytes of the entries in all slots. */
     public long dataBytes() {
-        return served.sum() + copies.sum();
+        return served.exact() + copies.exact();
     }
 
     /** Bytes in use: entries and all other memory that counts. */
@@ -88,18 +98,17 @@ public final class MemoryUse {
 
     /** Bytes in use that don't count towards the limit. */
     public long uncountedBytes() {
-        return rules.leavesCopiesOut() ? copies.sum() : 0;
+        return rules.leavesCopiesOut() ? copies.exact() : 0;
     }
 
     /** Sets how many bytes can be in use before the heap is full. Must be called regularly. */
     public void heapBytes(long bytes) {
         heapBytes = bytes;
-        isHeapTight = bytes - usedBytes() < Math.max(bytes / 2, AMPLE_BYTES);
     }
 
     /** Whether the heap is full, regardless of the configured limit. */
     public boolean isHeapFull() {
-        return isHeapTight && usedBytes() > heapBytes;
+        return isAbove(heapBytes, true);
     }
 
     /** Whether the heap has room for {@code bytes} more. */
@@ -110,9 +119,14 @@ public final class MemoryUse {
     /** Whether memory use exceeds the configured limit or fills the heap. */
     public boolean isOver() {
         EvictionRules now = rules;
-        return isHeapFull()
-                || now.maxBytes() > 0
-                        && served.sum() + otherBytes + (now.leavesCopiesOut() ? 0 : copies.sum()) > now.maxBytes();
+        return isHeapFull() || now.maxBytes() > 0 && isAbove(now.maxBytes(), !now.leavesCopiesOut());
+    }
+
+    /** Every request asks this. Far below the limit, it reads nothing that other threads write for each request. */
+    private boolean isAbove(long limitBytes, boolean withCopies) {
+        long roomBytes = limitBytes - otherBytes;
+        return served.atMost() + (withCopies ? copies.atMost() : 0) > roomBytes
+                && served.exact() + (withCopies ? copies.exact() : 0) > roomBytes;
     }
 
     /** Whether memory use exceeds the limit and no key may be evicted. */
@@ -122,7 +136,13 @@ public final class MemoryUse {
     }
 
     /** Records whether memory use still exceeds the limit after evictions. */
-    public synchronized void exceeds(boolean yes) {
+    public void exceeds(boolean yes) {
+        if (yes != (exceededSinceNs != 0)) { // in a full cache, all event loops call this for most writes
+            noteExceeding(yes);
+        }
+    }
+
+    private synchronized void noteExceeding(boolean yes) {
         if (yes && exceededSinceNs == 0) {
             exceededSinceNs = System.nanoTime() | 1;
         } else if (!yes && exceededSinceNs != 0) {
@@ -144,7 +164,9 @@ public final class MemoryUse {
     /** Restarts the measurement of these times, for CONFIG RESETSTAT. */
     public synchronized void resetExceeded() {
         exceededNs = 0;
-        exceededSinceNs = exceededSinceNs == 0 ? 0 : System.nanoTime() | 1;
+        if (exceededSinceNs != 0) {
+            exceededSinceNs = System.nanoTime() | 1;
+        }
     }
 
     /** Asks that unused memory goes back to the system soon. */

@@ -7,6 +7,9 @@ package dev.rondo.server.keyspace;
  * <p>A slot reports under its lock. Readers take no lock, so what they see of a slot may be a moment old. A {@code
  * LongAdder} would be faster to read. But its sum can include the deletion of a key and miss its creation, and so be
  * too low.
+ *
+ * <p>All event loops write to the arrays. But they don't queue for one cache line, since each array has a thousand. A
+ * line for each slot would save nothing, because any loop may change any slot.
  */
 public final class SlotTally {
     /** What this node has of a slot. */

@@ -1,17 +1,21 @@
 package dev.rondo.server.keyspace;
 
-import java.util.concurrent.atomic.AtomicLong;
+import dev.rondo.server.stats.EstimatedSum;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The memory limit for the tombstones of all slots of a node. Thread-safe. */
+/**
+ * The memory limit for the tombstones of all slots of a node. Each thread that deletes keys may exceed it by 0.2 %, so
+ * that event loops need no common counter. Thread-safe.
+ */
 public final class TombstoneBudget {
     /** Bytes of a tombstone besides its key. */
     private static final int OVERHEAD_BYTES = 48;
 
     private static final long MAX_BYTES = 64L * 1024 * 1024;
+    private static final int STEPS = 1024;
 
     private final long maxBytes;
-    private final AtomicLong bytes = new AtomicLong();
+    private final EstimatedSum bytes;
     private final LongAdder dropped = new LongAdder();
     private volatile boolean othersMayHaveMore;
 
@@ -19,9 +23,10 @@ public final class TombstoneBudget {
         this(MAX_BYTES);
     }
 
-    /** Creates a graveyard with a limit of {@code maxBytes}. */
+    /** Creates a budget with a limit of {@code maxBytes}. */
     public TombstoneBudget(long maxBytes) {
         this.maxBytes = maxBytes;
+        this.bytes = new EstimatedSum(Math.max(1, maxBytes / STEPS));
     }
 
     /**
@@ -37,12 +42,17 @@ public final class TombstoneBudget {
         return othersMayHaveMore;
     }
 
+    /** The size of the tombstone of a key. */
+    static long bytesOf(byte[] key) {
+        return (long) key.length + OVERHEAD_BYTES;
+    }
+
     void took(byte[] key) {
-        bytes.addAndGet(key.length + OVERHEAD_BYTES);
+        bytes.add(bytesOf(key));
     }
 
     void gave(byte[] key) {
-        bytes.addAndGet(-(key.length + OVERHEAD_BYTES));
+        bytes.add(-bytesOf(key));
     }
 
     /** Counts tombstones that were dropped early for lack of memory. */
@@ -52,7 +62,7 @@ public final class TombstoneBudget {
 
     /** Whether the limit is exceeded, so that a slot with a new tombstone drops its oldest ones. */
     boolean isOverfull() {
-        return bytes.get() > maxBytes;
+        return bytes.estimate() > maxBytes;
     }
 
     /**
@@ -60,12 +70,12 @@ public final class TombstoneBudget {
      * ones.
      */
     public boolean isCrowded() {
-        return bytes.get() > maxBytes / 2;
+        return bytes.exact() > maxBytes / 2;
     }
 
     /** Bytes in use. */
     public long bytes() {
-        return bytes.get();
+        return bytes.exact();
     }
 
     /** Number of tombstones that were dropped early for lack of memory. A split may undo each of these deletions. */

@@ -60,7 +60,11 @@ public final class Tombstones {
         if (index != null) {
             index.merge(new Key(key), version, Math::max);
         }
-        while (tombstoneBudget.isOverfull() && first < end) {
+        // Frees only about as much as the new tombstone takes, so the loop ends with that one at the latest. The budget
+        // notices small changes late: waiting until it has room would empty this slot.
+        long owedBytes = TombstoneBudget.bytesOf(key);
+        while (owedBytes > 0 && tombstoneBudget.isOverfull()) {
+            owedBytes -= TombstoneBudget.bytesOf(keys[at(first)]);
             tombstoneBudget.droppedEarly(1);
             dropFirst();
         }

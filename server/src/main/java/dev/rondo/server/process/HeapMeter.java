@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * Measures how much data the JVM's heap has room for, and passes the limit to {@link MemoryUse}. A JVM with a heap full
  * of data does nothing but collect garbage. The limit prevents this, whatever clients write.
  *
- * <p>Garbage collections leave more memory in use than the memory accounting knows of, such as the JVM's own objects
- * and gaps between large objects. The limit is reduced by this surplus. The minimum of the last three collections
- * counts, because most collectors also leave garbage.
+ * <p>Garbage collections leave more memory in use than the memory accounting knows of, such as the JVM's own objects.
+ * The limit is reduced by this surplus. The minimum of the last three collections counts, because most collectors also
+ * leave garbage.
  */
 public final class HeapMeter implements AutoCloseable {
     /** Maximum part of the heap to use. Beyond it, collectors take more and more time. */
@@ -32,7 +32,8 @@ public final class HeapMeter implements AutoCloseable {
 
     private static final int COLLECTIONS = 3;
     /**
-     * The surplus until it is measured, but at most a quarter of the heap. Clients can fill a small heap before that.
+     * The least surplus, but at most a quarter of the heap. Clients can fill a small heap before the first measurement.
+     * Later ones can be too low: the accounting counts the gaps behind large arrays, and Shenandoah's figure does not.
      */
     private static final long ASSUMED_SURPLUS_BYTES = 32L << 20;
 
@@ -114,7 +115,7 @@ public final class HeapMeter implements AutoCloseable {
      */
     synchronized void collected(LongSupplier usedBytes) {
         long countedBytes = memory.usedBytes(); // first, for the same reason
-        surplus[collections++ % COLLECTIONS] = Math.max(0, usedBytes.getAsLong() - countedBytes);
+        surplus[collections++ % COLLECTIONS] = Math.max(assumedSurplus(), usedBytes.getAsLong() - countedBytes);
         measuredAtNs = System.nanoTime();
         measuredWithBytes = memory.dataBytes();
     }
@@ -128,7 +129,7 @@ public final class HeapMeter implements AutoCloseable {
         long dataBytes = memory.dataBytes();
         boolean isFullWithLittle = usedBytes < heapBytes / 4 && usedBytes > heapBytes * MOST_USED - minSurplus();
         if (measuredWithBytes - dataBytes > Math.max(dataBytes, assumedSurplus())) {
-            Arrays.fill(surplus, Math.min(minSurplus(), assumedSurplus()));
+            Arrays.fill(surplus, assumedSurplus());
             measuredWithBytes = 0;
         } else if (isFullWithLittle && nowNs - measuredAtNs >= TRUSTED_NS) {
             surplus[collections % COLLECTIONS] = assumedSurplus(); // the next measurement replaces it
@@ -139,7 +140,8 @@ public final class HeapMeter implements AutoCloseable {
     public void tick() {
         long nowNs = System.nanoTime();
         forgetOutdated(nowNs);
-        long surplusBytes = minSurplus();
+        // G1 may measure nothing before the heap is full, so the Raft logs count at once.
+        long surplusBytes = Math.max(minSurplus(), assumedSurplus() + memory.logBytes());
         memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
         SoftHeapLimit limit = softLimit;
         if (limit != null) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListValue extends Value {
     private static final int OBJECT_BYTES = 40;
-    private static final int LISTPACK_BYTES = 32 + 16;
+    private static final int LISTPACK_BYTES = 32;
     /** The number of nodes that are measured to estimate the memory of a long list. */
     private static final int SAMPLED_NODES = 16;
 
@@ -442,7 +442,7 @@ public final class ListValue extends Value {
         long bytes = 0;
         for (int i = 0; i < sampled; i++) {
             int place = (int) ((long) i * nodes.count() / sampled);
-            bytes += LISTPACK_BYTES + nodes.get(place).allocatedBytes();
+            bytes += LISTPACK_BYTES + ObjectSize.ofArray(nodes.get(place).allocatedBytes());
         }
         return sampled == 0 ? 0 : bytes * nodes.count() / sampled;
     }

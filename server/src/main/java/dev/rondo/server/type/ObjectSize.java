@@ -1,8 +1,15 @@
 package dev.rondo.server.type;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+
 /**
  * Estimates the memory of objects from their layout in a 64-bit JVM with compressed references and without compact
  * object headers. With compact headers, the estimates are a few bytes too high. Pure functions.
+ *
+ * <p>G1 and Shenandoah divide the heap into regions. An array never crosses the border of a region, unless it has its
+ * regions for itself. The size of a large array includes the gap that this leaves. Otherwise the heap could be full
+ * when the data seems to take half of it.
  */
 public final class ObjectSize {
     public static final int REFERENCE = 4;
@@ -14,7 +21,37 @@ public final class ObjectSize {
     /** A node's share of the buckets. A table is between half full and full. */
     private static final int BUCKET_BYTES = 2 * REFERENCE;
 
+    /** Up to this size, arrays leave at most a sixteenth of the smallest region empty. */
+    private static final int SMALL_BYTES = 16 * 1024;
+
+    private static final int NO_REGIONS = 0;
+    private static final long REGION_BYTES = regionBytes();
+
     private ObjectSize() {}
+
+    /** The size of the regions of this JVM's heap, or {@link #NO_REGIONS}. */
+    private static long regionBytes() {
+        if (isChosen("UseShenandoahGC")) {
+            // No option tells the size. The rule is that of ShenandoahHeapRegion::setup_sizes.
+            long wanted = Runtime.getRuntime().maxMemory() / 2048;
+            long least = isChosen("UseLargePages") || isChosen("UseTransparentHugePages") ? 2 << 20 : 256 << 10;
+            return Long.highestOneBit(Math.min(Math.max(wanted, least), 32 << 20));
+        }
+        return isChosen("UseG1GC") ? Long.parseLong(option("G1HeapRegionSize")) : NO_REGIONS;
+    }
+
+    private static boolean isChosen(String flag) {
+        try {
+            return Boolean.parseBoolean(option(flag));
+        } catch (IllegalArgumentException e) {
+            return false; // not in this JVM
+        }
+    }
+
+    private static String option(String name) {
+        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        return options == null ? "" : options.getVMOption(name).getValue();
+    }
 
     /** Bytes of an object with {@code fieldBytes} of fields. */
     public static long of(int fieldBytes) {
@@ -29,9 +66,18 @@ public final class ObjectSize {
         return of(NODE_FIELD_BYTES + fieldBytes) + BUCKET_BYTES;
     }
 
-    /** Bytes of a byte array. */
+    /** Bytes of a byte array, with its share of the gaps in the heap. */
     public static long ofArray(long bytes) {
-        return aligned(ARRAY_HEADER_BYTES + bytes);
+        long size = aligned(ARRAY_HEADER_BYTES + bytes);
+        return size <= SMALL_BYTES || REGION_BYTES == NO_REGIONS ? size : inRegions(size);
+    }
+
+    /** What an object takes of a heap that is full of objects of its size. */
+    private static long inRegions(long objectBytes) {
+        if (objectBytes <= REGION_BYTES) {
+            return REGION_BYTES / (REGION_BYTES / objectBytes);
+        }
+        return (objectBytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
     }
 
     /** Bytes of an array of byte arrays, such as a command. */

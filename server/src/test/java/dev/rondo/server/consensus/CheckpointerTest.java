@@ -48,6 +48,13 @@ class CheckpointerTest {
     }
 
     @Test
+    void theMemoryAccountLearnsTheSizeOfTheLogs() {
+        fill();
+        node.tick(node.checkpointer(LogBudget.ofHeap(), Runnable::run));
+        assertTrue(node.databases.memory().logBytes() > 3 * MEGABYTE);
+    }
+
+    @Test
     void aFailedCheckpointLeavesNoFileAndIsRepeatedAfterAPause() throws IOException {
         Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
         fill();

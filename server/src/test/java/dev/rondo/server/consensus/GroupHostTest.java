@@ -89,7 +89,7 @@ class GroupHostTest {
                     System::currentTimeMillis,
                     this);
             Checkpointer checkpointer = new Checkpointer(
-                    checkpoints, copies, databases.get(0), loader, LogBudget.ofHeap(), served, System::nanoTime);
+                    checkpoints, copies, databases, loader, LogBudget.ofHeap(), served, System::nanoTime);
             host = GroupHost.open(
                     folder,
                     "cluster",

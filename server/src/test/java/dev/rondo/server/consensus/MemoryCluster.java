@@ -263,7 +263,7 @@ final class MemoryCluster {
         }
 
         Checkpointer checkpointer(CheckpointFolder target, LogBudget budget, Executor writer) {
-            return new Checkpointer(target, copies, databases.get(0), writer, budget, served, () -> nowNs);
+            return new Checkpointer(target, copies, databases, writer, budget, served, () -> nowNs);
         }
 
         void tick(Checkpointer checkpointer) {

@@ -53,7 +53,7 @@ class SnapshotWriterTest {
             assertFalse(snapshots.saveInBackground());
             assertFalse(snapshots.save());
             awaitEnd();
-            assertEquals(1, snapshots.saves());
+            assertEquals(1, snapshots.starts());
             assertTrue(Files.exists(folder.resolve("dump.rdb")));
         }
     }
@@ -65,6 +65,7 @@ class SnapshotWriterTest {
             snapshots.saveInBackground();
             awaitEnd();
             assertTrue(snapshots.hasFailed());
+            assertEquals(1, snapshots.starts());
         }
     }
 
@@ -77,7 +78,8 @@ class SnapshotWriterTest {
             assertTrue(rewrites.isRunning());
             assertFalse(rewrites.isScheduled());
             awaitEnd();
-            assertEquals(1, rewrites.count());
+            assertEquals(1, rewrites.starts());
+            assertTrue(log.isOn());
         }
         log.end();
     }
@@ -103,8 +105,9 @@ class SnapshotWriterTest {
             assertFalse(snapshots.isSaving());
         }
         assertThrows(IOException.class, snapshots::save);
+        assertFalse(Files.exists(folder.resolve("dump.rdb")));
         snapshots.saveLast();
-        assertEquals(1, snapshots.saves());
+        assertTrue(Files.exists(folder.resolve("dump.rdb")));
     }
 
     @Test
@@ -114,7 +117,7 @@ class SnapshotWriterTest {
             snapshots.saveInBackground();
             writer.cancel();
             assertNull(writer.present());
-            assertEquals(0, snapshots.saves());
+            assertFalse(Files.exists(folder.resolve("dump.rdb")));
             assertFalse(snapshots.hasFailed());
         }
     }

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * writes it, and it has padding: {@code @Contended} for fields, {@code Padding} for arrays.
  *
  * <p>The test sees only the code of the server. It misses constructors, static fields, monitors, and what the JDK or
- * Netty write: collections, atomic variables, {@code VarHandle}s and {@code Arrays.fill}.
+ * Netty write: collections, {@code VarHandle}s, {@code Arrays.fill}, and atomic variables other than simple counters.
  */
 class FalseSharingTest {
     private static final int PIPELINE = 1000;
@@ -28,16 +29,25 @@ class FalseSharingTest {
      */
     private static final int MAX_WRITES = REQUESTS / 32;
 
+    private static Class<?> clusterType;
     private static AutoCloseable cluster;
     private static int port;
 
     @BeforeAll
     static void start() throws ReflectiveOperationException {
-        Class<?> type = new WriteReportingLoader().loadClass(LocalCluster.class.getName());
-        cluster = (AutoCloseable)
-                type.getMethod("start", int.class, String[].class).invoke(null, 1, new String[] {"io-threads 2"});
-        String address = (String) type.getMethod("address").invoke(cluster);
-        port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        clusterType = new WriteReportingLoader().loadClass(LocalCluster.class.getName());
+        cluster = start(1, "io-threads 2", "maxmemory 1gb", "notify-keyspace-events KEAnm");
+        port = portOf(cluster);
+    }
+
+    private static AutoCloseable start(int nodes, String... directives) throws ReflectiveOperationException {
+        return (AutoCloseable)
+                clusterType.getMethod("start", int.class, String[].class).invoke(null, nodes, directives);
+    }
+
+    private static int portOf(AutoCloseable started) throws ReflectiveOperationException {
+        String address = (String) clusterType.getMethod("address").invoke(started);
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
     @AfterAll
@@ -55,32 +65,54 @@ class FalseSharingTest {
                 "SETEX string:# 1000 value",
                 "INCR counter:#",
                 "HSET hash:# field value",
-                "LPUSH list:# element"
+                "LPUSH list:# element",
+                "GET missing:#",
+                "PEXPIRE counter:# 1000000",
+                "SET brief:# value EX 1000;DEL brief:#",
+                "SADD set:# member;SREM set:# member"
             })
-    void whatALoopWritesForEachRequestHasCacheLinesOfItsOwn(String request) {
+    void whatALoopWritesForEachRequestHasCacheLinesOfItsOwn(String requests) {
+        assertNothingIsShared(port, requests, false);
+    }
+
+    @Test
+    void errorRepliesShareNothing() {
+        assertNothingIsShared(port, "SET string:# value EX never", true);
+    }
+
+    @Test
+    void redirectsShareNothing() throws Exception {
+        try (AutoCloseable two = start(2, "io-threads 2", "replicas 0")) {
+            assertNothingIsShared(portOf(two), "GET key:#", true);
+        }
+    }
+
+    /** Sends requests, which semicolons separate, with many numbers in the place of "#". */
+    private static void assertNothingIsShared(int port, String requests, boolean mayFail) {
         try (WireClient first = WireClient.to(port);
                 WireClient second = WireClient.to(port)) { // the loops take connections in turns
-            send(request, List.of(first)); // creates the keys
+            send(requests, mayFail, List.of(first)); // creates the keys
             Writes.forget();
 
-            send(request, List.of(first, second));
+            send(requests, mayFail, List.of(first, second));
 
             assertEquals(2, Writes.busyLoops(MAX_WRITES));
             assertEquals("", String.join("\n", Writes.faults(MAX_WRITES)));
         }
     }
 
-    private static void send(String request, List<WireClient> clients) {
+    private static void send(String requests, boolean mayFail, List<WireClient> clients) {
+        String[] inTurns = requests.split(";");
         for (int sent = 0; sent < REQUESTS; sent += PIPELINE) {
             ByteArrayOutputStream pipeline = new ByteArrayOutputStream();
             for (int i = sent; i < sent + PIPELINE; i++) {
-                String key = Integer.toString(i);
-                pipeline.writeBytes(WireClient.request(request.replace("#", key).split(" ")));
+                String request = inTurns[i % inTurns.length].replace("#", Integer.toString(i / inTurns.length));
+                pipeline.writeBytes(WireClient.request(request.split(" ")));
             }
             for (WireClient client : clients) {
                 client.sendRaw(pipeline.toByteArray());
                 for (int i = 0; i < PIPELINE; i++) {
-                    assertFalse(client.read() instanceof WireClient.Err);
+                    assertFalse(client.read() instanceof WireClient.Err && !mayFail);
                 }
             }
         }

@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
@@ -11,10 +12,13 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.process.SeparateJvm;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Large allocations that really fail, each in a JVM with a small heap. */
+/** Heaps that really get full, each in a JVM of its own. */
 class FullHeapTest {
     @TempDir
     Path folder;
@@ -33,6 +37,57 @@ class FullHeapTest {
     @Test
     void aWaitingClientGetsAnErrorIfItsReplyCannotBeCopied() throws IOException, InterruptedException {
         run(LargeRead.class, "185m");
+    }
+
+    @Test
+    void valuesThatLeaveGapsInTheHeapAreRefusedInTime() throws IOException, InterruptedException {
+        String classPath = System.getProperty("java.class.path");
+        SeparateJvm.assertSucceeds(AwkwardSizes.class, classPath, folder, "-XX:+UseG1GC", "-Xmx96m");
+        if (hasShenandoah()) {
+            for (String pages : List.of("-XX:-UseTransparentHugePages", "-XX:+UseTransparentHugePages")) {
+                SeparateJvm.assertSucceeds(
+                        AwkwardSizes.class, classPath, folder, "-XX:+UseShenandoahGC", pages, "-Xmx96m");
+            }
+        }
+    }
+
+    private static boolean hasShenandoah() throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process trial = new ProcessBuilder(java, "-XX:+UseShenandoahGC", "-version")
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        return trial.waitFor() == 0;
+    }
+
+    /** Values of a little more than a third, a half or the whole of a region, which has 256 KB to 2 MB here. */
+    public static final class AwkwardSizes {
+        private AwkwardSizes() {}
+
+        public static void main(String[] arguments) {
+            try (PlainNode node = new PlainNode()) {
+                WireClient client = node.connect();
+                for (int bytes : new int[] {530_000, 135_000, 270_000, 360_000, 1_050_000}) {
+                    String value = "x".repeat(bytes);
+                    fill(client, number -> client.call("SET", number, value));
+                }
+                String value = "x".repeat(530_000);
+                fill(client, number -> client.call("RPUSH", "list", value));
+                fill(client, number -> client.call("HSET", "hash", number, value));
+                fill(client, number -> client.call("SETRANGE", number, "270000", "x"));
+            }
+        }
+
+        private static void fill(WireClient client, Function<String, @Nullable Object> write) {
+            Object reply = null;
+            int writes = 0;
+            while (!(reply instanceof Err)) {
+                reply = write.apply(Integer.toString(writes++));
+            }
+            assertEquals(new Err(Errors.OUT_OF_MEMORY), reply);
+            assertTrue(writes > 20, writes + " writes");
+            assertEquals("OK", client.call("FLUSHALL"));
+        }
     }
 
     /** The heap has room for the larger array of commands, but not for that of versions. */

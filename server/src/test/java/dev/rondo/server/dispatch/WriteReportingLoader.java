@@ -64,15 +64,20 @@ final class WriteReportingLoader extends ClassLoader {
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String type) {
             if (opcode == Opcodes.PUTFIELD) {
-                if (Type.getType(type).getSize() == 2) {
-                    emit(Opcodes.DUP2_X1, Opcodes.POP2, Opcodes.DUP_X2);
-                } else {
-                    emit(Opcodes.DUP2, Opcodes.POP);
-                }
-                super.visitLdcInsn(name);
-                report("field", "Ljava/lang/Object;Ljava/lang/String;");
+                reportField(name, Type.getType(type).getSize());
             }
             super.visitFieldInsn(opcode, owner, name, type);
+        }
+
+        /** The target is on the stack, below a value that takes this many places. */
+        private void reportField(String name, int places) {
+            switch (places) {
+                case 0 -> emit(Opcodes.DUP);
+                case 1 -> emit(Opcodes.DUP2, Opcodes.POP);
+                default -> emit(Opcodes.DUP2_X1, Opcodes.POP2, Opcodes.DUP_X2);
+            }
+            super.visitLdcInsn(name);
+            report("field", "Ljava/lang/Object;Ljava/lang/String;");
         }
 
         @Override
@@ -92,9 +97,13 @@ final class WriteReportingLoader extends ClassLoader {
         public void visitMethodInsn(int opcode, String owner, String name, String type, boolean isInterface) {
             if (owner.equals("java/lang/System") && name.equals("arraycopy")) {
                 report("copy", "Ljava/lang/Object;ILjava/lang/Object;II");
-            } else {
-                super.visitMethodInsn(opcode, owner, name, type, isInterface);
+                return;
             }
+            if (owner.matches(".*/Atomic(Long|Integer)") && name.matches("(?i)set|(getAnd)?(add|..crement).*")) {
+                Type[] arguments = Type.getArgumentTypes(type);
+                reportField("value", arguments.length == 0 ? 0 : arguments[0].getSize());
+            }
+            super.visitMethodInsn(opcode, owner, name, type, isInterface);
         }
 
         private void emit(int... opcodes) {

@@ -36,6 +36,16 @@ class MemoryUseTest {
     }
 
     @Test
+    void aLargeLimitIsExactToTheByte() {
+        add("a", 1000);
+        memory.other(1L << 30);
+        memory.rules(limit(memory.usedBytes(), true));
+        assertFalse(memory.isOver());
+        memory.rules(limit(memory.usedBytes() - 1, true));
+        assertTrue(memory.isOver());
+    }
+
+    @Test
     void swappedDatabasesKeepTheSum() {
         add("a", 1000);
         long bytes = slot.bytes();

@@ -85,6 +85,19 @@ class TombstonesTest {
     }
 
     @Test
+    void aLargeBudgetIsKeptRoughlyAndTheNewestDeletionStays() {
+        long maxBytes = 1 << 20;
+        TombstoneBudget large = new TombstoneBudget(maxBytes);
+        slot.keepTombstones(large);
+        for (int i = 0; i < 100_000; i++) {
+            slot.remove(key(i), i + 1);
+            assertTrue(large.bytes() <= maxBytes * 1.002);
+        }
+        assertTrue(large.bytes() >= maxBytes * 0.998);
+        assertEquals(100_000, slot.deletedAt(key(99_999)));
+    }
+
+    @Test
     void aVisitGoesOnWhereItStoppedEvenIfOlderOnesWereForgotten() {
         for (int i = 0; i < 10; i++) {
             slot.remove(key(i), i);

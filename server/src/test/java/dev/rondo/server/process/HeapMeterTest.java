@@ -20,8 +20,16 @@ class HeapMeterTest {
 
     private void hold(int megabytes) {
         slot.clear();
-        slot.add(Ascii.bytes("k"), new byte[megabytes * MB]);
+        growTo(megabytes);
         meter.tick();
+    }
+
+    /** Small values count the same with every collector. */
+    private void growTo(int megabytes) {
+        byte[] value = new byte[10_000];
+        while (memory.dataBytes() < (long) megabytes * MB) {
+            slot.add(Ascii.decimal(memory.dataBytes()), value);
+        }
     }
 
     @Test
@@ -35,26 +43,35 @@ class HeapMeterTest {
     @Test
     void aSmallHeapIsFullAtOnceAndNotAtTheNextTick() {
         hold(1);
-        slot.add(Ascii.bytes("more"), new byte[60 * MB]);
+        growTo(61);
         assertTrue(memory.isHeapFull());
     }
 
     @Test
-    void theLastPartOfTheHeapIsForTheCollector() {
-        meter.collected(() -> 0);
-        hold(84);
+    void theRaftLogsTakeRoomBeforeTheyAreMeasured() {
+        memory.logBytes(10 * MB);
+        hold(49);
         assertFalse(memory.isHeapFull());
-        hold(86);
+        hold(51);
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void aLowMeasurementDoesNotTakeTheRoomOfTheNodeItself() {
+        hold(59);
+        measureThreeTimes(40);
+        assertFalse(memory.isHeapFull());
+        hold(61);
         assertTrue(memory.isHeapFull());
         assertTrue(memory.isOver());
-        hold(84);
+        hold(59);
         assertFalse(memory.isOver());
     }
 
     @Test
     void whatCollectionsLeaveBeyondTheAccountCounts() {
         meter.collected(() -> 0);
-        hold(60);
+        hold(59);
         meter.collected(() -> 95L * MB);
         meter.collected(() -> 90L * MB);
         meter.tick();
@@ -129,13 +146,15 @@ class HeapMeterTest {
 
     @Test
     void dataThatComesDuringTheMeasurementDoesNotHideTheSurplus() {
-        hold(30);
-        meter.collected(() -> {
-            long usedBytes = memory.usedBytes() + 20 * MB;
-            hold(50);
-            return usedBytes;
-        });
-        hold(66);
+        for (int i = 0; i < 3; i++) {
+            hold(20);
+            meter.collected(() -> {
+                long usedBytes = memory.usedBytes() + 40 * MB;
+                hold(40);
+                return usedBytes;
+            });
+        }
+        hold(46);
         assertTrue(memory.isHeapFull());
     }
 }

@@ -178,6 +178,8 @@ public final class ConfigCommands {
         node.errorStats().reset();
         node.observers().load().resetSlots();
         node.databases().memory().resetExceeded();
+        node.storage().snapshots().resetStarts();
+        node.storage().appendLog().rewrites().resetStarts();
         parts.network().reset();
         call.reply().ok();
     }

@@ -39,6 +39,8 @@ public final class HeapMeter implements AutoCloseable {
 
     /** For how long a measurement may keep a node with little data from taking more. */
     static final long TRUSTED_NS = TimeUnit.SECONDS.toNanos(10);
+    /** While the heap counts as full, the meter asks this often for a collection, unless there was one anyway. */
+    static final long REMEASURE_NS = TimeUnit.MINUTES.toNanos(5);
 
     /** The names that different collectors give to a collection of all objects. */
     private static final Set<String> WHOLE = Set.of("end of major GC", "end of GC cycle");
@@ -50,7 +52,7 @@ public final class HeapMeter implements AutoCloseable {
     private final long heapBytes;
     private final long[] surplus = new long[COLLECTIONS]; // guarded by this
     private int collections; // guarded by this
-    private long measuredAtNs = System.nanoTime(); // guarded by this
+    private long measuredAtNs = System.nanoTime(); // or when a measurement was asked for; guarded by this
     private long measuredWithBytes; // the size of the data then; guarded by this
     private final NotificationListener listener =
             (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
@@ -133,6 +135,9 @@ public final class HeapMeter implements AutoCloseable {
             measuredWithBytes = 0;
         } else if (isFullWithLittle && nowNs - measuredAtNs >= TRUSTED_NS) {
             surplus[collections % COLLECTIONS] = assumedSurplus(); // the next measurement replaces it
+        } else if (memory.isHeapFull() && nowNs - measuredAtNs >= REMEASURE_NS) {
+            measuredAtNs = nowNs;
+            memory.requestPurge();
         }
     }
 

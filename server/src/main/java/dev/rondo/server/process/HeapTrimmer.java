@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives unused parts of the heap back to the system. The JVM alone would wait for up to ten minutes. Taking the memory
+ * Gives unused parts of the heap back to the system. The JVM alone would wait for about an hour. Taking the memory
  * again costs page faults. So there must be a reason: much data has gone, the node rests, or MEMORY PURGE asks for it.
  * Confined to one thread.
  */

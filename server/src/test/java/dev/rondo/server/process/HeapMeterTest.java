@@ -103,6 +103,21 @@ class HeapMeterTest {
     }
 
     @Test
+    void onlyAFullHeapIsMeasuredAgainAfterSomeTime() {
+        hold(45);
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.REMEASURE_NS);
+        assertFalse(memory.takePurgeRequest());
+
+        measureThreeTimes(95);
+        assertFalse(memory.takePurgeRequest());
+        long laterNs = System.nanoTime() + HeapMeter.REMEASURE_NS;
+        meter.forgetOutdated(laterNs);
+        assertTrue(memory.takePurgeRequest());
+        meter.forgetOutdated(laterNs);
+        assertFalse(memory.takePurgeRequest());
+    }
+
+    @Test
     void anOldMeasurementDoesNotKeepANearlyEmptyNodeFull() {
         hold(1);
         measureThreeTimes(95);

@@ -339,10 +339,21 @@ final class Membership implements AutoCloseable {
 
     private void takeTable() {
         SlotTable next = mailbox.takeTable();
-        if (next != null) {
+        if (next != null && isForAnotherIncarnation(next)) {
+            coordinator.adopt(next);
+        } else if (next != null) {
             adopt(next);
         }
         act();
+    }
+
+    /**
+     * Tables go to the whole view, also to a node that is not admitted yet. Its id may belong to another process, for
+     * example if its folder is a copy. It must not take the slots of that process for its own.
+     */
+    private boolean isForAnotherIncarnation(SlotTable next) {
+        Member named = next.member(identity.id());
+        return table.member(identity.id()) == null && named != null && named.incarnation() != identity.incarnation();
     }
 
     private void apply(SlotTable next) {

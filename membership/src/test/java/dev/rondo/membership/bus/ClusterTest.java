@@ -213,6 +213,24 @@ class ClusterTest {
     }
 
     @Test
+    void aSecondNodeWithTheSameIdFollowsNoTableOfTheFirst() throws IOException {
+        List<FakeServer> servers = new ArrayList<>(cluster.startNodes(2));
+        eventually(() -> cluster.isSettled(servers, 1));
+        List<String> seeds = List.of("127.0.0.1:" + servers.get(0).node.member.busPort());
+        int port = cluster.freeBusPort();
+        FakeServer twin = cluster.new FakeServer(LocalCluster.member(1, port));
+        try (Cluster started = Cluster.start(LocalCluster.config(port, seeds), twin.node.member, twin)) {
+            eventually(() -> !twin.refusals.isEmpty());
+
+            int third = cluster.freeBusPort(); // its joining causes several tables, which go to the whole view
+            servers.add(cluster.start(LocalCluster.member(2, third), LocalCluster.config(third, seeds)));
+            eventually(() -> cluster.isSettled(servers, 1));
+
+            assertEquals(0, started.table().epoch());
+        }
+    }
+
+    @Test
     void aSecondNodeWithTheSameAddressIsRefused() throws IOException {
         List<FakeServer> servers = cluster.startNodes(1);
         eventually(() -> cluster.isSettled(servers, 1));

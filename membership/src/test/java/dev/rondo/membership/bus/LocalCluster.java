@@ -11,9 +11,12 @@ import dev.rondo.membership.Samples;
 import dev.rondo.membership.SimulatedCluster;
 import dev.rondo.membership.SlotTable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,10 +44,13 @@ final class LocalCluster implements AutoCloseable {
     private static final AtomicLong INCARNATIONS = new AtomicLong(1);
 
     private static final int LOWEST_PORT = 20_000;
-    private static final int HIGHEST_PORT = 32_000;
+    /** A block has 100 bus ports, their ports for failure detection, and their claims. */
+    private static final int BLOCK_PORTS = 300;
+
+    private static final int BLOCKS = 40;
 
     private final Map<NodeId, FakeServer> running = new ConcurrentHashMap<>();
-    private final Set<Integer> usedPorts = new HashSet<>();
+    private final List<Socket> claims = new ArrayList<>();
     final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
     /** A node that keeps the rules of tables; its state is guarded by the whole cluster's lock. */
@@ -192,17 +198,40 @@ final class LocalCluster implements AutoCloseable {
 
     /**
      * A bus port p on loopback such that p and p + 100 are free, both below the ports that the kernel gives to outgoing
-     * connections.
+     * connections. Until {@link #close}, this cluster keeps p + 200 bound. So no test in any JVM gets the same port,
+     * even while no node listens on it.
      */
     synchronized int freeBusPort() throws IOException {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
         for (int tries = 0; tries < 200; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(LOWEST_PORT, HIGHEST_PORT);
-            if (!usedPorts.contains(port) && !usedPorts.contains(port + 100) && canBind(port) && canBind(port + 100)) {
-                usedPorts.addAll(List.of(port, port + 100));
+            int port = LOWEST_PORT + random.nextInt(BLOCKS) * BLOCK_PORTS + random.nextInt(100);
+            if (claim(port + 200) && canBind(port) && canBind(port + 100)) {
                 return port;
             }
         }
         throw new IOException("no free pair of ports");
+    }
+
+    private boolean claim(int port) throws IOException {
+        Socket claim = new Socket();
+        try {
+            claim.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            claims.add(claim);
+            return true;
+        } catch (BindException taken) {
+            claim.close();
+            return false;
+        }
+    }
+
+    private synchronized void releaseClaims() {
+        try {
+            for (Socket claim : claims) {
+                claim.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static boolean canBind(int port) {
@@ -309,6 +338,7 @@ final class LocalCluster implements AutoCloseable {
                 cluster.close();
             }
         });
+        releaseClaims();
         assertEquals(List.of(), List.copyOf(failures));
     }
 

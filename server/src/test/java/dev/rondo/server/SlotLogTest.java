@@ -150,10 +150,9 @@ class SlotLogTest {
         other.call("BGREWRITEAOF");
     }
 
-    private static void awaitRewrite(WireClient client) throws InterruptedException {
-        while (client.call("INFO", "persistence").toString().contains("aof_rewrite_in_progress:1")) {
-            Thread.sleep(10);
-        }
+    private static void awaitRewrite(WireClient client) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> client.call("INFO", "persistence").toString().contains("aof_rewrite_in_progress:0"));
         String info = client.call("INFO", "persistence").toString();
         assertTrue(info.contains("aof_rewrites:1\r\n") && info.contains("aof_last_bgrewrite_status:ok"), info);
     }

@@ -7,6 +7,7 @@ import dev.rondo.server.LocalCluster;
 import dev.rondo.server.WireClient;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -67,12 +68,19 @@ class FalseSharingTest {
                 "HSET hash:# field value",
                 "LPUSH list:# element",
                 "GET missing:#",
-                "PEXPIRE counter:# 1000000",
-                "SET brief:# value EX 1000;DEL brief:#",
-                "SADD set:# member;SREM set:# member"
+                "PEXPIRE counter:# 1000000"
             })
     void whatALoopWritesForEachRequestHasCacheLinesOfItsOwn(String requests) {
         assertNothingIsShared(port, requests, false);
+    }
+
+    /** The writes to the tally are spread over a thousand cache lines, like those to the slots themselves. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SET brief:# value EX 1000;DEL brief:#", "SADD set:# member;SREM set:# member"})
+    void creatingAndDeletingKeysSharesOnlyTheTally(String requests) {
+        Set<String> faults = faultsOf(port, requests, false);
+        faults.removeIf(fault -> fault.startsWith("SlotTally."));
+        assertEquals("", String.join("\n", faults));
     }
 
     @Test
@@ -87,8 +95,12 @@ class FalseSharingTest {
         }
     }
 
-    /** Sends requests, which semicolons separate, with many numbers in the place of "#". */
     private static void assertNothingIsShared(int port, String requests, boolean mayFail) {
+        assertEquals("", String.join("\n", faultsOf(port, requests, mayFail)));
+    }
+
+    /** Sends requests, which semicolons separate, with many numbers in the place of "#". */
+    private static Set<String> faultsOf(int port, String requests, boolean mayFail) {
         try (WireClient first = WireClient.to(port);
                 WireClient second = WireClient.to(port)) { // the loops take connections in turns
             send(requests, mayFail, List.of(first)); // creates the keys
@@ -97,7 +109,7 @@ class FalseSharingTest {
             send(requests, mayFail, List.of(first, second));
 
             assertEquals(2, Writes.busyLoops(MAX_WRITES));
-            assertEquals("", String.join("\n", Writes.faults(MAX_WRITES)));
+            return Writes.faults(MAX_WRITES);
         }
     }
 

@@ -69,9 +69,6 @@ public final class Writes {
         if (site.startsWith("ReplyWriter.")) {
             return; // a pipeline passes the start of the buffer only once
         }
-        if (site.startsWith("SlotTally.")) {
-            return; // the writes are spread over a thousand cache lines, like those to the slots themselves
-        }
         int margin = PADDING_BYTES / ELEMENT_BYTES.getOrDefault(array.getClass().getComponentType(), 4);
         count(array, from, from >= margin && to <= Array.getLength(array) - margin, site);
     }

@@ -1,11 +1,10 @@
 package dev.rondo.server.process;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
+import static dev.rondo.server.stats.JvmOptions.isOn;
+
 import dev.rondo.server.keyspace.MemoryUse;
-import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,19 +59,9 @@ final class HeapTrimmer {
      * others could take it for dead.
      */
     static @Nullable HeapTrimmer ofJvm(MemoryUse memory, BooleanSupplier hasNoClients) {
-        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        boolean isConcurrent = isOn(options, "UseZGC")
-                || isOn(options, "ExplicitGCInvokesConcurrent")
-                        && Stream.of("UseShenandoahGC", "UseG1GC").anyMatch(name -> isOn(options, name));
+        boolean isConcurrent =
+                isOn("UseZGC") || (isOn("ExplicitGCInvokesConcurrent") && (isOn("UseShenandoahGC") || isOn("UseG1GC")));
         return isConcurrent ? new HeapTrimmer(new JvmHeap(), memory, hasNoClients, System.nanoTime()) : null;
-    }
-
-    private static boolean isOn(HotSpotDiagnosticMXBean options, String name) {
-        try {
-            return Boolean.parseBoolean(options.getVMOption(name).getValue());
-        } catch (IllegalArgumentException e) {
-            return false; // not in this JVM
-        }
     }
 
     /** Must be called several times a second. */

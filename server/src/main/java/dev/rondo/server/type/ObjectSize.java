@@ -1,7 +1,8 @@
 package dev.rondo.server.type;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
-import java.lang.management.ManagementFactory;
+import static dev.rondo.server.stats.JvmOptions.isOn;
+
+import dev.rondo.server.stats.JvmOptions;
 
 /**
  * Estimates the memory of objects from their layout in a 64-bit JVM with compressed references and without compact
@@ -31,26 +32,15 @@ public final class ObjectSize {
 
     /** The size of the regions of this JVM's heap, or {@link #NO_REGIONS}. */
     private static long regionBytes() {
-        if (isChosen("UseShenandoahGC")) {
+        if (isOn("UseShenandoahGC")) {
             // No option tells the size. The rule is that of ShenandoahHeapRegion::setup_sizes.
             long wanted = Runtime.getRuntime().maxMemory() / 2048;
-            long least = isChosen("UseLargePages") || isChosen("UseTransparentHugePages") ? 2 << 20 : 256 << 10;
+            long least = isOn("UseLargePages") || isOn("UseTransparentHugePages") ? 2 << 20 : 256 << 10;
             return Long.highestOneBit(Math.min(Math.max(wanted, least), 32 << 20));
         }
-        return isChosen("UseG1GC") ? Long.parseLong(option("G1HeapRegionSize")) : NO_REGIONS;
-    }
-
-    private static boolean isChosen(String flag) {
-        try {
-            return Boolean.parseBoolean(option(flag));
-        } catch (IllegalArgumentException e) {
-            return false; // not in this JVM
-        }
-    }
-
-    private static String option(String name) {
-        HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        return options == null ? "" : options.getVMOption(name).getValue();
+        return isOn("UseG1GC")
+                ? Long.parseLong(JvmOptions.value("G1HeapRegionSize").orElseThrow())
+                : NO_REGIONS;
     }
 
     /** Bytes of an object with {@code fieldBytes} of fields. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.net;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.unix.Buffer;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,7 +35,8 @@ final class ShortReplies {
 
     /** Returns the number of bytes that the socket has taken. */
     int send(int offset, int size, Socket socket) throws IOException {
-        return socket.send(buffer, offset, offset + size);
+        // Given the buffer, the native code would call back into the JVM for its address.
+        return socket.sendAddress(Buffer.memoryAddress(buffer), offset, offset + size);
     }
 
     /** Appends bytes to {@code target}, and returns it. */

@@ -12,6 +12,7 @@ import java.util.function.ToDoubleFunction;
 /** The results of one workload on several servers, over all rounds. For one thread. */
 final class Comparison {
     private static final int MAX_TURNS = 5;
+    private static final int CLUSTER_TURNS_AT_DEPTH_1 = 3;
 
     /** For each client. With fewer, the time to connect would matter. */
     private static final int MIN_PIPELINES_PER_TURN = 80;
@@ -36,10 +37,11 @@ final class Comparison {
 
     /** Measures all servers once more. The order changes with each turn. */
     void measure(int round, List<Contender> servers) {
-        int turns = turnsPerRound(servers.get(0).isCluster());
-        List<Round> rounds = servers.stream()
-                .map(server -> new Round(server, load.part(turns)))
-                .toList();
+        boolean isCluster = servers.get(0).isCluster();
+        int turns = turnsPerRound(isCluster);
+        Workload ofTurn = isCluster ? load : load.part(turns);
+        List<Round> rounds =
+                servers.stream().map(server -> new Round(server, ofTurn)).toList();
         for (int turn = 1; turn <= turns; turn++) {
             for (int i = 0; i < servers.size(); i++) {
                 int next = (round + turn + i) % servers.size();
@@ -55,11 +57,15 @@ final class Comparison {
 
     /**
      * The speed of a shared machine changes within seconds, so short turns are fairer. But they are too short for a
-     * cluster: see {@link RedisBenchmarkOutput}.
+     * cluster: see {@link RedisBenchmarkOutput}. So each turn of a cluster has the whole workload. At depth 1 it is
+     * repeated, because there the servers differ by less than two runs of one server do.
      */
     int turnsPerRound(boolean isCluster) {
+        if (isCluster) {
+            return load.depth() == 1 ? CLUSTER_TURNS_AT_DEPTH_1 : 1;
+        }
         int pipelinesPerClient = load.requests() / load.clients() / load.depth();
-        return isCluster ? 1 : Math.max(1, Math.min(MAX_TURNS, pipelinesPerClient / MIN_PIPELINES_PER_TURN));
+        return Math.max(1, Math.min(MAX_TURNS, pipelinesPerClient / MIN_PIPELINES_PER_TURN));
     }
 
     void add(Contender server, Result result) {

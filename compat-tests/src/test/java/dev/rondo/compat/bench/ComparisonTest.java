@@ -59,6 +59,11 @@ class ComparisonTest {
     }
 
     @Test
+    void aClusterWithoutPipelinesHasSeveralTurns() {
+        assertEquals(3, new Comparison("GET", Workload.ofSeconds("GET", 1, 50, 100, 1000)).turnsPerRound(true));
+    }
+
+    @Test
     void halfAsFastLooksAsLargeAsTwiceAsFast() throws Exception {
         RatioPlot plot = new RatioPlot();
         plot.heading("<A & B>");

@@ -23,8 +23,8 @@ import redis.clients.jedis.UnifiedJedis;
  * {@code rondo bench fill}: how long a server takes to fill a new one. A redis-server gets a replica, and a Rondo
  * cluster of one node gets a second node. Either way, the new process receives all keys. Its start does not count.
  *
- * <p>Rondo's time begins with the first PONG, a few tenths of a second after the node has joined. It includes the
- * handover of half of the slots. The latencies of its clients count from the start of the new process.
+ * <p>Rondo's time begins when the old node has the new one in its slot table. It includes the handover of half of the
+ * slots. The latencies of its clients count from the start of the new process.
  */
 @Command(
         name = "fill",
@@ -39,6 +39,7 @@ final class FillBench implements Callable<Integer> {
     private static final int SHAPE_PIPELINE_DEPTH = 1000;
 
     private static final Duration WARM_UP = Duration.ofSeconds(10);
+    private static final Duration JOIN_POLL = Duration.ofMillis(20);
 
     /**
      * One fill.
@@ -52,7 +53,7 @@ final class FillBench implements Callable<Integer> {
     private record Contents(String name, int keys, int depth, IntFunction<List<String>> command) {}
 
     @Option(names = "--rounds", description = "how often each measurement is repeated (default: ${DEFAULT-VALUE})")
-    private int rounds = 3;
+    private int rounds = 5;
 
     @Option(names = "--data", split = ",", description = "bytes of a value (default: ${DEFAULT-VALUE})")
     private List<Integer> dataBytes = List.of(100, 10_000);
@@ -135,10 +136,17 @@ final class FillBench implements Callable<Integer> {
             int keys = write(cluster.node(0), contents);
             try (SteadyClients clients = warmClients(RedisClusterClient.create(address(cluster.node(0))), keys)) {
                 clients.count();
-                ServerProcess joining = cluster.addNode().awaitPong();
+                ServerProcess joining = cluster.addNode();
+                Awaitility.await()
+                        .atMost(Duration.ofMinutes(1))
+                        .pollInterval(JOIN_POLL)
+                        .until(() ->
+                                cluster.node(0).ask("CLUSTER", "INFO").asText().contains("cluster_known_nodes:2"));
                 String share = "cluster_slots_primary:" + SLOTS / 2 + "\r\ncluster_slots_replica:" + SLOTS / 2 + "\r\n";
                 Result result = measure(
-                        cluster.nodes(), clients, () -> info(joining, "cluster").contains(share));
+                        cluster.nodes(),
+                        clients,
+                        () -> joining.answersPing() && info(joining, "cluster").contains(share));
                 Pipelines.requireKeys(keys, cluster.awaitOk().nodes());
                 return result;
             }

@@ -46,6 +46,11 @@ final class TailBench implements Callable<Integer> {
      * run at once. So a fifth of these requests are slow, which would hide the difference between the servers.
      */
     private static final Duration LEAD_IN = Duration.ofMillis(50);
+    /**
+     * Rondo's lead-in is longer by a random time up to this. Its timers of 500 ms expire in most freezes, and start
+     * anew right after them. So a short turn would end before their next run.
+     */
+    private static final int MAX_EXTRA_LEAD_IN_MS = 500;
 
     private static final List<Double> PERCENTILES = List.of(50.0, 99.0, 99.9, 100.0);
 
@@ -145,8 +150,10 @@ final class TailBench implements Callable<Integer> {
                 List<Latencies> turns = new ArrayList<>();
                 for (int turn = 0; turn < seconds * 1000 / TURN_MS; turn++) {
                     Duration time = Duration.ofMillis(TURN_MS + random.nextLong(-JITTER_MS, JITTER_MS + 1));
+                    Duration longLeadIn = LEAD_IN.plusMillis(random.nextLong(MAX_EXTRA_LEAD_IN_MS));
                     turns.add(new Latencies(
-                            turn(toRedis, perSecond, time, other), turn(toOther, perSecond, time, redis)));
+                            turn(toRedis, perSecond, LEAD_IN, time, other),
+                            turn(toOther, perSecond, longLeadIn, time, redis)));
                 }
                 if (round > 0) { // the first freezes take new branches, so the JVMs compile again
                     measured.add(Latencies.together(turns));
@@ -157,10 +164,11 @@ final class TailBench implements Callable<Integer> {
         }
     }
 
-    private static long[] turn(PacedLoad load, int perSecond, Duration time, ServerProcess frozen) throws IOException {
+    private static long[] turn(PacedLoad load, int perSecond, Duration leadIn, Duration time, ServerProcess frozen)
+            throws IOException {
         frozen.pause();
         try {
-            load.run(perSecond, LEAD_IN);
+            load.run(perSecond, leadIn);
             return load.run(perSecond, time);
         } finally {
             frozen.resume();

@@ -30,7 +30,7 @@ final class TypesBench implements Callable<Integer> {
     private static final int LRANGE_SHARE = 10;
 
     @Option(names = "--rounds", description = "how often each measurement is repeated (default: ${DEFAULT-VALUE})")
-    private int rounds = 3;
+    private int rounds = 5;
 
     @Option(names = "--depths", split = ",", description = "pipeline depths (default: ${DEFAULT-VALUE})")
     private List<Integer> depths = List.of(1, 16);

@@ -73,8 +73,13 @@ final class Lab {
 
     /** Prints the table and all problems. Returns the exit code. The load must have stopped. */
     static int conclude(ChaosCluster cluster, JedisLoad load, Stock... stocks) {
+        return conclude(cluster, load, List.of(), stocks);
+    }
+
+    /** Also fails if one of {@code otherFlaws} is not empty. */
+    static int conclude(ChaosCluster cluster, JedisLoad load, List<String> otherFlaws, Stock... stocks) {
         System.out.print(load.table());
-        List<String> flaws = new ArrayList<>();
+        List<String> flaws = new ArrayList<>(otherFlaws);
         if (load.errorCount() > 0) {
             flaws.add(load.errorCount() + " client-visible errors, the first of them:");
             load.errors().forEach(error -> flaws.add("    " + error));

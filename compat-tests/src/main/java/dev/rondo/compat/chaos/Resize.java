@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -87,7 +88,8 @@ final class Resize implements Callable<Integer> {
         if (timeline != null) {
             load.timeline().write(timeline);
         }
-        System.out.println(beside.stop());
-        return Lab.conclude(cluster, load, stock);
+        SteadyWrites.Outcome further = beside.stop();
+        System.out.println(further);
+        return Lab.conclude(cluster, load, List.of(further.flaw()), stock);
     }
 }

@@ -294,7 +294,8 @@ public final class ServerProcess implements AutoCloseable {
         removeFolder();
     }
 
-    private boolean answersPing() {
+    /** Waits for at most a second. */
+    public boolean answersPing() {
         try (RespConnection connection = connect(1000)) {
             return connection.command("PING").equals(Reply.status("PONG"));
         } catch (UncheckedIOException notYet) {

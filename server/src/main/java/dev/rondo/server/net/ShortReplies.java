@@ -35,7 +35,7 @@ final class ShortReplies {
 
     /** Returns the number of bytes that the socket has taken. */
     int send(int offset, int size, Socket socket) throws IOException {
-        // Given the buffer, the native code would call back into the JVM for its address.
+        // Passing the address saves a JNI callback for each send.
         return socket.sendAddress(Buffer.memoryAddress(buffer), offset, offset + size);
     }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 public final class JvmOptions {
     private JvmOptions() {}
 
-    /** Returns false if this JVM has no such option. */
+    /** Returns whether the option is on; false if this JVM has no such option. */
     public static boolean isOn(String name) {
         return value(name).map(Boolean::parseBoolean).orElse(false);
     }

@@ -23,7 +23,8 @@ import redis.clients.jedis.RedisClusterClient;
 /**
  * Simulates applications that use Jedis with default settings. Jedis follows redirections and retries by itself, so
  * every error counted here is one that an application would see. Each key belongs to one thread, which knows the
- * expected value. The threads keep to a rate. A slow request does not cause a burst of later ones.
+ * expected value. The threads keep to a rate. A slow request does not cause a burst of later ones, but the
+ * requests that were due meanwhile count in the latencies of a phase.
  */
 public final class JedisLoad implements AutoCloseable {
     private static final int TIMEOUT_MS = 2000;
@@ -115,7 +116,7 @@ public final class JedisLoad implements AutoCloseable {
                 error(now, keys.get(index) + ": " + e + ", after " + List.of(e.getSuppressed()));
             }
             long tookNs = System.nanoTime() - fromNs;
-            now.latencies.record(tookNs);
+            now.latencies.recordWithMissed(tookNs, intervalNs);
             timeline.record(tookNs);
         }
 

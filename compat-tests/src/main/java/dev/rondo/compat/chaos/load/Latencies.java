@@ -15,6 +15,18 @@ final class Latencies {
         counts.incrementAndGet(bucket(TimeUnit.NANOSECONDS.toMicros(Math.max(0, ns))));
     }
 
+    /**
+     * Records a request of a client that sends one every {@code intervalNs}. The requests that it could not send
+     * meanwhile count too, each from the moment at which it was due. Without them, a long stall would be only one slow
+     * request ("coordinated omission").
+     */
+    void recordWithMissed(long ns, long intervalNs) {
+        record(ns);
+        for (long missedNs = ns - intervalNs; missedNs > 0; missedNs -= intervalNs) {
+            record(missedNs);
+        }
+    }
+
     private static int bucket(long us) {
         if (us < STEPS) {
             return (int) us;

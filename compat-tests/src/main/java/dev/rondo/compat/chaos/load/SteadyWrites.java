@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a cluster busy with SET at a fixed rate, from a thread of its own. It makes up for requests that are late. It
  * follows MOVED for the one slot, and repeats no request. When a node has left, some of its slots have usually had no
- * request since their handover. So about one request for each leave goes to the closed node, and gets no reply.
+ * request since their handover. So a request can go to the closed node, and get no reply. The same happens once on
+ * each old connection when a new node has taken that address.
  *
  * <p>redis-benchmark can't produce this load. It has no limit for its rate, it writes only one slot of each node, and
  * it may loop on a full core when a node has left.
@@ -37,6 +38,36 @@ public final class SteadyWrites implements AutoCloseable {
     private static final long PAUSE_NS = 500_000;
     /** Maximum number of requests without a reply. */
     private static final int MAX_BATCH = 1000;
+    /** With a smaller share of the wanted rate, the cluster was not measured under this load. */
+    private static final double MIN_SHARE_OF_RATE = 0.95;
+
+    /**
+     * The load that was reached.
+     *
+     * @param wanted requests per second
+     * @param sent requests per second
+     */
+    public record Outcome(int wanted, double sent, long redirected, long errors, long unanswered) {
+        /** Returns an empty text if the rate was reached without error replies. */
+        public String flaw() {
+            if (errors > 0) {
+                return "the further load got " + errors + " error replies";
+            }
+            return sent < MIN_SHARE_OF_RATE * wanted ? "the further load did not reach its rate" : "";
+        }
+
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT,
+                    "Further load: %d SET/s wanted, %.0f sent; %d redirected, %d error replies, %d without a reply",
+                    wanted,
+                    sent,
+                    redirected,
+                    errors,
+                    unanswered);
+        }
+    }
 
     private final ChaosCluster cluster;
     private final String value;
@@ -45,7 +76,7 @@ public final class SteadyWrites implements AutoCloseable {
     private final Pipeline[][] pipelines; // by place
     private final int[] turns; // by place
     private final SplittableRandom random = new SplittableRandom(1);
-    private final CompletableFuture<String> outcome;
+    private final CompletableFuture<Outcome> outcome;
     private long redirected;
     private long errors;
     private long unanswered;
@@ -79,7 +110,7 @@ public final class SteadyWrites implements AutoCloseable {
                 .orElseThrow();
     }
 
-    private String run() {
+    private Outcome run() {
         long beginNs = System.nanoTime();
         long sent = 0;
         List<Pipeline> used = new ArrayList<>();
@@ -96,14 +127,7 @@ public final class SteadyWrites implements AutoCloseable {
         for (Pipeline[] ofNode : pipelines) {
             List.of(ofNode).forEach(Pipeline::close);
         }
-        return String.format(
-                Locale.ROOT,
-                "Further load: %d SET/s wanted, %.0f sent; %d redirected, %d error replies, %d without a reply",
-                perSecond,
-                sent * 1e9 / (System.nanoTime() - beginNs),
-                redirected,
-                errors,
-                unanswered);
+        return new Outcome(perSecond, sent * 1e9 / (System.nanoTime() - beginNs), redirected, errors, unanswered);
     }
 
     private void queueOne(List<Pipeline> used) {
@@ -117,8 +141,8 @@ public final class SteadyWrites implements AutoCloseable {
         pipeline.pending.add(key);
     }
 
-    /** Stops, and describes the load that was reached. */
-    public String stop() {
+    /** Stops, and returns the load that was reached. */
+    public Outcome stop() {
         isStopped = true;
         return outcome.join();
     }

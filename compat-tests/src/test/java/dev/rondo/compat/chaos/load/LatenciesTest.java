@@ -8,6 +8,19 @@ import org.junit.jupiter.api.Test;
 
 class LatenciesTest {
     @Test
+    void aStallCountsForAllRequestsThatWereDueMeanwhile() {
+        long intervalNs = TimeUnit.MILLISECONDS.toNanos(4);
+        Latencies latencies = new Latencies();
+        for (int i = 0; i < 950; i++) {
+            latencies.recordWithMissed(TimeUnit.MICROSECONDS.toNanos(100), intervalNs);
+        }
+        latencies.recordWithMissed(TimeUnit.MILLISECONDS.toNanos(200), intervalNs);
+
+        assertEquals(1000, latencies.count());
+        assertEquals(160, latencies.percentileMs(99), 10);
+    }
+
+    @Test
     void percentilesAreNeverTooLowAndAtMostASixteenthTooHigh() {
         Latencies latencies = new Latencies();
         for (int us = 1; us <= 1_000_000; us++) {

@@ -34,7 +34,7 @@ public final class Departure {
 
     private static final long LONGEST_LINGER_NS = TimeUnit.SECONDS.toNanos(3);
     /** The handovers to replicas may be spread over this share of the timeout. The copies need the rest. */
-    private static final double HANDOVER_SHARE = 1 / 8.0;
+    private static final double HANDOVER_SHARE = 1 / 4.0;
 
     private final ClusterService cluster;
     private final Keyspace keyspace;

@@ -17,7 +17,7 @@ public final class HandoverSchedule {
     static final int MANY_GROUPS = 16;
 
     /** The time between two groups of a node that is leaving, if its time allows that. */
-    private static final long LEAVE_DISTANCE_NS = 80_000_000;
+    private static final long LEAVE_DISTANCE_NS = 160_000_000;
 
     private final int groupSlots;
     private long lastGroupNs;

@@ -22,7 +22,7 @@ public final class SpareTimeRate implements CopyRate {
          * their JVMs have not compiled yet.
          */
         BALANCE(300_000, 500e3, 30_000_000_000L, 4e6),
-        /** A node waits to leave. The start is slow for the same reason, but only for ten seconds. */
+        /** A node waits to leave. The start is slow for the same reason, but only for twenty seconds. */
         LEAVE(500_000, 8e6, 10_000_000_000L, MOST),
         /** Slots lack replicas, so a crash could lose data. */
         REFILL(500_000, 16e6, 10_000_000_000L, MOST);
@@ -56,10 +56,10 @@ public final class SpareTimeRate implements CopyRate {
 
     static final double MOST = 4e9;
 
-    /** The slow start of a leave, in bytes per second. It makes a leave at most 5 s longer. */
+    /** The slow start of a leave, in bytes per second. It makes a leave at most 8 s longer. */
     static final double LEAVE_START = 1e6;
 
-    private static final long LEAVE_START_DOUBLED_NS = 2_500_000_000L;
+    private static final long LEAVE_START_DOUBLED_NS = 4_000_000_000L;
 
     /**
      * The minimum rates are meant for small keys, which take about this time. Large values take a tenth of it. Their

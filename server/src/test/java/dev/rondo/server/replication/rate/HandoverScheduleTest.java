@@ -38,7 +38,7 @@ class HandoverScheduleTest {
     @Test
     void aNodeThatLeavesKeepsALongerDistance() {
         schedule.spreadUntil(START_NS + 60_000 * MS);
-        assertEquals(10 * 80, msFor(11, true));
+        assertEquals(10 * 160, msFor(11, true));
     }
 
     @Test

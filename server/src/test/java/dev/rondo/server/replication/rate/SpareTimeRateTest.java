@@ -74,7 +74,7 @@ final class SpareTimeRateTest {
     @Test
     void theLongerItIsUrgentTheMoreItMayCost() {
         double least = SpareTimeRate.Purpose.LEAVE.firstMinimum;
-        for (int doubled = 1; doubled <= 3; doubled++) {
+        for (int doubled = 2; doubled <= 4; doubled++) { // after the slow start
             urgentForNs = doubled * SpareTimeRate.Purpose.LEAVE.doubledEachNs;
             sleep(1000, 10 * MS);
             assertEquals((long) (least * (1 << doubled)), rate.getAsLong());
@@ -132,8 +132,8 @@ final class SpareTimeRateTest {
 
     @Test
     void aLeaveBeginsSlowly() {
-        long[] timesMs = {0, 2500, 5000, 7500, 10_000, 20_000};
-        long[] megabytesPerSecond = {1, 2, 4, 8, 16, 32};
+        long[] timesMs = {0, 4000, 8000, 12_000, 20_000, 30_000};
+        long[] megabytesPerSecond = {1, 2, 4, 8, 32, 64};
         for (int i = 0; i < timesMs.length; i++) {
             urgentForNs = timesMs[i] * MS;
             sleep(1000, 10 * MS);

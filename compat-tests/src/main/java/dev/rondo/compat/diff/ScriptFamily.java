@@ -177,6 +177,10 @@ final class ScriptFamily {
             name = "LRANGE";
             arguments = ", KEYS[2], 0, -1";
         }
-        return "redis." + how + "('" + name + "'" + arguments + ")";
+        // The order of several fields differs even between two runs of redis-server. Scripts must not compute with it.
+        String chosen = name.equals("HGETALL")
+                ? "redis.pcall('HLEN'" + arguments + ") == 1 and 'HGETALL' or 'HLEN'"
+                : "'" + name + "'";
+        return "redis." + how + "(" + chosen + arguments + ")";
     }
 }

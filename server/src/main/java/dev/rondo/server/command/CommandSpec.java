@@ -3,6 +3,7 @@ package dev.rondo.server.command;
 import dev.rondo.server.resp.SpareRequests;
 import dev.rondo.server.security.ChannelUse;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class CommandSpec {
     private int flags;
     private final Set<Category> categories = EnumSet.noneOf(Category.class);
     private final List<KeySpec> keySpecs = new ArrayList<>(1);
-    private @Nullable Function<byte[][], byte[] @Nullable []> keyFinder;
+    private @Nullable Function<byte[][], int @Nullable []> keyFinder;
     private @Nullable Function<byte[][], List<String>> keyFlags;
     private ChannelUse channelUse = ChannelUse.NONE;
     private final List<String> tips = new ArrayList<>(0);
@@ -140,10 +141,10 @@ public final class CommandSpec {
     }
 
     /**
-     * Sets the function that finds the keys if no {@link KeySpec} can describe their positions. It returns null for
-     * malformed arguments.
+     * Sets the function that finds the keys if no {@link KeySpec} can describe their positions. It returns the
+     * indexes of the keys, or null for malformed arguments.
      */
-    public CommandSpec keyFinder(Function<byte[][], byte[] @Nullable []> finder) {
+    public CommandSpec keyFinder(Function<byte[][], int @Nullable []> finder) {
         keyFinder = finder;
         return this;
     }
@@ -334,10 +335,10 @@ public final class CommandSpec {
         return keyFinder != null || keySpecs.stream().anyMatch(spec -> !spec.isNotKey());
     }
 
-    /** The keys that {@link #keyFinder} finds. Empty if there is no finder, or if the arguments are malformed. */
-    byte[][] furtherKeys(byte[][] arguments) {
-        byte[][] keys = keyFinder == null ? null : keyFinder.apply(arguments);
-        return keys == null ? new byte[0][] : keys;
+    /** The indexes that {@link #keyFinder} finds. Empty if there is no finder, or if the arguments are malformed. */
+    int[] furtherKeyPositions(byte[][] arguments) {
+        int[] positions = keyFinder == null ? null : keyFinder.apply(arguments);
+        return positions == null ? new int[0] : positions;
     }
 
     boolean hasVariableKeyFlags() {
@@ -360,30 +361,37 @@ public final class CommandSpec {
 
     /** The keys among the arguments; null if the arguments are malformed. */
     public byte @Nullable [][] keys(byte[][] arguments) {
-        return keyFinder != null ? keyFinder.apply(arguments) : keysOfSpecs(arguments);
+        return KeySpec.at(keyPositions(arguments), arguments);
     }
 
-    /** The keys that COMMAND GETKEYS returns. They come from the key specs alone, unless these are incomplete. */
-    public byte @Nullable [][] documentedKeys(byte[][] arguments) {
-        return keySpecs.stream().anyMatch(KeySpec::isIncomplete) ? keys(arguments) : keysOfSpecs(arguments);
+    private int @Nullable [] keyPositions(byte[][] arguments) {
+        return keyFinder != null ? keyFinder.apply(arguments) : positionsOfSpecs(arguments);
     }
 
-    private byte @Nullable [][] keysOfSpecs(byte[][] arguments) {
+    /** The indexes of the keys for COMMAND GETKEYS. They come from the key specs alone, unless these are incomplete. */
+    public int @Nullable [] documentedKeyPositions(byte[][] arguments) {
+        return keySpecs.stream().anyMatch(KeySpec::isIncomplete)
+                ? keyPositions(arguments)
+                : positionsOfSpecs(arguments);
+    }
+
+    private int @Nullable [] positionsOfSpecs(byte[][] arguments) {
         if (keySpecs.size() == 1) {
-            return keySpecs.get(0).keys(arguments);
+            return keySpecs.get(0).positions(arguments);
         }
-        List<byte[]> all = new ArrayList<>();
+        int[] all = {};
         for (KeySpec spec : keySpecs) {
-            byte[][] some = spec.keys(arguments);
+            int[] some = spec.positions(arguments);
             if (some == null) {
                 return null;
             }
             if (some.length == 0 && spec.countAt() != KeySpec.NO_COUNT) {
                 return some; // as in Redis: ZUNIONSTORE without sources does not even name its target
             }
-            all.addAll(List.of(some));
+            all = Arrays.copyOf(all, all.length + some.length);
+            System.arraycopy(some, 0, all, all.length - some.length, some.length);
         }
-        return all.toArray(new byte[0][]);
+        return all;
     }
 
     /** Whether the first argument is the only key. This is the common case, and it needs no list of keys. */

@@ -6,23 +6,21 @@ import dev.rondo.server.security.KeyAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
  * Finds the keys of a request, and how the request uses each of them, for the rules of the ACL. The positions come from
  * the key specs of the command. If these are incomplete, they also come from its {@link CommandSpec#keyFinder}. Pure
  * functions.
+ *
+ * <p>Only its position tells one use of a key from another. A script can pass the same array for several arguments.
  */
 public final class KeyAccesses {
     private static final KeyAccess[] NONE = {};
-    private static final byte[][] NO_KEYS = {};
+    private static final int[] NO_KEYS = {};
     private static final Set<String> WRITES = Set.of("insert", "update", "delete");
-    /** Up to this number of arguments, a search for each key is cheaper than a table of all arguments. */
-    private static final int FEW_ARGUMENTS = 64;
 
     private KeyAccesses() {}
 
@@ -52,73 +50,39 @@ public final class KeyAccesses {
     }
 
     private static KeyAccess[] find(CommandSpec spec, byte[][] arguments) {
-        ToIntFunction<byte[]> indexes = indexes(arguments);
         List<KeyAccess> found = new ArrayList<>();
         List<String> flags = List.of();
         for (KeySpec each : spec.keySpecs()) {
             flags = spec.keyFlags(each, arguments);
-            byte[][] keys = each.isNotKey() ? NO_KEYS : each.keys(arguments);
+            int[] keys = each.isNotKey() ? NO_KEYS : each.positions(arguments);
             if (keys == null || keys.length == 0 && each.countAt() != KeySpec.NO_COUNT) {
                 found.clear(); // malformed: the command will report it
                 break;
             }
-            for (byte[] key : keys) {
-                found.add(access(indexes.applyAsInt(key), flags));
+            for (int at : keys) {
+                found.add(access(at, flags));
             }
         }
-        byte[][] real = spec.furtherKeys(arguments);
+        int[] real = spec.furtherKeyPositions(arguments);
         if (real.length == 0) {
             return found.toArray(NONE);
         }
         if (spec.keySpecs().stream().anyMatch(KeySpec::isIncomplete)) {
             BitSet isReal = new BitSet();
-            for (byte[] key : real) {
-                isReal.set(indexes.applyAsInt(key));
+            for (int at : real) {
+                isReal.set(at);
             }
             found.removeIf(access -> !isReal.get(access.at())); // such as the empty key before KEYS in MIGRATE
         }
         BitSet isFound = new BitSet();
         found.forEach(access -> isFound.set(access.at()));
-        for (byte[] key : real) {
-            int at = indexes.applyAsInt(key);
+        for (int at : real) {
             if (!isFound.get(at)) {
                 isFound.set(at);
                 found.add(access(at, flags)); // the last spec describes keys that no spec can find
             }
         }
         return found.toArray(NONE);
-    }
-
-    /** Returns {@link #indexOf} for these arguments, in a form that takes constant time for each key. */
-    private static ToIntFunction<byte[]> indexes(byte[][] arguments) {
-        if (arguments.length <= FEW_ARGUMENTS) {
-            return key -> indexOf(key, arguments);
-        }
-        IdentityHashMap<byte[], Integer> indexes = new IdentityHashMap<>(arguments.length);
-        for (int i = 0; i < arguments.length; i++) {
-            indexes.putIfAbsent(arguments[i], i);
-        }
-        return key -> {
-            Integer at = indexes.get(key);
-            if (at == null) {
-                throw notAnArgument();
-            }
-            return at;
-        };
-    }
-
-    /** The first index of this array instance. An equal array is not enough. */
-    private static int indexOf(byte[] key, byte[][] arguments) {
-        for (int i = 0; i < arguments.length; i++) {
-            if (arguments[i] == key) {
-                return i;
-            }
-        }
-        throw notAnArgument();
-    }
-
-    private static IllegalArgumentException notAnArgument() {
-        return new IllegalArgumentException("a key is not among the arguments");
     }
 
     private static KeyAccess access(int at, List<String> flags) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.command;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record KeySpec(int first, int last, int step, int countAt, @Nullable String keyword, List<String> flags) {
     public static final int NO_COUNT = 0;
     private static final String ANYWHERE = "";
+    private static final int[] NO_POSITIONS = {};
 
     /** A range of arguments. */
     static KeySpec range(int first, int last, int step, String... flags) {
@@ -93,42 +93,53 @@ public record KeySpec(int first, int last, int step, int countAt, @Nullable Stri
         return count == null || count < 0 || count > arguments.length - first ? -1 : first + (int) (long) count - 1;
     }
 
-    /** The keys in {@code arguments}; null if the given number of keys is invalid. */
-    public byte @Nullable [][] keys(byte[][] arguments) {
+    /** The arguments at these positions; null for null. */
+    public static byte @Nullable [][] at(int @Nullable [] positions, byte[][] arguments) {
+        if (positions == null) {
+            return null;
+        }
+        byte[][] keys = new byte[positions.length][];
+        for (int i = 0; i < keys.length; i++) {
+            keys[i] = arguments[positions[i]];
+        }
+        return keys;
+    }
+
+    /** The indexes of the keys in ascending order; null if the given number of keys is invalid. */
+    public int @Nullable [] positions(byte[][] arguments) {
         if (isUnknown()) {
-            return new byte[0][];
+            return NO_POSITIONS;
         }
         if (keyword != null) {
             return first < 0 ? keysBehind(keyword, arguments) : keyBehind(keyword, arguments);
         }
         int to = to(arguments);
-        if (to < 0) {
-            return null;
-        }
-        int count = Math.max(0, (to - first) / step + 1);
-        byte[][] keys = new byte[count][];
-        for (int i = 0; i < count; i++) {
-            keys[i] = arguments[first + i * step];
-        }
-        return keys;
+        return to < 0 ? null : series(first, Math.max(0, (to - first) / step + 1));
     }
 
-    private byte[][] keyBehind(String word, byte[][] arguments) {
+    private int[] series(int from, int count) {
+        int[] positions = new int[count];
+        for (int i = 0; i < count; i++) {
+            positions[i] = from + i * step;
+        }
+        return positions;
+    }
+
+    private int[] keyBehind(String word, byte[][] arguments) {
         for (int i = first; i + 1 < arguments.length; i++) {
             if (Arguments.is(arguments[i], word.toLowerCase(Locale.ROOT))) {
-                int keys = limit() == 0 ? 1 : (arguments.length - i - 1) / limit();
-                return Arrays.copyOfRange(arguments, i + 1, i + 1 + keys);
+                return series(i + 1, limit() == 0 ? 1 : (arguments.length - i - 1) / limit());
             }
         }
-        return new byte[0][];
+        return NO_POSITIONS;
     }
 
-    private byte[][] keysBehind(String word, byte[][] arguments) {
+    private int[] keysBehind(String word, byte[][] arguments) {
         for (int i = arguments.length + first; i > 0; i--) {
             if (Arguments.is(arguments[i], word.toLowerCase(Locale.ROOT))) {
-                return Arrays.copyOfRange(arguments, i + 1, arguments.length);
+                return series(i + 1, arguments.length - i - 1);
             }
         }
-        return new byte[0][];
+        return NO_POSITIONS;
     }
 }

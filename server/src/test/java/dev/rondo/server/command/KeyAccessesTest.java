@@ -46,7 +46,7 @@ class KeyAccessesTest {
         arguments[keys] = arguments[1];
         List<KeyAccess> found = find(arguments);
         assertEquals(new KeyAccess(1, false, true), found.get(0));
-        assertEquals(new KeyAccess(1, true, false), found.get(keys - 1));
+        assertEquals(new KeyAccess(keys, true, false), found.get(keys - 1));
     }
 
     @Test

@@ -17,8 +17,11 @@ import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.type.Glob;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -147,39 +150,39 @@ public final class IntrospectionCommands {
         if (!spec.acceptsArity(arguments.length)) {
             throw new CommandException("ERR Invalid number of arguments specified for command");
         }
-        byte[][] keys = spec.documentedKeys(arguments);
+        int[] keys = spec.documentedKeyPositions(arguments);
         boolean none = keys == null || keys.length == 0;
         if (none && !spec.is(Flag.NO_MANDATORY_KEYS)) {
             throw new CommandException("ERR Invalid arguments specified for command");
         }
-        writeKeys(call.reply(), spec, arguments, none ? new byte[0][] : keys, withFlags);
+        writeKeys(call.reply(), spec, arguments, none ? new int[0] : keys, withFlags);
     }
 
     private static void writeKeys(
-            ReplyWriter reply, CommandSpec spec, byte[][] arguments, byte[][] keys, boolean withFlags) {
-        reply.array(keys.length);
-        for (byte[] key : keys) {
+            ReplyWriter reply, CommandSpec spec, byte[][] arguments, int[] positions, boolean withFlags) {
+        Map<Integer, List<String>> flagsByPosition = withFlags ? flagsByPosition(spec, arguments) : Map.of();
+        List<String> otherwise = spec.keySpecs().get(spec.keySpecs().size() - 1).flags();
+        reply.array(positions.length);
+        for (int at : positions) {
             if (withFlags) {
                 reply.array(2);
             }
-            reply.bulk(key);
+            reply.bulk(arguments[at]);
             if (withFlags) {
-                List<String> flags = new ArrayList<>(flagsOf(spec, arguments, key));
+                List<String> flags = new ArrayList<>(flagsByPosition.getOrDefault(at, otherwise));
                 flags.remove("incomplete"); // describes a key spec, not a key
                 CommandEntry.keyFlags(reply, flags);
             }
         }
     }
 
-    /** Returns the flags of a key. If no key spec finds the key, the flags of the last one apply. */
-    private static List<String> flagsOf(CommandSpec spec, byte[][] arguments, byte[] key) {
-        List<String> flags = List.of();
+    /** The flags of the keys that the key specs find. The last spec describes all other keys. */
+    private static Map<Integer, List<String>> flagsByPosition(CommandSpec spec, byte[][] arguments) {
+        Map<Integer, List<String>> flags = new HashMap<>();
         for (KeySpec each : spec.keySpecs()) {
-            byte[][] keys = each.keys(arguments);
-            if (keys != null && Arrays.asList(keys).contains(key)) { // arrays compare by identity
-                return spec.keyFlags(each, arguments);
+            for (int at : Objects.requireNonNullElse(each.positions(arguments), new int[0])) {
+                flags.putIfAbsent(at, spec.keyFlags(each, arguments));
             }
-            flags = each.flags();
         }
         return flags;
     }

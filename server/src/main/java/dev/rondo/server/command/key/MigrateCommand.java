@@ -72,7 +72,7 @@ public final class MigrateCommand {
                 .acl(Category.KEYSPACE, Category.DANGEROUS)
                 .keys(3, 3, 1, "RW", "access", "delete")
                 .keysBehind("KEYS", -2, "RW", "access", "delete", "incomplete")
-                .keyFinder(MigrateOptions::keys)
+                .keyFinder(MigrateOptions::keyPositions)
                 .tips("nondeterministic_output")
                 .runs(this::migrate));
     }

@@ -3,8 +3,10 @@ package dev.rondo.server.command.key;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.resp.Ascii;
-import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +74,7 @@ record MigrateOptions(
                 replace,
                 username,
                 password,
-                keys(call.arguments()));
+                Objects.requireNonNull(KeySpec.at(keyPositions(call.arguments()), call.arguments())));
     }
 
     private static int port(byte[] text) {
@@ -81,11 +83,13 @@ record MigrateOptions(
     }
 
     /** The key argument or, if it is empty, the keys after the word KEYS. */
-    static byte[][] keys(byte[][] arguments) {
-        byte[][] one = {arguments[KEY]};
+    static int[] keyPositions(byte[][] arguments) {
+        int[] one = {KEY};
         for (int i = FIRST; i < arguments.length; i++) {
             if (Arguments.is(arguments[i], "keys")) {
-                return one[0].length > 0 ? one : Arrays.copyOfRange(arguments, i + 1, arguments.length);
+                return arguments[KEY].length > 0
+                        ? one
+                        : IntStream.range(i + 1, arguments.length).toArray();
             }
             if (Arguments.is(arguments[i], "auth")) {
                 i++;

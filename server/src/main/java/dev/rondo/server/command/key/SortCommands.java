@@ -42,11 +42,11 @@ public final class SortCommands {
                 sorting("sort")
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .unknownKeys("OW", "update")
-                        .keyFinder(SortOptions::keys)
+                        .keyFinder(SortOptions::keyPositions)
                         .runs(call -> sort(call, true)),
                 sorting("sort_ro")
                         .flags(Flag.READONLY)
-                        .keyFinder(arguments -> new byte[][] {arguments[1]})
+                        .keyFinder(arguments -> new int[] {1})
                         .runs(call -> sort(call, false)));
     }
 

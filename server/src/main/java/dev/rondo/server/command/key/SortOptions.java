@@ -87,18 +87,18 @@ record SortOptions(
     }
 
     /** The keys among the arguments: the source, and the target of the last STORE. */
-    static byte[][] keys(byte[][] arguments) {
-        byte[] target = null;
+    static int[] keyPositions(byte[][] arguments) {
+        int targetAt = 0;
         for (int i = FIRST; i + 1 < arguments.length; i++) {
             if (Arguments.is(arguments[i], "limit")) {
                 i += 2;
             } else if (Arguments.is(arguments[i], "by") || Arguments.is(arguments[i], "get")) {
                 i++;
             } else if (Arguments.is(arguments[i], "store")) {
-                target = arguments[++i];
+                targetAt = ++i;
             }
         }
-        return target == null ? new byte[][] {arguments[1]} : new byte[][] {arguments[1], target};
+        return targetAt == 0 ? new int[] {1} : new int[] {1, targetAt};
     }
 
     /** Whether the arguments contain patterns that name further keys. */

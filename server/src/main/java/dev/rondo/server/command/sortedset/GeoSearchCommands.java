@@ -54,21 +54,21 @@ public final class GeoSearchCommands {
                 .keys(1, 1, 1, "RO", "access")
                 .keyBehind("STORE", optionsAt, "OW", "update")
                 .keyBehind("STOREDIST", optionsAt, "OW", "update")
-                .keyFinder(GeoSearchCommands::keys);
+                .keyFinder(GeoSearchCommands::keyPositions);
     }
 
     /**
      * Finds the key to search and the key for the result. If the request names several keys for the result, the last
      * one counts. Key specs can't express this.
      */
-    private static byte[][] keys(byte[][] arguments) {
-        byte[] target = null;
+    private static int[] keyPositions(byte[][] arguments) {
+        int targetAt = 0;
         for (int i = FIRST_OPTION_AT; i + 1 < arguments.length; i++) {
             if (Arguments.is(arguments[i], "store") || Arguments.is(arguments[i], "storedist")) {
-                target = arguments[++i];
+                targetAt = ++i;
             }
         }
-        return target == null ? new byte[][] {arguments[1]} : new byte[][] {arguments[1], target};
+        return targetAt == 0 ? new int[] {1} : new int[] {1, targetAt};
     }
 
     private static void search(Call call, int keyAt, GeoQuery.Form form, boolean mayStore) {

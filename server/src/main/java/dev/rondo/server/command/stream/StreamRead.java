@@ -13,6 +13,7 @@ import dev.rondo.server.type.stream.StreamId;
 import dev.rondo.server.type.stream.StreamValue;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,11 +62,11 @@ final class StreamRead implements KeyWait.Taker {
     }
 
     /** The keys among the arguments of XREAD or XREADGROUP; null if the arguments are malformed. */
-    static byte @Nullable [][] keys(byte[][] arguments) {
+    static int @Nullable [] keyPositions(byte[][] arguments) {
         for (int i = 1; i + 1 < arguments.length; i++) {
             if (Arguments.is(arguments[i], "streams")) {
                 int rest = arguments.length - i - 1;
-                return rest % 2 == 0 ? Arrays.copyOfRange(arguments, i + 1, i + 1 + rest / 2) : null;
+                return rest % 2 == 0 ? IntStream.range(i + 1, i + 1 + rest / 2).toArray() : null;
             } else if (Arguments.is(arguments[i], "block") || Arguments.is(arguments[i], "count")) {
                 i++;
             } else if (Arguments.is(arguments[i], "group")) {

@@ -26,13 +26,13 @@ public final class StreamReadCommands {
                         .flags(Flag.READONLY, Flag.BLOCKING, Flag.MOVABLEKEYS)
                         .acl(Category.STREAM)
                         .firstHalfBehind("STREAMS", 1, "RO", "access")
-                        .keyFinder(StreamRead::keys)
+                        .keyFinder(StreamRead::keyPositions)
                         .runs(call -> StreamRead.of(call, false).serveOrWait(call)),
                 command("xreadgroup", -7)
                         .flags(Flag.WRITE, Flag.BLOCKING, Flag.MOVABLEKEYS)
                         .acl(Category.STREAM)
                         .firstHalfBehind("STREAMS", 4, "RO", "access")
-                        .keyFinder(StreamRead::keys)
+                        .keyFinder(StreamRead::keyPositions)
                         .runs(call -> StreamRead.of(call, true).serveOrWait(call)));
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -12,10 +13,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
+import dev.rondo.membership.bus.RareWarning;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
+import org.slf4j.Logger;
 
 /** Which package may use which: a reader who goes through them in this order meets nothing unexplained. */
 @AnalyzeClasses(packages = "dev.rondo", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -25,6 +28,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packagesUseOnlyThoseBelow = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
+            .ignoreDependency(DescribedPredicate.alwaysTrue(), equivalentTo(RareWarning.class))
             .layer("root")
             .definedBy("dev.rondo.server", SERVER + "settings..", SERVER + "process..")
             .layer("admin")
@@ -185,6 +189,20 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.jgroups..");
+
+    /** Anybody can open connections without end. The listener logs only when the node stops. */
+    @ArchTest
+    static final ArchRule connectionsCantFillTheLog = noClasses()
+            .that()
+            .resideInAnyPackage(SERVER + "net..", SERVER + "console..")
+            .and()
+            .doNotHaveSimpleName("Listener")
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "it logs above the level debug",
+                    call -> call.getTargetOwner().isEquivalentTo(Logger.class)
+                            && Set.of("info", "warn", "error").contains(call.getName())))
+            .because("RareWarning is there for them");
 
     /** Nodes run without JUnit. */
     @ArchTest

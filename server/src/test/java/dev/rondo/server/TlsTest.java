@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -152,12 +152,12 @@ class TlsTest {
         appender.start();
         Logger log = (Logger) LoggerFactory.getLogger("dev.rondo.server.net.TlsEntrance");
         log.addAppender(appender);
+        log.setLevel(Level.DEBUG); // only the first failure of a minute is a warning
         try {
-            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> {
-                assertIsRefusedAndCounted(tls);
-                return !logged.isEmpty();
-            });
+            assertIsRefusedAndCounted(tls);
+            Awaitility.await().until(() -> !logged.isEmpty());
         } finally {
+            log.setLevel(null);
             log.detachAppender(appender);
         }
         String line = logged.remove();

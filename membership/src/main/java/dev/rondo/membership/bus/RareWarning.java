@@ -2,9 +2,13 @@ package dev.rondo.membership.bus;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Counts events that anybody on the network can cause, and logs a warning once a minute at most. Any thread. */
+/**
+ * Counts events that anybody on the network can cause, and logs a warning once a minute at most. The other events are
+ * logged only for debugging. Any thread.
+ */
 public final class RareWarning {
 
     private static final long PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
@@ -22,11 +26,18 @@ public final class RareWarning {
 
     /** Counts an event, which {@code example} describes. */
     public void happened(String example) {
+        happened(example, null);
+    }
+
+    /** Counts an event. Its warning has the stack trace of {@code cause}. */
+    public void happened(String example, @Nullable Throwable cause) {
         long total = count.incrementAndGet();
         long due = nextNs.get();
         long nowNs = System.nanoTime();
         if (nowNs - due >= 0 && nextNs.compareAndSet(due, nowNs + PAUSE_NS)) {
-            log.warn("{}: {} so far; the last: {}", what, total, example);
+            log.warn(what + ": " + total + " so far; the last: " + example, cause);
+        } else {
+            log.debug("{}: {}", what, example);
         }
     }
 

@@ -31,6 +31,7 @@ final class RestartingThreads extends LazyThreadFactory {
 
     /** A task that restarts the given one as long as it ends with a failure. */
     static Runnable undying(Runnable task) {
+        RareWarning failures = new RareWarning(LOG, "failures of the thread that reads the bus's sockets");
         return () -> {
             boolean failed = true;
             while (failed) {
@@ -38,7 +39,7 @@ final class RestartingThreads extends LazyThreadFactory {
                     task.run();
                     failed = false;
                 } catch (RuntimeException | Error e) {
-                    LOG.error("the thread that reads the bus's sockets failed; it goes on", e);
+                    failures.happened("it goes on", e);
                     LockSupport.parkNanos(PAUSE_NS);
                 }
             }

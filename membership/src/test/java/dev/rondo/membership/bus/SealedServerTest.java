@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.rondo.membership.bus.Handshake.Refusal;
 import java.io.DataInput;
 import java.net.InetAddress;
@@ -28,6 +31,7 @@ import org.jgroups.util.DefaultThreadFactory;
 import org.jgroups.util.TimeScheduler;
 import org.jgroups.util.TimeScheduler3;
 import org.jgroups.util.UUID;
+import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Single ports of the bus, without the protocols above. */
 @Timeout(60)
@@ -50,6 +55,7 @@ class SealedServerTest {
         final Queue<Integer> heard = new ConcurrentLinkedQueue<>();
         final CountDownLatch thaw = new CountDownLatch(1);
         volatile boolean isFrozen;
+        volatile Runnable whenCalled = () -> {};
         final SealedServer server;
         final BusKey key;
 
@@ -96,7 +102,9 @@ class SealedServerTest {
         }
 
         @Override
-        public void called(IpAddress caller, ClusterMark theirs) {}
+        public void called(IpAddress caller, ClusterMark theirs) {
+            whenCalled.run();
+        }
 
         @Override
         public void refused(IpAddress called, Refusal refusal) {}
@@ -238,6 +246,36 @@ class SealedServerTest {
             for (Intruder each : strangers) {
                 each.close();
             }
+        }
+    }
+
+    /** Sending is the only code of JGroups that a stranger reaches. It must not log each failure. */
+    @Test
+    void callersThatHangUpBeforeTheirAnswerDoNotFillTheLog() throws Exception {
+        Port node = open("s3cret");
+        byte[] hello = new Handshake.Call(BusKey.of("other", null), new IpAddress(HERE, 1)).hello();
+        Logger log = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        log.addAppender(lines);
+        try {
+            for (int i = 1; i <= 10; i++) {
+                Socket caller = new Socket(HERE, node.server.address().getPort());
+                caller.setSoLinger(true, 0);
+                node.whenCalled = () -> Util.close(caller::shutdownOutput, caller); // the answer meets a broken pipe
+                caller.getOutputStream()
+                        .write(ByteBuffer.allocate(Integer.BYTES + hello.length)
+                                .putInt(hello.length)
+                                .put(hello)
+                                .array());
+                await().until(caller::isClosed);
+            }
+        } finally {
+            log.detachAppender(lines);
+        }
+
+        synchronized (lines) {
+            assertTrue(lines.list.size() < 5, lines.list::toString);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.console;
 
+import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.security.Users;
@@ -16,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves the page of the console over HTTP. It has a thread of its own, so it never delays clients.
@@ -41,6 +43,8 @@ public final class Console implements AutoCloseable {
     private final Nodes nodes;
     private final Logins logins;
     private final LongAdder refused = new LongAdder();
+    private final RareWarning failures =
+            new RareWarning(LoggerFactory.getLogger(Console.class), "Requests that the console could not answer");
     private final Refusals refusals;
     private final PageFiles files = new PageFiles();
 
@@ -130,6 +134,10 @@ public final class Console implements AutoCloseable {
 
     void countRefused() {
         refused.increment();
+    }
+
+    RareWarning failures() {
+        return failures;
     }
 
     /** Exempts the connection from the limits for others. Returns false if too many pages follow the cluster. */

@@ -115,7 +115,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
         } catch (RefusedException e) {
             refuse(context, e.status, e.getMessage());
         } catch (RuntimeException e) {
-            log.error("The console can't answer {}", request.uri(), e);
+            console.failures().happened(request.uri(), e);
             refuse(context, HttpResponseStatus.INTERNAL_SERVER_ERROR, "This failed; the log of the node says why.");
         }
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.config.Config;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ public final class ClientEvictor {
         }
     }
 
+    private final RareWarning evictions =
+            new RareWarning(log, "Clients closed because the buffers of all clients take too much memory");
     private final Node node;
     private final Config config;
     private final long heapBytes;
@@ -76,10 +79,7 @@ public final class ClientEvictor {
     }
 
     private void evict(Client client, long bytes) {
-        log.warn(
-                "Closing {}: it takes {} bytes, and the buffers of all clients take too much memory",
-                client.connection().remoteAddress(),
-                bytes);
+        evictions.happened(client.connection().remoteAddress() + ", " + bytes + " bytes");
         client.connection().close();
         node.network().clientsEvicted.increment();
     }

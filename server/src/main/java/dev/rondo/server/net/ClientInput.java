@@ -8,8 +8,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.Arrays;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Turns the bytes of one client into requests, and passes them to the {@link RequestHandler} one after the other. It
@@ -22,7 +20,6 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the connection's event loop, unless a method says otherwise.
  */
 final class ClientInput {
-    private static final Logger log = LoggerFactory.getLogger(ClientInput.class);
     private static final byte[] NOTHING = {};
     /** A client gets long reads if its requests have at least this average size. So one read has few requests. */
     private static final int LONG_REQUEST_BYTES = 8 * 1024;
@@ -317,7 +314,7 @@ final class ClientInput {
             listener.stats().protocolErrors.increment();
             reply.error("ERR " + e.getMessage());
         }
-        log.info("Closing {}: {}", connection.remoteAddress(), e.getMessage());
+        listener.warnings.badRequest.happened(connection.remoteAddress() + ", " + e.getMessage());
         connection.closeAfterReply();
     }
 

@@ -164,7 +164,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (session != null) {
             long lostBytes = input.waitingBytes();
             if (!closing && !suspended && lostBytes > 0) {
-                log.warn("{} has gone without reading. {} bytes of its requests did not run", remoteAddress, lostBytes);
+                listener.warnings.lostRequests.happened(
+                        remoteAddress + ", " + lostBytes + " bytes of requests did not run");
             }
             closing = true;
             input.clear();
@@ -200,7 +201,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             if (!closing && input.isFull() && input.readsAhead() && stillMs() > STANDSTILL_MS) {
                 listener.stats().queryLimitDisconnections.increment();
                 long bytes = input.waitingBytes();
-                log.warn("Closing {}: {} bytes of its requests wait, and it does not read", remoteAddress, bytes);
+                listener.warnings.inputLimit.happened(remoteAddress + ", " + bytes + " bytes of requests wait");
                 close();
             }
         });
@@ -458,7 +459,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void closeOverLimit(long pendingBytes) {
         closing = true;
         listener.stats().outputLimitDisconnections.increment();
-        log.warn("Closing {}: it left {} bytes of output unread", remoteAddress, pendingBytes);
+        listener.warnings.outputLimit.happened(remoteAddress + ", " + pendingBytes + " bytes of output unread");
         output.pushes.clear();
         // Deferred, since this call may come from the middle of a request.
         tasks.execute(context::close);
@@ -507,7 +508,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Closes the connection at once because of what the client has sent. Counts and logs this. */
     public void closeForProtocolError(String reason) {
         listener.stats().protocolErrors.increment();
-        log.info("Closing {}: {}", remoteAddress, reason);
+        listener.warnings.badRequest.happened(remoteAddress + ", " + reason);
         close();
     }
 
@@ -593,6 +594,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
         if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             log.debug("Connection to {} failed: {}", remoteAddress, cause.toString());
+        } else if (cause instanceof Exception) {
+            listener.warnings.unexpected.happened(remoteAddress, cause);
         } else {
             Guard.tell(log, "Closing a connection after an unexpected error", cause);
         }

@@ -84,6 +84,8 @@ public final class Listener implements AutoCloseable {
         }
     }
 
+    final ClientWarnings warnings = new ClientWarnings();
+
     private final NetworkStats stats;
     private final EventLoops loops;
     private final List<Channel> channels = new ArrayList<>();

@@ -6,6 +6,7 @@ import static io.netty.handler.codec.http.HttpHeaderNames.CONNECTION;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_LENGTH;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_TYPE;
 
+import dev.rondo.membership.bus.RareWarning;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -79,6 +80,7 @@ public final class PageServer implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("monitoring", true), Listener.newIo());
     private final Deque<Channel> connections = new ArrayDeque<>(); // oldest first; confined to the loop
     private final LongAdder refused = new LongAdder();
+    private final RareWarning failures = new RareWarning(log, "Pages that could not be made");
 
     /** Prepares the server. The keys of {@code pages} are paths. */
     public PageServer(Map<String, Page> pages) {
@@ -174,7 +176,7 @@ public final class PageServer implements AutoCloseable {
         try {
             return page.get(request.headers().get(ACCEPT));
         } catch (RuntimeException e) {
-            log.error("The page {} can't be made", request.uri(), e);
+            failures.happened(new QueryStringDecoder(request.uri()).rawPath(), e);
             return refuse(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The page can't be made; the log says why.");
         }
     }

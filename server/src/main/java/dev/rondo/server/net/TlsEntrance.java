@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.net.tls.ServerTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,7 +16,6 @@ import java.security.cert.CertificateException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +31,6 @@ final class TlsEntrance implements AutoCloseable {
     private static final int HANDSHAKE_MS = 10_000;
     /** How long a connection stays open for the last message of TLS, if its client takes no output. */
     private static final int CLOSE_MS = 100;
-    /** Minimum time between two log entries, since anybody can cause them. */
-    private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int IDLE_SECONDS = 10;
     private static final int MAX_REASON_CHARS = 300;
@@ -40,7 +38,7 @@ final class TlsEntrance implements AutoCloseable {
     private final int port;
     private final NetworkStats stats;
     private final ThreadPoolExecutor computing;
-    private final AtomicLong nextTellNs = new AtomicLong(System.nanoTime());
+    private final RareWarning failures = new RareWarning(log, "Failed TLS handshakes");
     private volatile ServerTls tls;
 
     TlsEntrance(int port, ServerTls tls, int threads, NetworkStats stats) {
@@ -123,15 +121,7 @@ final class TlsEntrance implements AutoCloseable {
             return; // a client that gives up, or one that only looks whether the port is open
         }
         stats.tlsHandshakesFailed.increment();
-        long dueNs = nextTellNs.get();
-        long nowNs = System.nanoTime();
-        if (nowNs - dueNs >= 0 && nextTellNs.compareAndSet(dueNs, nowNs + SILENCE_NS)) {
-            log.warn(
-                    "TLS handshake with {} failed: {} ({} failures so far)",
-                    Addresses.text(channel.remoteAddress()),
-                    reason(cause),
-                    stats.tlsHandshakesFailed.sum());
-        }
+        failures.happened(Addresses.text(channel.remoteAddress()) + ", " + reason(cause));
     }
 
     private static Throwable root(Throwable failure) {

@@ -45,7 +45,7 @@ class HiddenSecretsTest {
                 .orElseThrow();
         try (WireClient client = new WireClient(port)) {
             assertEquals("OK", client.call("AUTH", "of-default"));
-            assertEquals(List.of("cluster-secret", "of-the-cluster"), client.call("CONFIG", "GET", "cluster-secret"));
+            assertEquals(List.of("cluster-secret", "(redacted)"), client.call("CONFIG", "GET", "cluster-secret"));
             String shown = Files.readString(Path.of("/proc/" + node.pid() + "/cmdline"));
             assertTrue(shown.contains("--cluster-secret-file"), shown);
             assertFalse(shown.contains("of-"), shown);

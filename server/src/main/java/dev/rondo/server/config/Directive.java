@@ -32,7 +32,7 @@ public final class Directive<T> {
         OF_CLUSTER,
         /** Belongs to TLS for clients. A change makes the node read files. */
         OF_TLS,
-        /** Clients that observe commands do not see its value. */
+        /** Clients that observe commands do not see its value. CONFIG GET shows it only to those who can set it. */
         SECRET,
         /** CONFIG GET shows it only by its name, not for a pattern. */
         HIDDEN,

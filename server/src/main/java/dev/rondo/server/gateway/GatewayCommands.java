@@ -14,8 +14,10 @@ import dev.rondo.server.net.Connection;
 import dev.rondo.server.pubsub.Kind;
 import dev.rondo.server.pubsub.Subscriber;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.security.Account;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The subcommands of RONDO that the gateways of other nodes use. They need no permission, but a pass, which only a node
@@ -53,16 +55,20 @@ final class GatewayCommands {
     /** RONDO PASS pass COMMON|OWN: logs in the gateway of a node, for requests of many clients or of one at a time. */
     private void pass(Call call) {
         byte[] pass = call.argument(2);
+        Client client = call.client();
+        boolean isCommon = Arguments.is(call.argument(3), "common");
+        Consumer<ReplyWriter> letIn = reply -> {
+            client.becomesGateway(isCommon);
+            reply.ok();
+        };
         if (passes.take(pass)) {
-            call.client().becomesGateway(Arguments.is(call.argument(3), "common"));
-            call.reply().ok();
+            letIn.accept(call.reply());
             return;
         }
-        byte[][] arguments = call.arguments();
-        Connection connection = call.client().connection();
+        Connection connection = client.connection();
         connection.suspend(() -> passes.forget(pass));
         // The announcement can come at any moment, so it must find a suspended connection.
-        if (!passes.await(pass, () -> connection.retry(arguments))) {
+        if (!passes.await(pass, () -> connection.resume(letIn))) {
             connection.resume(reply -> reply.error(UNKNOWN_PASS));
             return;
         }

@@ -4,14 +4,16 @@ import dev.rondo.server.resp.Ascii;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The passes with which gateways log in to this node. A gateway sends a random pass over the cluster bus, which only
- * nodes can use, and shows it on its new connection. Each pass is good for one connection, so it is of no use to
- * somebody who has seen it on the network. Thread-safe.
+ * nodes can use, and shows it on its new connection. A pass is good only for the first connection that shows it. It is
+ * spent even if this connection gives up before the announcement comes. Thread-safe.
  */
 final class Passes {
     private static final int BYTES = 20;
@@ -23,6 +25,8 @@ final class Passes {
     private final Map<String, Long> announcedAtNs = new LinkedHashMap<>(); // guarded by this, the oldest first
     /** Passes that were shown before they were announced, and what to do when they are. Guarded by this. */
     private final Map<String, Runnable> shown = new LinkedHashMap<>();
+    /** The latest passes that were shown before they were announced, the oldest first. Guarded by this. */
+    private final Set<String> spent = new LinkedHashSet<>();
 
     Passes(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -40,14 +44,20 @@ final class Passes {
         String text = Ascii.string(pass);
         @Nullable Runnable waiting;
         synchronized (this) {
-            if (announcedAtNs.size() >= MOST) {
-                announcedAtNs.remove(announcedAtNs.keySet().iterator().next());
-            }
-            announcedAtNs.put(text, nanoTime.getAsLong());
             waiting = shown.remove(text);
+            if (waiting == null && !spent.contains(text)) {
+                makeRoom(announcedAtNs.keySet());
+                announcedAtNs.put(text, nanoTime.getAsLong());
+            }
         }
         if (waiting != null) {
             waiting.run();
+        }
+    }
+
+    private static void makeRoom(Set<String> passes) {
+        if (passes.size() >= MOST) {
+            passes.remove(passes.iterator().next());
         }
     }
 
@@ -58,16 +68,20 @@ final class Passes {
     }
 
     /**
-     * Runs an action, which must not wait, when a pass is announced. The connection can be faster than the bus. Returns
-     * false if too many wait.
+     * Takes a pass when it is announced, and then runs an action, which must not wait. The connection can be faster
+     * than the bus. Returns false if the pass is malformed or spent, or if too many wait.
      */
     synchronized boolean await(byte[] pass, Runnable action) {
-        String text = Ascii.string(pass);
-        if (announcedAtNs.containsKey(text)) { // since the caller has looked
+        if (take(pass)) { // since the caller has looked
             action.run();
             return true;
         }
-        return shown.size() < MOST && shown.putIfAbsent(text, action) == null;
+        if (pass.length != 2 * BYTES) {
+            return false;
+        }
+        String text = Ascii.string(pass);
+        makeRoom(spent);
+        return spent.add(text) && shown.size() < MOST && shown.putIfAbsent(text, action) == null;
     }
 
     /** Ends an {@link #await}. Returns false if the action has run, or will. */

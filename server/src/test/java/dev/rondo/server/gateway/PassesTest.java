@@ -35,7 +35,17 @@ class PassesTest {
         assertFalse(passes.await(pass, calls::incrementAndGet), "somebody else shows the same pass");
         passes.announced(pass);
         assertEquals(1, calls.get());
-        assertTrue(passes.take(pass));
+        assertFalse(passes.take(pass), "the connection that has waited has spent it");
         assertFalse(passes.forget(pass));
+    }
+
+    @Test
+    void aPassThatWasShownInVainIsOfNoUseWhenItsAnnouncementComesLate() {
+        passes.await(pass, () -> {});
+        passes.forget(pass);
+        assertFalse(passes.await(pass, () -> {}));
+        passes.announced(pass);
+
+        assertFalse(passes.take(pass));
     }
 }

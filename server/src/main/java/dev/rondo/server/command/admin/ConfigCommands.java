@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 /** CONFIG and its subcommands. */
 public final class ConfigCommands {
     private static final String CONFIG = "config";
+    private static final byte[][] CONFIG_SET = {Ascii.bytes(CONFIG), Ascii.bytes("set")};
     private static final String FAILED = "ERR CONFIG SET failed ";
 
     private static final Logger log = LoggerFactory.getLogger(ConfigCommands.class);
@@ -81,10 +83,20 @@ public final class ConfigCommands {
     /** As in Redis, an exact name is shown as the client wrote it, and patterns also match older names. */
     private void get(Call call) {
         List<byte[]> patterns = Arrays.asList(call.arguments()).subList(2, call.count());
-        parts.reports().answer(call, reply -> show(patterns, reply));
+        Node node = parts.node().get();
+        CommandSpec set = Objects.requireNonNull(node.commands().named(CONFIG_SET));
+        boolean maySet = node.access().mayRun(call.client().user(), set, CONFIG_SET);
+        parts.reports().answer(call, reply -> show(patterns, maySet, reply));
     }
 
-    private void show(List<byte[]> patterns, ReplyWriter reply) {
+    /** Only a user who could replace a secret may see it. Any other user would gain rights. */
+    private String shownValue(Directive<?> directive, boolean maySet) {
+        String value = parts.config().text(directive);
+        boolean mayReplace = maySet && directive.isMutable();
+        return directive.isSecret() && !value.isEmpty() && !mayReplace ? "(redacted)" : value;
+    }
+
+    private void show(List<byte[]> patterns, boolean maySet, ReplyWriter reply) {
         Map<String, Directive<?>> shown = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (byte[] pattern : patterns) {
             String word = Ascii.string(pattern);
@@ -106,7 +118,7 @@ public final class ConfigCommands {
         reply.map(shown.size());
         shown.forEach((name, directive) -> {
             reply.bulk(name);
-            reply.bulk(parts.config().text(directive).getBytes(StandardCharsets.UTF_8));
+            reply.bulk(shownValue(directive, maySet).getBytes(StandardCharsets.UTF_8));
         });
     }
 

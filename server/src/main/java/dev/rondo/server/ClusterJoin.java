@@ -57,7 +57,7 @@ record ClusterJoin(
                     .forEach(scripts.libraryChanges()::restore);
             raft.resume();
         }
-        cluster.join(address.bus(peers, node.access().users(), startNs), tables);
+        cluster.join(address.bus(peers, startNs), tables);
         cluster.reportPeers(peers::met);
         if (raft != null) {
             raft.start();

@@ -8,7 +8,6 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.process.DataDirectory;
 import dev.rondo.server.process.KnownPeers;
-import dev.rondo.server.security.Users;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -101,12 +100,11 @@ public final class ClusterAddress {
      * The configuration of the cluster bus.
      *
      * @param peers nodes to look for besides those of {@code join}
-     * @param users decide whether the bus may be open to everybody
      * @param startNs {@link System#nanoTime} when the start of the node began
      */
-    public BusConfig bus(KnownPeers peers, Users users, long startNs) throws StartException {
+    public BusConfig bus(KnownPeers peers, long startNs) throws StartException {
         BusConfig open = peers.addTo(BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
-        BusConfig bus = BusSecret.of(config, users, open);
+        BusConfig bus = BusSecret.of(config, open);
         // Nodes that start together become ready at different times, up to about the duration of one start apart.
         int startedInMs = (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
         return bus.withJoinTimeout(Math.max(bus.joinTimeoutMs(), startedInMs))

@@ -3,28 +3,23 @@ package dev.rondo.server.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.security.Users;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a node makes of the directives for its bus's secret. 192.0.2.1 is reserved for documentation. */
 class BusSecretTest {
 
-    private final Users users = new Users();
-
     private BusConfig bus(String host, String... settings) throws StartException, ConfigException {
         Config config = new Config();
         for (int i = 0; i < settings.length; i += 2) {
             config.set(settings[i], settings[i + 1]);
         }
-        return BusSecret.of(config, users, BusConfig.of(host, 17_001, List.of()));
+        return BusSecret.of(config, BusConfig.of(host, 17_001, List.of()));
     }
 
     private String refusal(String host, String... settings) {
@@ -33,10 +28,9 @@ class BusSecretTest {
     }
 
     @Test
-    void aPasswordForClientsNeedsASecretForNodes() throws Exception {
-        users.defaultPassword("secret".getBytes(StandardCharsets.UTF_8));
-        String refusal = "clients need a password, but whoever reaches the cluster bus on 192.0.2.1 would get all data"
-                + " without one; give all nodes the same --cluster-secret, or say --cluster-allow-open-bus yes if you"
+    void aBusBeyondLoopbackNeedsASecret() throws Exception {
+        String refusal = "whoever reaches the cluster bus on 192.0.2.1 could read and change all data without a"
+                + " password; give all nodes the same --cluster-secret, or say --cluster-allow-open-bus yes if you"
                 + " trust everybody in that network";
         assertEquals(refusal, refusal("192.0.2.1"));
         assertEquals(refusal, refusal("192.0.2.1", "cluster-secret", "s3cret", "cluster-secret-optional", "yes"));
@@ -45,28 +39,14 @@ class BusSecretTest {
         assertNull(bus("127.0.0.1").secret());
     }
 
+    /** A node without protection for clients can get a password later, but not a secret. */
     @Test
-    void aCertificateForClientsNeedsASecretForNodesToo() throws Exception {
-        String[] tlsOnly = {"port", "0", "tls-port", "6380"};
-        assertTrue(refusal("192.0.2.1", tlsOnly).startsWith("clients need a certificate, but whoever reaches"));
-        assertNull(bus("127.0.0.1", tlsOnly).secret());
-        assertNull(bus("192.0.2.1", "port", "0", "tls-port", "6380", "tls-auth-clients", "optional")
-                .secret());
-    }
-
-    @Test
-    void tlsBetweenNodesDoesNotLeaveTheBusInClear() throws Exception {
-        assertTrue(
-                refusal("192.0.2.1", "tls-cluster", "yes").startsWith("tls-cluster does not encrypt the cluster bus"));
-        assertEquals(
-                "s3cret",
-                bus("192.0.2.1", "tls-cluster", "yes", "cluster-secret", "s3cret")
-                        .secret());
-    }
-
-    @Test
-    void withoutAPasswordTheBusMayBeOpen() throws Exception {
-        assertNull(bus("192.0.2.1").secret());
+    void noSettingForClientsOpensTheBus() {
+        String refusal = refusal("192.0.2.1");
+        assertEquals(refusal, refusal("192.0.2.1", "protected-mode", "no"));
+        assertEquals(refusal, refusal("192.0.2.1", "requirepass", "secret"));
+        assertEquals(refusal, refusal("192.0.2.1", "port", "0", "tls-port", "6380"));
+        assertEquals(refusal, refusal("192.0.2.1", "tls-cluster", "yes"));
     }
 
     @Test

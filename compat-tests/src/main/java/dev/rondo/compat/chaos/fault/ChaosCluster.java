@@ -125,6 +125,7 @@ public final class ChaosCluster implements AutoCloseable {
         command.addAll(commandLine.apply(place));
         command.addAll(List.of("--port", Integer.toString(network.port(place)), "--bind", network.host(place)));
         command.addAll(List.of("--protected-mode", "no")); // the clients of a private network are not on loopback
+        command.addAll(List.of("--cluster-allow-open-bus", "yes"));
         command.addAll(List.of("--dir", data(place, folder).toString(), "--join", seeds));
         command.addAll(SlotOwners.DIRECTIVE);
         command.addAll(directives);

@@ -139,6 +139,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     @Override
     public void begins(Runnable newLook) {
         look = newLook;
+        if (killed) {
+            newLook.run();
+        }
     }
 
     /** Makes the interpreter check soon whether the script must end or leave its thread. */

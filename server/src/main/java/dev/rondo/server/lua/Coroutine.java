@@ -27,6 +27,8 @@ final class Coroutine {
     @Nullable Closure body; // null after the first resume
 
     @Nullable Coroutine resumer;
+    /** Number of coroutines that wait for this one, including the main one. */
+    int resumers;
     /** The resumer's register for the first result. */
     int target;
 

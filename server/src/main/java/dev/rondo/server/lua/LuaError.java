@@ -22,6 +22,7 @@ public final class LuaError extends RuntimeException {
     private final boolean isFinal;
     private Prefix prefix;
     private transient @Nullable Object value;
+    private String places = ""; // must still be added before the message
     private String source = "";
     private int line;
 
@@ -58,6 +59,10 @@ public final class LuaError extends RuntimeException {
     }
 
     public @Nullable Object value() {
+        if (!places.isEmpty()) {
+            value = LuaString.of(places + value);
+            places = "";
+        }
         return value;
     }
 
@@ -71,7 +76,8 @@ public final class LuaError extends RuntimeException {
         return line;
     }
 
-    boolean isFinal() {
+    /** Whether the error ends the script. Code that catches such an error must throw it again. */
+    public boolean isFinal() {
         return isFinal;
     }
 
@@ -94,8 +100,17 @@ public final class LuaError extends RuntimeException {
         }
     }
 
+    /** Called when a function from {@code coroutine.wrap} passes the error on. A long message is not copied here. */
+    void raisedAgainIn(Frame frame) {
+        if (value instanceof LuaString && !isFinal) {
+            places = frame.place() + places;
+            source = frame.prototype.source;
+            line = frame.line();
+        }
+    }
+
     @Override
     public String getMessage() {
-        return String.valueOf(value);
+        return String.valueOf(value());
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls between Lua functions, protected calls and coroutines do not use the Java stack: their {@link Frame}s are on
  * the heap. Other calls, such as metamethods and the comparisons of {@code table.sort}, can be nested up to 200 deep.
- * So no script can overflow the stack.
+ * So no script can overflow the stack. Coroutines have the same limit, as in Lua.
  *
  * <p>Everything that takes time or memory first takes steps from a budget. When the budget is used up, the
  * {@link Supervisor} is called. It can end the script or move it to another thread.
@@ -24,7 +24,7 @@ public final class Machine {
     /**
      * Number of steps between two calls of the supervisor. A step is a call, a loop iteration, or some hundred bytes.
      */
-    private static final int BUDGET = 20_000;
+    public static final int BUDGET = 20_000;
 
     private static final int BYTES_PER_STEP = 256;
     /** A longer string takes noticeable time to compare, or to parse as a number. */
@@ -73,8 +73,11 @@ public final class Machine {
 
     /** Calls a function or another callable value. */
     public @Nullable Object[] call(@Nullable Object function, @Nullable Object... arguments) {
-        if (mayMove && (isInHost || hostCalls > 0)) {
-            throw new MoveException(); // the calling host function could not restart after this
+        if (isInHost || hostCalls > 0) {
+            if (mayMove) {
+                throw new MoveException(); // the calling host function could not restart after this
+            }
+            spend(1);
         }
         if (function instanceof HostFunction host) {
             try {
@@ -113,8 +116,8 @@ public final class Machine {
         isLookWanted = true;
     }
 
-    /** Sets the number of steps between two calls of the supervisor, for tests. */
-    void stepsBetweenLooks(int steps) {
+    /** Sets the number of steps between two calls of the supervisor. */
+    public void stepsBetweenLooks(int steps) {
         fullBudget = steps;
         budget = steps;
     }
@@ -155,6 +158,7 @@ public final class Machine {
         main.frame = null;
         main.depth = 0;
         main.barriers = 0;
+        isLookWanted = false;
         hostCalls = 0;
         budget = fullBudget;
         mayMove = false;
@@ -445,15 +449,24 @@ public final class Machine {
     private Frame resume(
             Coroutine coroutine, @Nullable Object[] arguments, int target, int wanted, boolean isFunction) {
         Frame resumer = present();
+        String refusal = null;
         if (coroutine.status != Coroutine.Status.SUSPENDED) {
-            LuaString message = LuaString.of("cannot resume " + CoroutineLibrary.name(coroutine) + " coroutine");
-            if (isFunction) {
-                throw LuaError.placed(message.toString());
+            refusal = "cannot resume " + CoroutineLibrary.name(coroutine) + " coroutine";
+        } else if (thread.resumers >= MAX_HOST_CALLS) { // Lua 5.1 resumes on the C stack
+            refusal = HOST_OVERFLOW;
+            if (coroutine.body != null) {
+                coroutine.status = Coroutine.Status.DEAD;
             }
-            resumer.take(target, wanted, Arguments.results(false, message));
+        }
+        if (refusal != null) {
+            if (isFunction) {
+                throw LuaError.placed(refusal);
+            }
+            resumer.take(target, wanted, Arguments.results(false, LuaString.of(refusal)));
             return resumer;
         }
         coroutine.resumer = thread;
+        coroutine.resumers = thread.resumers + 1;
         coroutine.target = target;
         coroutine.wanted = wanted;
         coroutine.isFunction = isFunction;
@@ -530,7 +543,6 @@ public final class Machine {
     /** Ends calls up to the one that catches the error. Throws the error again if that is the host. */
     private void unwind(LuaError error) {
         error.raisedIn(thread.frame);
-        Object value = error.value();
         while (true) {
             Frame frame = thread.frame;
             if (frame == null) {
@@ -542,16 +554,13 @@ public final class Machine {
             }
             if (frame.mode == Mode.COROUTINE) {
                 if (!thread.isFunction && !error.isFinal()) {
-                    leave(Coroutine.Status.DEAD, false, Arguments.results(value));
+                    leave(Coroutine.Status.DEAD, false, Arguments.results(error.value()));
                     return;
                 }
                 leave(Coroutine.Status.DEAD, false, Frame.NONE);
-                if (value instanceof LuaString text && !error.isFinal()) {
-                    value = LuaString.of(present().place() + text);
-                    error = LuaError.of(value);
-                    error.raisedIn(thread.frame);
-                }
+                error.raisedAgainIn(present());
             } else if (frame.mode == Mode.PROTECTED && !error.isFinal()) {
+                Object value = error.value();
                 @Nullable Object[] shown =
                         frame.handler == null ? caught.apply(value) : Arguments.results(handled(frame.handler, value));
                 present().take(frame.target, frame.wanted, prefixed(false, shown));
@@ -767,7 +776,6 @@ public final class Machine {
                     case Op.ITERATE -> frame = iterate(frame, a, c);
                     case Op.ITERATE_LOOP -> {
                         if (registers[a + 3] != null) {
-                            step();
                             registers[a + 2] = registers[a + 3];
                             next += b;
                         }
@@ -789,6 +797,7 @@ public final class Machine {
     }
 
     private Frame iterate(Frame frame, int a, int results) {
+        step();
         @Nullable Object[] registers = frame.registers;
         Object function = registers[a];
         if (function instanceof Closure closure) {

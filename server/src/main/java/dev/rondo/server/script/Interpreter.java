@@ -33,6 +33,9 @@ public final class Interpreter {
     /** Maximum time to run the code of a library that a client loads. */
     static final long MAX_LOADING_MS = 500;
 
+    /** Steps between two checks of that time. One step can be slow, and no other thread asks for a check. */
+    private static final int LOADING_STEPS = 20;
+
     private static final String FUNCTION = "@user_function";
     private static final double NS_PER_S = 1e9;
 
@@ -135,12 +138,18 @@ public final class Interpreter {
             throw new MoveException();
         }
         if (isLoading && System.nanoTime() - loadingSinceNs > maxLoadingNs) {
-            throw LuaError.ending(ErrorTable.of("ERR FUNCTION LOAD timeout"));
+            throw ending("ERR FUNCTION LOAD timeout");
         }
         if (host != null && host.isKilled()) {
-            throw LuaError.ending(ErrorTable.of("ERR " + KILLED));
+            throw ending("ERR " + KILLED);
         }
         memory.check(machine, wantedBytes);
+    }
+
+    /** If a host function swallows the error by mistake, the script's next step raises it again. */
+    private LuaError ending(String message) {
+        machine.lookSoon();
+        return LuaError.ending(ErrorTable.of(message));
     }
 
     // ---- scripts ----
@@ -246,6 +255,7 @@ public final class Interpreter {
         libraryGlobals.isLoading(true);
         registration.begin();
         isLoading = true;
+        machine.stepsBetweenLooks(LOADING_STEPS);
         loadingSinceNs = System.nanoTime();
         maxLoadingNs = TimeUnit.MILLISECONDS.toNanos(maxMs);
         memory.begin();
@@ -257,6 +267,7 @@ public final class Interpreter {
         } finally {
             registration.end();
             isLoading = false;
+            machine.stepsBetweenLooks(Machine.BUDGET);
             libraryGlobals.isLoading(false);
             machine.reset();
             memory.end();

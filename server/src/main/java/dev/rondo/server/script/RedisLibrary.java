@@ -98,7 +98,7 @@ final class RedisLibrary {
         try {
             return Arguments.results(run(call, raises));
         } catch (LuaError e) {
-            if (raises || !(e.value() instanceof LuaTable)) {
+            if (raises || e.isFinal() || !(e.value() instanceof LuaTable)) {
                 throw e;
             }
             return Arguments.results(e.value());

@@ -10,6 +10,7 @@ final class Evaluation {
     private final Interpreter interpreter = Interpreter.forScripts(64 << 20);
     private final ScriptHost host;
     private boolean killed;
+    private Runnable look = () -> {};
 
     /** Commands are refused. */
     Evaluation() {
@@ -29,6 +30,11 @@ final class Evaluation {
             }
 
             @Override
+            public void begins(Runnable newLook) {
+                look = newLook;
+            }
+
+            @Override
             public boolean isKilled() {
                 return killed;
             }
@@ -38,6 +44,12 @@ final class Evaluation {
     /** The next look at it ends the script. */
     void kill() {
         killed = true;
+    }
+
+    /** As SCRIPT KILL does while a script runs. */
+    void killAtOnce() {
+        kill();
+        look.run();
     }
 
     void revive() {

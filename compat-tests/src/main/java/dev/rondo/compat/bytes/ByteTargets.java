@@ -119,8 +119,12 @@ public final class ByteTargets {
         }
         byte[] pattern = Arrays.copyOf(input, split);
         byte[] text = Arrays.copyOfRange(input, Math.min(split + 1, input.length), input.length);
-        Glob.matches(pattern, text);
-        Glob.matchesIgnoringCase(pattern, text);
+        try {
+            Glob.of(pattern).matches(text);
+            Glob.ignoringCase(pattern).matches(text);
+        } catch (Glob.TooComplexException expected) {
+            // the client gets an error
+        }
     }
 
     /**

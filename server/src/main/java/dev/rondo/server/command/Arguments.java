@@ -1,7 +1,9 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.type.Glob;
 import dev.rondo.server.type.LongDouble;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Parses numbers in command arguments and reports Redis's error messages. Pure functions. */
@@ -77,5 +79,23 @@ public final class Arguments {
     /** Whether {@code bytes} equals {@code lowerCaseWord}, ignoring case. */
     public static boolean is(byte[] bytes, String lowerCaseWord) {
         return Ascii.equalsIgnoreCase(bytes, lowerCaseWord);
+    }
+
+    /** Parses a glob pattern. */
+    public static Glob toGlob(byte[] pattern) {
+        return toGlob(pattern, Glob::of);
+    }
+
+    private static Glob toGlob(byte[] pattern, Function<byte[], Glob> parser) {
+        try {
+            return parser.apply(pattern);
+        } catch (Glob.TooComplexException e) {
+            throw new CommandException("ERR " + e.getMessage());
+        }
+    }
+
+    /** Parses a glob pattern that ignores the case of letters. */
+    public static Glob toGlobIgnoringCase(byte[] pattern) {
+        return toGlob(pattern, Glob::ignoringCase);
     }
 }

@@ -215,6 +215,16 @@ public final class Client implements Receiver {
     }
 
     @Override
+    public boolean isConnected() {
+        return connection.isServed();
+    }
+
+    @Override
+    public void disconnect(String reason) {
+        connection.closeForProtocolError(reason);
+    }
+
+    @Override
     public void execute(Runnable task) {
         connection.execute(task);
     }

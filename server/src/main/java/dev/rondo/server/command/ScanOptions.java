@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param pattern the pattern that the elements must match; null for all elements
  * @param type the name of the type that a key must have; null for any type
  */
-public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable String type) {
+public record ScanOptions(long count, @Nullable Glob pattern, @Nullable String type) {
     private static final long DEFAULT_COUNT = 10;
 
     /** Parses the options of SCAN, which follow the cursor. */
@@ -47,7 +47,7 @@ public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable Strin
                 throw CommandException.syntax();
             }
         }
-        return new ScanOptions(count, pattern, type);
+        return new ScanOptions(count, pattern == null ? null : Arguments.toGlob(pattern), type);
     }
 
     /** Parses a cursor. As with C's strtoul, a zero byte ends the number, but leading blanks are not allowed. */
@@ -72,6 +72,6 @@ public record ScanOptions(long count, byte @Nullable [] pattern, @Nullable Strin
     }
 
     boolean matches(byte[] name) {
-        return pattern == null || Glob.matches(pattern, name);
+        return pattern == null || pattern.matches(name);
     }
 }

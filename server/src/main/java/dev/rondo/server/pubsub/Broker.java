@@ -3,7 +3,6 @@ package dev.rondo.server.pubsub;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.type.Glob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -85,13 +84,11 @@ public final class Broker {
         if (patterns.isEmpty()) {
             return receivers;
         }
-        int[] matched = {0};
-        patterns.forEach((pattern, subscriptions) -> {
-            if (Glob.matches(pattern.bytes(), channel)) {
-                matched[0] += send(subscriptions, new Message("pmessage", pattern.bytes(), channel, message), to);
-            }
-        });
-        return receivers + matched[0];
+        for (PatternSearch.Match match : PatternSearch.matches(patterns, channel)) {
+            receivers += send(
+                    match.subscriptions(), new Message("pmessage", match.name().bytes(), channel, message), to);
+        }
+        return receivers;
     }
 
     /** Like {@link #deliver}, for a shard channel. */

@@ -13,6 +13,12 @@ public interface Receiver {
      */
     void push(byte[] message, BooleanSupplier isWanted);
 
+    /** Whether the client still gets messages. Any thread may call it. */
+    boolean isConnected();
+
+    /** Closes the connection, and logs the reason. Any thread may call it. */
+    void disconnect(String reason);
+
     /** Whether the client hears the keyspace events of all nodes, and not only those of this one. */
     default boolean hearsAllNodes() {
         return false;

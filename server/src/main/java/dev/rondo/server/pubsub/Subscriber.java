@@ -1,6 +1,7 @@
 package dev.rondo.server.pubsub;
 
 import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.type.Glob;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -32,9 +33,9 @@ public final class Subscriber {
     public void subscribe(Kind kind, byte[] bytes) {
         Key name = new Key(bytes);
         if (!of(kind).containsKey(name)) {
-            Subscription subscription = new Subscription(this);
+            Subscription subscription = new Subscription(this, kind == Kind.PATTERN ? Glob.of(bytes) : null);
             of(kind).put(name, subscription);
-            nameBytes += bytes.length;
+            nameBytes += bytes.length + subscription.patternBytes();
             tell();
             broker.topics(kind, bytes).add(name, subscription);
         }
@@ -49,7 +50,7 @@ public final class Subscriber {
         }
         subscription.end();
         broker.topics(kind, bytes).remove(name, subscription);
-        nameBytes -= bytes.length;
+        nameBytes -= bytes.length + subscription.patternBytes();
         tell();
         return true;
     }

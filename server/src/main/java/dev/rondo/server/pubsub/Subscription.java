@@ -1,5 +1,9 @@
 package dev.rondo.server.pubsub;
 
+import dev.rondo.server.type.Glob;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * One receiver's subscription to one name. It ends on the receiver's event loop, so that no message follows the
  * confirmation that it has ended.
@@ -7,9 +11,11 @@ package dev.rondo.server.pubsub;
 final class Subscription {
     private final Subscriber subscriber;
     private final Receiver receiver;
+    private final @Nullable Glob pattern; // null for a channel
     private boolean ended;
 
-    Subscription(Subscriber subscriber) {
+    Subscription(Subscriber subscriber, @Nullable Glob pattern) {
+        this.pattern = pattern;
         this.subscriber = subscriber;
         this.receiver = subscriber.receiver();
     }
@@ -22,8 +28,19 @@ final class Subscription {
         return receiver;
     }
 
+    /** The parsed name. Only for a subscription to a pattern. */
+    Glob pattern() {
+        return Objects.requireNonNull(pattern);
+    }
+
+    long patternBytes() {
+        return pattern == null ? 0 : pattern.sizeBytes();
+    }
+
     void send(Message message) {
-        receiver.push(message.bytes(receiver.isResp3()), this::isWanted);
+        if (receiver.isConnected()) { // otherwise the message would be encoded in vain, for each of its patterns
+            receiver.push(message.bytes(receiver.isResp3()), this::isWanted);
+        }
     }
 
     /** Called on the receiver's event loop, like {@link #end}. */

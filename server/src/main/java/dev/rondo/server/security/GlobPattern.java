@@ -7,15 +7,17 @@ import dev.rondo.server.type.SeededHash;
 /** A glob pattern of a rule, as text (one char for each byte) and in the form for matching. Immutable. */
 final class GlobPattern {
     private final String text;
-    private final byte[] glob;
+    private final byte[] bytes;
+    private final Glob glob;
 
     GlobPattern(String text) {
         this.text = text;
-        this.glob = Ascii.bytes(text);
+        this.bytes = Ascii.bytes(text);
+        this.glob = Glob.of(bytes);
     }
 
     boolean matches(byte[] name) {
-        return Glob.matches(glob, name);
+        return glob.matches(name);
     }
 
     boolean matchesAnything() {
@@ -24,7 +26,7 @@ final class GlobPattern {
 
     /** Whether the name is equal to the text of this pattern. */
     boolean is(byte[] name) {
-        return java.util.Arrays.equals(glob, name);
+        return java.util.Arrays.equals(bytes, name);
     }
 
     @Override
@@ -34,7 +36,7 @@ final class GlobPattern {
 
     @Override
     public int hashCode() {
-        return SeededHash.of(glob);
+        return SeededHash.of(bytes);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.rondo.server.security;
 
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.type.Glob;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -148,7 +149,11 @@ final class SelectorRules {
         if (hasBlanks(glob)) {
             throw RuleException.syntax();
         }
-        return new GlobPattern(glob);
+        try {
+            return new GlobPattern(glob);
+        } catch (Glob.TooComplexException e) {
+            throw new RuleException("The " + e.getMessage());
+        }
     }
 
     /** Whether the text contains blanks or zero bytes, which would end it in a file of rules. */

@@ -33,6 +33,16 @@ class BrokerTest {
         }
 
         @Override
+        public boolean isConnected() {
+            return true;
+        }
+
+        @Override
+        public void disconnect(String reason) {
+            throw new AssertionError(reason);
+        }
+
+        @Override
         public synchronized void push(byte[] message, BooleanSupplier isWanted) {
             if (isWanted.getAsBoolean()) {
                 sent.add(Ascii.string(message).replace("\r\n", " "));

@@ -1,10 +1,14 @@
 package dev.rondo.server.type;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.resp.Ascii;
 import java.time.Duration;
+import java.util.List;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Chars;
@@ -47,13 +51,13 @@ class GlobTest {
         "*ab, aab, true"
     })
     void examples(String pattern, String text, boolean matches) {
-        assertEquals(matches, Glob.matches(Ascii.bytes(pattern), Ascii.bytes(text)));
+        assertEquals(matches, Glob.of(Ascii.bytes(pattern)).matches(Ascii.bytes(text)));
     }
 
     @Test
     void caseIsIgnoredOnRequest() {
-        assertEquals(false, Glob.matches(Ascii.bytes("MAX*"), Ascii.bytes("maxclients")));
-        assertEquals(true, Glob.matchesIgnoringCase(Ascii.bytes("MAX[A-C]*"), Ascii.bytes("maxclients")));
+        assertEquals(false, Glob.of(Ascii.bytes("MAX*")).matches(Ascii.bytes("maxclients")));
+        assertEquals(true, Glob.ignoringCase(Ascii.bytes("MAX[A-C]*")).matches(Ascii.bytes("maxclients")));
     }
 
     @Property(tries = 20_000)
@@ -62,7 +66,7 @@ class GlobTest {
             @ForAll @StringLength(min = 1, max = 6) @Chars({'a', 'b', '-', ']', '^'}) String text) {
         assertEquals(
                 matches(pattern, 0, text, 0),
-                Glob.matches(Ascii.bytes(pattern), Ascii.bytes(text)),
+                Glob.of(Ascii.bytes(pattern)).matches(Ascii.bytes(text)),
                 () -> "'" + pattern + "' on '" + text + "'");
     }
 
@@ -116,6 +120,34 @@ class GlobTest {
     void hostilePatternsAreNotSlow() {
         byte[] pattern = Ascii.bytes("a*".repeat(1000) + "b");
         byte[] text = Ascii.bytes("a".repeat(20_000));
-        assertTimeoutPreemptively(Duration.ofSeconds(5), () -> assertEquals(false, Glob.matches(pattern, text)));
+        assertTimeoutPreemptively(
+                Duration.ofSeconds(5),
+                () -> assertEquals(false, Glob.of(pattern).matches(text)));
+    }
+
+    @Property(tries = 500)
+    void longMiddlesAgreeWithThePlainMatcher(@ForAll long seed) {
+        Random random = new Random(seed);
+        StringBuilder text = new StringBuilder();
+        random.ints(300, 0, 8).forEach(i -> text.append(i == 0 ? '\u00e9' : 'a'));
+        StringBuilder pattern = new StringBuilder("*" + text.substring(random.nextInt(100), 250) + "*");
+        for (char changed : "**?aa".toCharArray()) {
+            pattern.setCharAt(random.nextInt(pattern.length()), changed);
+        }
+
+        assertEquals(
+                matches(pattern.toString(), 0, text.toString(), 0),
+                Glob.of(Ascii.bytes(pattern.toString())).matches(Ascii.bytes(text.toString())));
+    }
+
+    @Test
+    void patternsAboveTheLimitsAreRefused() {
+        String longest = "a".repeat(Glob.MAX_ELEMENTS);
+        String classes = "[a]".repeat(Glob.MAX_ELEMENTS);
+        assertTrue(Glob.of(Ascii.bytes("*" + classes + "*")).matches(Ascii.bytes(longest)));
+
+        for (String pattern : List.of("*" + longest + "*a*", classes + "[a]", "a".repeat(Glob.MAX_BYTES + 1))) {
+            assertThrows(Glob.TooComplexException.class, () -> Glob.of(Ascii.bytes(pattern)));
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.rondo.server.command.admin;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
@@ -107,9 +108,10 @@ public final class ConfigCommands {
                 }
                 continue;
             }
+            Glob glob = Arguments.toGlobIgnoringCase(pattern);
             for (Directive<?> directive : Config.directives()) {
                 for (String name : directive.names()) {
-                    if (!directive.isHidden() && Glob.matchesIgnoringCase(pattern, Ascii.bytes(name))) {
+                    if (!directive.isHidden() && glob.matches(Ascii.bytes(name))) {
                         shown.putIfAbsent(name, directive);
                     }
                 }

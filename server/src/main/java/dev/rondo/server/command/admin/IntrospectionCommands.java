@@ -214,7 +214,8 @@ public final class IntrospectionCommands {
                     spec.categories().stream().anyMatch(c -> c.redisName().equals(wanted));
         }
         if (Arguments.is(kind, "pattern")) {
-            return spec -> Glob.matchesIgnoringCase(value, Ascii.bytes(spec.fullName()));
+            Glob glob = Arguments.toGlobIgnoringCase(value);
+            return spec -> glob.matches(Ascii.bytes(spec.fullName()));
         }
         throw CommandException.syntax();
     }

@@ -2,6 +2,7 @@ package dev.rondo.server.command.connection;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.Client;
@@ -16,13 +17,15 @@ import dev.rondo.server.pubsub.Subscriber;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.security.ChannelUse;
-import dev.rondo.server.type.Glob;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Publishing, subscribing, and PUBSUB. */
 public final class PubSubCommands {
+    /** Maximum memory of the parsed patterns of one request. A pattern of three bytes can take 2 KB. */
+    private static final long MAX_PATTERN_BYTES = 64L << 20;
+
     private static final String PUBSUB = "pubsub";
 
     private final NodeParts parts;
@@ -106,6 +109,9 @@ public final class PubSubCommands {
     // ---- subscribing ----
 
     private void subscribe(Call call, Kind kind) {
+        if (kind == Kind.PATTERN) {
+            checkPatterns(call);
+        }
         Subscriber subscriber = call.client().subscriber(parts.broker());
         ReplyWriter confirmations = confirmations(call);
         for (int i = 1; i < call.count(); i++) {
@@ -114,6 +120,17 @@ public final class PubSubCommands {
         }
         outputPolicy.apply(call.client());
         send(call, confirmations);
+    }
+
+    /** Refuses the request before it has subscribed to anything. */
+    private static void checkPatterns(Call call) {
+        long sizeBytes = 0;
+        for (int i = 1; i < call.count(); i++) {
+            sizeBytes += Arguments.toGlob(call.argument(i)).sizeBytes();
+            if (sizeBytes > MAX_PATTERN_BYTES) {
+                throw new CommandException("ERR too many patterns for one request");
+            }
+        }
     }
 
     private void unsubscribe(Call call, Kind kind) {
@@ -170,7 +187,7 @@ public final class PubSubCommands {
         List<byte[]> names = parts.broker().names(kind);
         if (call.count() == 3) {
             names = names.stream()
-                    .filter(name -> Glob.matches(call.argument(2), name))
+                    .filter(Arguments.toGlob(call.argument(2))::matches)
                     .toList();
         }
         call.reply().array(names.size());

@@ -2,6 +2,7 @@ package dev.rondo.server.command.key;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.Client;
@@ -57,6 +58,7 @@ public final class ScanCommands {
     private static void keys(Call call) {
         byte[] pattern = call.argument(1);
         boolean all = pattern.length == 1 && pattern[0] == '*';
+        Glob glob = Arguments.toGlob(pattern);
         ReplyWriter reply = call.reply();
         int mark = reply.mark();
         int[] count = {0};
@@ -64,7 +66,7 @@ public final class ScanCommands {
                 .each(
                         call.keyspace(),
                         slot -> slot.forEach(entry -> {
-                            if (!entry.isExpired(call.nowMs()) && (all || Glob.matches(pattern, entry.key()))) {
+                            if (!entry.isExpired(call.nowMs()) && (all || glob.matches(entry.key()))) {
                                 reply.bulk(entry.key());
                                 count[0]++;
                             }

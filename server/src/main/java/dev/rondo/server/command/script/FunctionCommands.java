@@ -226,7 +226,7 @@ public final class FunctionCommands {
     }
 
     private void list(Call call) {
-        byte[] pattern = null;
+        Glob pattern = null;
         boolean withCode = false;
         for (int i = 2; i < call.count(); i++) {
             if (!withCode && Arguments.is(call.argument(i), "withcode")) {
@@ -235,7 +235,7 @@ public final class FunctionCommands {
                 if (i + 1 == call.count()) {
                     throw new CommandException("ERR library name argument was not given");
                 }
-                pattern = call.argument(++i);
+                pattern = Arguments.toGlobIgnoringCase(call.argument(++i));
             } else {
                 throw new CommandException("ERR Unknown argument " + Ascii.cString(call.argument(i)));
             }
@@ -244,7 +244,7 @@ public final class FunctionCommands {
         int mark = reply.mark();
         int count = 0;
         for (FunctionLibrary library : libraries.all()) {
-            if (pattern == null || Glob.matchesIgnoringCase(pattern, Ascii.bytes(library.name()))) {
+            if (pattern == null || pattern.matches(Ascii.bytes(library.name()))) {
                 write(reply, library, withCode);
                 count++;
             }

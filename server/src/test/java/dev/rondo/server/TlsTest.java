@@ -233,4 +233,15 @@ class TlsTest {
             assertTrue(info.contains("listener0:name=tls,bind=127.0.0.1,port=" + onlyPort), info);
         }
     }
+
+    @Test
+    void aCertificateDoesNotReplaceThePassword() {
+        int tlsPort = PlainNode.freePort();
+        try (PlainNode guarded = new PlainNode(directives(
+                        "server", "port", "0", "tls-port", Integer.toString(tlsPort), "requirepass", "s3cret"));
+                WireClient client = new WireClient(guarded.port(), authority.client("client"))) {
+            assertEquals(new Err("NOAUTH Authentication required."), client.call("GET", "key"));
+            assertEquals("OK", client.call("AUTH", "s3cret"));
+        }
+    }
 }

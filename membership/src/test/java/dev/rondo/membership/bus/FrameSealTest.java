@@ -3,6 +3,7 @@ package dev.rondo.membership.bus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -87,5 +88,13 @@ class FrameSealTest {
         byte[] first = seal(from, "text");
         byte[] second = seal(from, "text");
         assertFalse(Arrays.equals(first, second));
+    }
+
+    @Test
+    void aFrameShowsItsContentOnlyWithoutAKey() {
+        assertFalse(
+                new String(seal(new FrameSeal(KEY), "some text"), StandardCharsets.ISO_8859_1).contains("some text"));
+        assertTrue(
+                new String(seal(new FrameSeal(null), "some text"), StandardCharsets.ISO_8859_1).contains("some text"));
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.net.tls.TlsSettings.Clients;
+import io.netty.buffer.ByteBufAllocator;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,5 +104,18 @@ class ServerTlsTest {
                 "tls-ciphers: there is no secure suite RC4-MD5",
                 assertThrows(TlsException.class, () -> with("server.crt", "server.key", "", "", "RC4-MD5"))
                         .getMessage());
+    }
+
+    @Test
+    void allDefaultSuitesHaveForwardSecrecy() throws TlsException {
+        String[] suites = with("server.crt", "server.key", "", "", "")
+                .newHandler(ByteBufAllocator.DEFAULT, Runnable::run)
+                .engine()
+                .getEnabledCipherSuites();
+
+        assertTrue(suites.length > 0);
+        for (String suite : suites) { // those of TLS 1.3 name no key exchange, and always have it
+            assertTrue(!suite.contains("_WITH_") || suite.contains("DHE_"), suite);
+        }
     }
 }

@@ -64,7 +64,7 @@ class CrossSlotRequestsTest {
         assertEquals(0L, client.call("EXISTS", "b"));
 
         assertEquals("OK", client.call("EVAL", script, "2", "a", "b", "3"));
-        assertEquals("OK", client.call("EVAL", "return redis.call('SET', 'c', redis.call('GET', 'b'))", "0"));
+        assertEquals("3", client.call("EVAL", "redis.call('SET', 'c', 3) return redis.call('GET', 'b')", "0"));
         assertEquals("3", client.call("GET", "c"));
     }
 
@@ -144,6 +144,19 @@ class CrossSlotRequestsTest {
         }
         client.call("MULTI");
         expectError("ERR WATCH inside MULTI", client.call("WATCH", "a", "b"));
+    }
+
+    @Test
+    void aWatchedKeyThatComesAndGoesHasChanged() {
+        WireClient other = node.connect();
+        for (String key : List.of("{b}neighbour", "b")) {
+            assertEquals("OK", client.call("WATCH", "a", "b"));
+            other.call("SET", key, "1");
+            other.call("DEL", key);
+            client.call("MULTI");
+            client.call("INCR", "c");
+            assertEquals(key.equals("b") ? null : List.of(1L), client.call("EXEC"));
+        }
     }
 
     @Test

@@ -224,6 +224,15 @@ public final class WireClient implements AutoCloseable {
         return text.toString();
     }
 
+    /** Sends commands in one piece. Blanks separate their words. */
+    public void sendTogether(String... commands) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (String command : commands) {
+            all.writeBytes(request(command.split(" ")));
+        }
+        sendRaw(all.toByteArray());
+    }
+
     @Override
     public void close() {
         try {

@@ -247,13 +247,30 @@ public final class ClusterCommands {
         return call.keyspace().slot((int) slot);
     }
 
+    /** Whether the client sees the keys of a locked slot. A single command waits for the slot like any other read. */
     private static boolean isShown(Call call, Slot slot) {
-        return call.client().isAtReplicaPort() ? slot.role() == Slot.Role.REPLICA && slot.isInSync() : slot.isServed();
+        if (call.client().isAtReplicaPort()) {
+            return slot.role() == Slot.Role.REPLICA && slot.isInSync();
+        }
+        if (slot.isServed() && call.mayWait()) {
+            call.servedSlots().checkVacant(slot);
+            call.seenRange(slot.index(), slot.index());
+        }
+        return slot.isServed();
     }
 
     private void countKeysInSlot(Call call) {
         Slot slot = slotArgument(call);
-        call.reply().integer(isShown(call, slot) ? slot.size() : 0);
+        if (!call.mayWait()) { // a transaction has locks already, and must take no further one
+            call.reply().integer(isShown(call, slot) ? slot.size() : 0);
+            return;
+        }
+        slot.lock();
+        try {
+            call.reply().integer(isShown(call, slot) ? slot.size() : 0);
+        } finally {
+            slot.unlock();
+        }
     }
 
     private void getKeysInSlot(Call call) {

@@ -70,7 +70,10 @@ public final class Client implements Receiver {
     private @Nullable Object guest; // what the gateway knows of the client; null for a client of this node
     private boolean isGateway;
     private boolean isShared;
-    private final BitSet refusedSlots = new BitSet(0);
+    private final SlotFence fence = new SlotFence(this);
+    private final UnconfirmedReads unconfirmedReads = new UnconfirmedReads(this);
+    private @Nullable RequestSlots suspendedRequest;
+    private @Nullable KeyspacePass keyspacePass;
     private volatile @Nullable ClientCache cache;
     private volatile @Nullable Runnable endMonitoring; // null unless the client monitors
 
@@ -453,16 +456,35 @@ public final class Client implements Receiver {
         return isShared;
     }
 
-    /**
-     * Whether a request for this slot was sent back over this shared connection, and the gateway does not know it yet.
-     * Then all requests for the slot must go back. Otherwise, later ones of the same client would overtake it.
-     */
-    public boolean isRefused(int slot) {
-        return refusedSlots.get(slot);
+    /** The slots in which requests must not overtake one that the client will repeat. */
+    public SlotFence fence() {
+        return fence;
     }
 
-    public void refused(int slot, boolean yes) {
-        refusedSlots.set(slot, yes);
+    /** The progress of the present request if it is a single command on all keys; otherwise null. */
+    public @Nullable KeyspacePass keyspacePass() {
+        return keyspacePass;
+    }
+
+    public void keyspacePass(@Nullable KeyspacePass pass) {
+        keyspacePass = pass;
+    }
+
+    /** The replies that can still become redirections. */
+    public UnconfirmedReads unconfirmedReads() {
+        return unconfirmedReads;
+    }
+
+    /** The request that has begun and has no reply yet; null if there is none. Event loop only. */
+    public @Nullable RequestSlots suspendedRequest() {
+        return connection.isSuspended() ? suspendedRequest : null;
+    }
+
+    /** Sets the request that waits for its reply, and returns the one before. Event loop only. */
+    public @Nullable RequestSlots swapSuspendedRequest(@Nullable RequestSlots request) {
+        RequestSlots before = suspendedRequest;
+        suspendedRequest = request;
+        return before;
     }
 
     /** Called when the client has proven that it is the gateway of a node. */

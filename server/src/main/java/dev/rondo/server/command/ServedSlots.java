@@ -1,6 +1,5 @@
 package dev.rondo.server.command;
 
-import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Occupant;
 import dev.rondo.server.keyspace.Slot;
@@ -32,16 +31,29 @@ public final class ServedSlots {
         call.seenAll();
     }
 
-    /** Visits the slots that match {@code wanted}. The predicate runs without the lock of the slot. */
-    public void each(Keyspace of, Predicate<Slot> wanted, Consumer<Slot> visitor) {
+    /** Changes each slot that matches {@code wanted} once. The predicate runs without the lock of the slot. */
+    public void changeEach(Keyspace of, Predicate<Slot> wanted, Consumer<Slot> change) {
+        KeyspacePass pass = pass();
         call.seenAll();
-        for (int i = 0; i < KeySlot.SLOTS; i++) {
-            Slot each = of.slot(i);
-            if (wanted.test(each)) {
-                visitOne(each, visitor);
+        for (Slot each : of.slots()) {
+            if (wanted.test(each) && (pass == null || !pass.hasChanged(each))) {
+                visitOne(each, pass == null ? change : change.andThen(pass::noteChanged));
             }
         }
         call.seenAll();
+    }
+
+    /** The number of keys. A transaction or script sees its own changes, and a single command only finished ones. */
+    public long countKeys(Keyspace of) {
+        call.seenAll(); // this node can stop serving slots while it counts
+        long keys = call.isInGroup() ? of.primaryKeys() : of.publishedKeys();
+        call.seenAll();
+        return keys;
+    }
+
+    private @Nullable KeyspacePass pass() {
+        Client client = call.clientOrNull();
+        return client == null ? null : client.keyspacePass();
     }
 
     private void visitOne(Slot each, Consumer<Slot> visitor) {
@@ -61,16 +73,33 @@ public final class ServedSlots {
     public <T> @Nullable T in(Slot each, Function<Slot, @Nullable T> visitor) {
         each.lock();
         try {
-            checkVacant(each);
+            if (!mayReadReserved(each)) {
+                checkVacant(each);
+            }
             if (!each.isPrimary()) {
                 return null;
             }
             keep(each);
-            call.seen(each); // under the lock, since this node could stop serving the slot right after the visit
+            // Under the lock, since this node could stop serving the slot right after the visit.
+            call.seenRange(each.index(), each.index());
             return call.commitAfter(() -> visitor.apply(each));
         } finally {
             each.unlock();
         }
+    }
+
+    /**
+     * Whether the command only reads, and began before a transaction over several slots reserved the slot. Then it
+     * sees the keys from before that transaction. If it waited, a stream of transactions would never let it finish.
+     */
+    private boolean mayReadReserved(Slot each) {
+        Occupant occupant = each.occupant();
+        KeyspacePass pass = pass();
+        return occupant != null
+                && pass != null
+                && call.spec().is(Flag.READONLY)
+                && !occupant.mayHaveChanges()
+                && !occupant.mayLackWrites(pass.beganAtNs());
     }
 
     /**
@@ -82,6 +111,20 @@ public final class ServedSlots {
         Occupant occupant = each.occupant();
         if (each.role() == Slot.Role.PARKED || occupant != null && occupant != call.group()) {
             throw new SlotParkedException(each);
+        }
+    }
+
+    /**
+     * Checks that a single command on all keys will see every write that was acknowledged before it began. Such a write
+     * can be on its way to a slot that is still empty, which the command would not visit.
+     *
+     * @throws SlotParkedException with a slot that the command must wait for
+     */
+    public void checkComplete() {
+        KeyspacePass pass = pass();
+        Slot lacking = pass == null ? null : call.keyspace().lackingWrites(pass.beganAtNs());
+        if (lacking != null) {
+            throw new SlotParkedException(lacking);
         }
     }
 

@@ -28,11 +28,11 @@ public final class Transaction implements KeyWatcher {
     private record Watched(Slot slot, Key key) {}
 
     private final Runnable whenResized;
-    private final List<Queued> queue = new ArrayList<>();
+    private List<Queued> queue = new ArrayList<>();
     /** The watched keys. The value tells whether the key had already expired when the watch began. */
     private Map<Watched, Boolean> watched = new LinkedHashMap<>();
 
-    /** Watched keys of several slots, with their versions at that time; 0 for a key that did not exist. */
+    /** Watched keys of several slots, with their versions at that time. */
     private Map<Key, Long> versions = new LinkedHashMap<>();
 
     private long watchedBytes;
@@ -86,6 +86,7 @@ public final class Transaction implements KeyWatcher {
         lane = spec.lane().compareTo(lane) > 0 ? spec.lane() : lane;
     }
 
+    /** The queued commands. The list keeps them when the transaction ends. */
     public List<Queued> queue() {
         return queue;
     }
@@ -133,7 +134,7 @@ public final class Transaction implements KeyWatcher {
 
     /** Ends the transaction, executed or not, and all watches. */
     public void close() {
-        queue.clear();
+        queue = new ArrayList<>();
         resize(0, watchedBytes);
         argumentBytes = 0;
         open = false;
@@ -187,7 +188,7 @@ public final class Transaction implements KeyWatcher {
         touched = false;
     }
 
-    boolean isWatching() {
+    public boolean isWatching() {
         return !watched.isEmpty() || !versions.isEmpty();
     }
 

@@ -5,8 +5,24 @@ package dev.rondo.server.commit;
  * to that event loop. {@link #commit} is called under the slot's lock.
  */
 public interface CommitLedger extends CommitPath {
+    /** Instead of a slot's index, for a request that concerns several slots and can concern any. */
+    int ALL_SLOTS = -1;
+
     /** The number of commits recorded since the last {@link #take}. */
     int size();
+
+    /**
+     * Whether a commit from {@code first} on has changed something. Otherwise they are only reads, and their reply can
+     * still become a redirection.
+     */
+    default boolean hasWrites(int first) {
+        return true;
+    }
+
+    /** The slot of the commits from {@code first} on, or {@link #ALL_SLOTS}. There must be such commits. */
+    default int slotOf(int first) {
+        return ALL_SLOTS;
+    }
 
     /** Forgets all commits except the first {@code newSize}, because no reply waits for them. */
     void truncate(int newSize);

@@ -16,6 +16,9 @@ public interface CommitMode {
             "NOREPLICAS The write was applied here, but another node has taken the slot over: it may or"
                     + " may not last.";
 
+    /** The error for a read of several slots that no majority has confirmed. */
+    String UNCONFIRMED_KEYSPACE = "CLUSTERDOWN No majority has confirmed in time that this node still serves its slots";
+
     /** The end of an error for a request without any effect. It lets a gateway repeat a script. */
     String NOTHING_CHANGED = "; nothing was changed";
 
@@ -52,8 +55,17 @@ public interface CommitMode {
     }
 
     /**
-     * Whether a script may write to several slots that its request does not name. Each slot is committed by itself,
-     * so a mode that promises "all or nothing" must not allow this.
+     * Runs a transaction that watches a key of one slot and writes to another one, also if {@link #transactions}
+     * returns null. Null if the mode {@linkplain #allowsStrayWrites allows stray writes}.
+     */
+    default @Nullable SlotTransactions transactionsForWatches() {
+        return null;
+    }
+
+    /**
+     * Whether a request may write to a slot after it has used another one, although they are not reserved together.
+     * Each slot is committed by itself. So one write could last without the other one, or rest on the outdated keys of
+     * a slot that has a new primary. A mode that promises "all or nothing" must not allow this.
      */
     default boolean allowsStrayWrites() {
         return true;

@@ -19,6 +19,11 @@ public interface Condition {
     /** Like {@link #reconsider}, but decides each commit that it can, even if others must stay undecided. */
     boolean decideEach();
 
+    /** Whether {@link #error} would now send the client of a request to another node, or tell it to ask again. */
+    default boolean redirects(int first, int next) {
+        return false;
+    }
+
     /**
      * The error for a request if its reply is sent now; null if the normal reply is right.
      *

@@ -2,8 +2,10 @@ package dev.rondo.server.commit;
 
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs requests whose keys are in several slots. Other nodes may serve these slots. Each request is atomic and
@@ -16,22 +18,28 @@ public interface SlotTransactions {
         /** All keys that the request may read or change. */
         Set<Key> keys();
 
+        /** Whether the request notes or compares the versions of keys, for WATCH. */
+        default boolean isWatching() {
+            return false;
+        }
+
         /**
          * Runs the request on copies of its keys. Meanwhile, no other request can use the slots. Called on any thread,
          * and must not block.
          *
          * @param copies has only the slots of the keys. They belong to the caller until {@code done}
+         * @param versions of the keys, also of missing ones if the request {@link #isWatching}
          * @param isFull whether a node with some of the keys has no memory for more
          * @param done must be called once, on any thread, with whether the changes of the copies count
          */
-        void run(Keyspace copies, boolean isFull, Consumer<Boolean> done);
+        void run(Keyspace copies, Map<Key, Long> versions, boolean isFull, Consumer<Boolean> done);
 
         /**
          * The request has run. Called on any thread.
          *
-         * @param commits what the reply must wait for
+         * @param commits what the reply must wait for; null if it may be sent at once
          */
-        void ended(CommitLedger.Parcel commits);
+        void ended(CommitLedger.@Nullable Parcel commits);
 
         /**
          * The request has ended with an error. Called on any thread.

@@ -1,5 +1,7 @@
 package dev.rondo.server.consensus;
 
+import static dev.rondo.server.commit.CommitLedger.ALL_SLOTS;
+
 import dev.rondo.server.commit.CommitFigures;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
@@ -18,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,16 +34,12 @@ final class RaftCommits implements CommitMode {
     private static final Logger log = LoggerFactory.getLogger(RaftCommits.class);
     static final String UNKNOWN_OUTCOME =
             "NOQUORUM The write was applied here, but no majority has confirmed it in time: it may or may not last.";
-    private static final String UNCONFIRMED_KEYSPACE =
-            "CLUSTERDOWN No majority has confirmed in time that this node still serves its slots";
     private static final String UNDONE =
             "ERR The request has changed more than fits into an entry of the Raft log, so all its changes were undone.";
     /** The number of a record that is too large. */
     private static final long TOO_LARGE = -1;
     /** The size of a record, in relation to the largest request. Some commands change more than their arguments say. */
     private static final int MAX_GROWTH = 2;
-    /** Stands for the slots of a group in requests that read many slots. */
-    private static final int EVERY_SLOT = -1;
     /** How long a reply waits for news after this node has stopped serving. The next leader may have the write. */
     private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(1500);
 
@@ -173,6 +172,11 @@ final class RaftCommits implements CommitMode {
         return rules.allowsSeveralSlots() ? transactions : null;
     }
 
+    @Override
+    public @Nullable SlotTransactions transactionsForWatches() {
+        return transactions;
+    }
+
     /** Sets what brings function libraries to the other nodes. */
     void libraries(LibraryCopies copies) {
         libraries = copies;
@@ -200,6 +204,24 @@ final class RaftCommits implements CommitMode {
      */
     private record Seen(@Nullable LeaderTerm[] terms, long[] records, long[] reads, int[] slots)
             implements CommitLedger.Parcel {}
+
+    private static boolean hasWrites(long[] reads, int first, int next) {
+        for (int i = first; i < next; i++) {
+            if (reads[i] == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static int slotOf(int[] slots, int first, int next) {
+        for (int i = first + 1; i < next; i++) {
+            if (slots[i] != slots[first]) {
+                return ALL_SLOTS;
+            }
+        }
+        return slots[first];
+    }
 
     private final class Ledger implements CommitLedger {
         private static final long UNASKED = -1;
@@ -230,9 +252,9 @@ final class RaftCommits implements CommitMode {
             for (int group = SlotGroups.of(firstSlot); group <= SlotGroups.of(lastSlot); group++) {
                 LeaderTerm term = served.of(group);
                 if (term != null) {
-                    add(term, term.proposed(), UNASKED, EVERY_SLOT);
+                    add(term, term.proposed(), UNASKED, ALL_SLOTS);
                 } else if (!whereabouts.isElsewhere(SlotGroups.first(group))) {
-                    add(null, 0, UNASKED, EVERY_SLOT); // a client that asks all nodes would miss these keys
+                    add(null, 0, UNASKED, ALL_SLOTS); // a client that asks all nodes would miss these keys
                 }
             }
         }
@@ -258,6 +280,16 @@ final class RaftCommits implements CommitMode {
         @Override
         public int size() {
             return size;
+        }
+
+        @Override
+        public boolean hasWrites(int first) {
+            return RaftCommits.hasWrites(reads, first, size);
+        }
+
+        @Override
+        public int slotOf(int first) {
+            return RaftCommits.slotOf(slots, first, size);
         }
 
         @Override
@@ -330,9 +362,18 @@ final class RaftCommits implements CommitMode {
             return true;
         }
 
+        /**
+         * The commit of a later record confirms a read too. The record was made after the read, and it precedes all
+         * entries of later leaders. So none of these was committed at the time of the read. This is not enough for a
+         * request on all slots, which may have skipped slots after that record.
+         */
         private boolean isMet(int index) {
             LeaderTerm term = seen.terms[index];
-            return term != null && term.committed() >= seen.records[index] && term.confirmed() >= seen.reads[index];
+            if (term == null || term.committed() < seen.records[index]) {
+                return false;
+            }
+            return term.confirmed() >= seen.reads[index]
+                    || seen.slots[index] != ALL_SLOTS && term.committed() > seen.records[index];
         }
 
         /** Whether the request may still be met, or whether it is not known yet where the client should go. */
@@ -348,7 +389,7 @@ final class RaftCommits implements CommitMode {
             overAtNs = overAtNs == 0 ? nowNs : overAtNs;
             boolean isRead = seen.reads[index] != 0;
             int slot = seen.slots[index];
-            return nowNs - overAtNs < GRACE_NS && !(isRead && slot != EVERY_SLOT && whereabouts.isElsewhere(slot));
+            return nowNs - overAtNs < GRACE_NS && !(isRead && slot != ALL_SLOTS && whereabouts.isElsewhere(slot));
         }
 
         @Override
@@ -367,44 +408,31 @@ final class RaftCommits implements CommitMode {
          */
         @Override
         public @Nullable String error(int first, int next, boolean withTls) {
-            boolean hasWritten = false;
-            boolean isWriteUnmet = false;
-            boolean isUndone = true; // every write
-            int unmetRead = -1;
-            for (int i = first; i < next; i++) {
-                boolean isWrite = seen.reads[i] == 0;
-                hasWritten |= isWrite;
-                isUndone &= !isWrite || seen.records[i] == TOO_LARGE;
-                if (i >= met && !isMet(i)) {
-                    isWriteUnmet |= isWrite;
-                    unmetRead = isWrite || isConfirmedByWrite(i, next) ? unmetRead : i;
-                }
-            }
-            if (!isWriteUnmet && unmetRead < 0) {
+            if (areMet(first, next)) {
                 return null;
             }
             figures.refused.increment();
-            if (hasWritten) {
+            if (hasWrites(seen.reads, first, next)) {
+                boolean isUndone =
+                        IntStream.range(first, next).allMatch(i -> seen.reads[i] != 0 || seen.records[i] == TOO_LARGE);
                 return isUndone ? UNDONE : UNKNOWN_OUTCOME;
             }
-            return redirection(seen.slots[unmetRead], withTls);
+            int slot = slotOf(seen.slots, first, next);
+            return slot == ALL_SLOTS ? UNCONFIRMED_KEYSPACE : whereabouts.redirection(slot, withTls);
         }
 
-        /** Whether a later write of the same request is committed. Then this node was the leader during the read. */
-        private boolean isConfirmedByWrite(int read, int next) {
-            if (seen.slots[read] == EVERY_SLOT) {
-                return false; // the request may have skipped slots after that write
-            }
-            for (int i = read + 1; i < next; i++) {
-                if (seen.reads[i] == 0 && seen.terms[i] == seen.terms[read] && isMet(i)) {
-                    return true;
+        @Override
+        public boolean redirects(int first, int next) {
+            return !areMet(first, next) && !hasWrites(seen.reads, first, next);
+        }
+
+        private boolean areMet(int first, int next) {
+            for (int i = Math.max(first, met); i < next; i++) {
+                if (!isMet(i)) {
+                    return false;
                 }
             }
-            return false;
-        }
-
-        private String redirection(int slot, boolean withTls) {
-            return slot == EVERY_SLOT ? UNCONFIRMED_KEYSPACE : whereabouts.redirection(slot, withTls);
+            return true;
         }
     }
 }

@@ -211,19 +211,37 @@ final class Admission {
     }
 
     /**
+     * Refuses a request that must stay behind an earlier one for the slot, and returns whether it has. If this node
+     * does not serve the slot, the request is redirected anyway, or only reads a replica.
+     */
+    private static boolean isFenced(Client client, Slot slot, ReplyWriter reply) {
+        boolean applies = slot.isServed() && !client.isAtReplicaPort() || client.isShared();
+        String error = applies ? client.fence().error(slot.index()) : null;
+        if (error != null) {
+            reply.error(error);
+        }
+        return error != null;
+    }
+
+    /** As {@link #isFenced}, for a request that can use all slots of this node. */
+    boolean isAnyFenced(Client client, ReplyWriter reply) {
+        return !client.isShared()
+                && node.databases().get(0).slots().stream().anyMatch(slot -> isFenced(client, slot, reply));
+    }
+
+    /**
      * Checks that no script occupies the locked slot. Otherwise the client waits for the end of the script, or gets an
      * error if the script takes too long.
      */
     Verdict admitVacant(Client client, CommandSpec spec, Slot slot, byte[][] arguments, ReplyWriter reply) {
-        if (client.isShared() && client.isRefused(slot.index())) {
-            reply.error(Errors.BEHIND_ANOTHER);
+        if (client.fence().isUp() && isFenced(client, slot, reply)) {
             return Verdict.ANSWERED;
         }
         Occupant occupant = slot.occupant();
         if (occupant == null) {
             return Verdict.RUNS;
         } else if (client.isShared()) {
-            return sendBack(client, slot, reply);
+            return sendBack(reply);
         } else if (occupant.isOverdue()) {
             return reject(client, spec, reply, occupant.busyError());
         }
@@ -249,7 +267,7 @@ final class Admission {
         } else if (!commitMode.refusesWrite(slot)) {
             return Verdict.RUNS;
         }
-        return client.isShared() ? sendBack(client, slot, reply) : reject(client, spec, reply, CommitMode.LOG_FULL);
+        return client.isShared() ? sendBack(reply) : reject(client, spec, reply, CommitMode.LOG_FULL);
     }
 
     /** Whether the client may use this node's copy of the slot. The replica port promises more than READONLY alone. */
@@ -260,12 +278,8 @@ final class Admission {
                 && (!client.isAtReplicaPort() || ownership.isFollowing(slot));
     }
 
-    /**
-     * Answers a request that can't wait here, because those of other clients are behind it. The gateway repeats it, so
-     * later ones for the slot must not run before it.
-     */
-    private static Verdict sendBack(Client client, Slot slot, ReplyWriter reply) {
-        client.refused(slot.index(), true);
+    /** Answers a request that can't wait here, because those of other clients are behind it. The gateway repeats it. */
+    private static Verdict sendBack(ReplyWriter reply) {
         reply.error(TRY_AGAIN);
         return Verdict.ANSWERED;
     }
@@ -274,13 +288,10 @@ final class Admission {
         boolean isSoonServed = slot.role() == Slot.Role.PARKED || ownership.isDue(slot);
         if (isSoonServed && !client.isAtReplicaPort()) {
             if (client.isShared()) {
-                return sendBack(client, slot, reply);
+                return sendBack(reply);
             }
             slot.park(suspend(client, arguments, slot::unpark));
             return Verdict.SUSPENDED;
-        }
-        if (client.isShared()) {
-            client.refused(slot.index(), true);
         }
         reply.error(ownership.refusal(slot.index(), client));
         return Verdict.ANSWERED;

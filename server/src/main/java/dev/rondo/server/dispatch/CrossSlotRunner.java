@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -109,12 +110,14 @@ final class CrossSlotRunner {
     }
 
     /**
-     * Begins EXEC if the commands need several slots, or a slot of another node. Returns false if the transaction must
-     * run in the usual way, or be refused.
+     * Begins EXEC if the commands need several slots, or a slot of another node, or if a write depends on a watched key
+     * of another slot. Returns false if the transaction must run in the usual way, or be refused.
      */
     boolean beginExec(Client client, CommandSpec exec, byte[][] arguments, ReplyWriter reply) {
-        SlotTransactions transactions = node.commitMode().transactions();
         Transaction transaction = client.transaction();
+        SlotTransactions forAnyKeys = node.commitMode().transactions();
+        boolean isForWatches = runner.writesBesideWatchedKeys(transaction);
+        SlotTransactions transactions = isForWatches ? node.commitMode().transactionsForWatches() : forAnyKeys;
         if (transactions == null || transaction.isBroken() || transaction.isWholeKeyspace()) {
             return false;
         }
@@ -126,7 +129,10 @@ final class CrossSlotRunner {
                 return false;
             }
         }
-        if (transaction.watchedVersions().isEmpty() && isForOneSlot(client, keys, transactions.mayBegin())) {
+        boolean isUsual = isForWatches
+                ? forAnyKeys == null && !isForOneSlot(client, keys, true) // it gets CROSSSLOT or MOVED
+                : transaction.watchedVersions().isEmpty() && isForOneSlot(client, keys, transactions.mayBegin());
+        if (isUsual) {
             return false;
         }
         if (admission.admitGrowth(client, exec, transaction.grows(), reply) == Verdict.RUNS) {
@@ -150,6 +156,10 @@ final class CrossSlotRunner {
     /** Begins a request, unless its lane is busy. Otherwise the slots would be reserved until a slow script ends. */
     private void begin(SlotTransactions transactions, Request request, ReplyWriter reply) {
         Client client = request.client;
+        if (client.fence().isUp() && request.keys.stream().anyMatch(key -> isFenced(client, key))) {
+            request.refuse(Errors.BEHIND_ANOTHER, reply);
+            return;
+        }
         String refusal = request.isForLane() ? node.scripts().refusal(request.onLane(null)) : null;
         if (refusal != null) {
             execution.reject(client, request.spec, reply, refusal);
@@ -161,6 +171,10 @@ final class CrossSlotRunner {
         transactions.begin(request);
     }
 
+    private static boolean isFenced(Client client, Key key) {
+        return client.fence().error(KeySlot.of(key.bytes())) != null;
+    }
+
     // ---- a request ----
 
     /** A request whose client is suspended. */
@@ -170,6 +184,8 @@ final class CrossSlotRunner {
         final byte[][] arguments;
         final CommandSpec.Lane lane;
         private final Set<Key> keys;
+        private final boolean isWatching;
+        private volatile Map<Key, Long> versions = Map.of(); // of the keys, once they are copied
         private volatile List<byte[]> pieces = List.of(); // of the reply
 
         Request(Client client, CommandSpec spec, byte[][] arguments, CommandSpec.Lane lane, List<byte[]> keys) {
@@ -178,6 +194,13 @@ final class CrossSlotRunner {
             this.arguments = arguments;
             this.lane = lane;
             this.keys = keys.stream().map(Key::new).collect(Collectors.toCollection(LinkedHashSet::new));
+            this.isWatching = spec.name().equals(WATCH)
+                    || isExec() && !client.transaction().watchedVersions().isEmpty();
+        }
+
+        @Override
+        public boolean isWatching() {
+            return isWatching;
         }
 
         @Override
@@ -203,7 +226,8 @@ final class CrossSlotRunner {
         }
 
         @Override
-        public void run(Keyspace copies, boolean isFull, Consumer<Boolean> done) {
+        public void run(Keyspace copies, Map<Key, Long> ofCopies, boolean isFull, Consumer<Boolean> done) {
+            versions = ofCopies;
             Consumer<@Nullable List<byte[]>> ended = reply -> {
                 pieces = reply == null ? List.of() : reply;
                 done.accept(reply != null);
@@ -223,18 +247,20 @@ final class CrossSlotRunner {
         }
 
         @Override
-        public void ended(CommitLedger.Parcel commits) {
+        public void ended(CommitLedger.@Nullable Parcel commits) {
             answer(commits, writer -> pieces.forEach(writer::raw));
         }
 
         @Override
         public void refused(String error) {
-            answer(null, writer -> {
-                if (isExec()) {
-                    client.transaction().close();
-                }
-                writer.error(error);
-            });
+            answer(null, writer -> refuse(error, writer));
+        }
+
+        void refuse(String error, ReplyWriter reply) {
+            if (isExec()) {
+                client.transaction().close();
+            }
+            reply.error(error);
         }
 
         private void answer(CommitLedger.@Nullable Parcel commits, Consumer<ReplyWriter> answer) {
@@ -261,7 +287,7 @@ final class CrossSlotRunner {
         ReplyWriter reply = ReplyWriter.referring(1024);
         reply.resp3(request.client.protocol() == 3);
         call.begin(request.client, copies, reply, execution.nowMs());
-        boolean isTouched = request.isExec() && isTouched(request.client.transaction(), copies);
+        boolean isTouched = request.isExec() && isTouched(request, copies);
         ScriptRequest script = request.isForLane() && !isTouched
                 ? request.onLane(new ScriptRequest.Copies(copies, request.keys, isFull, ended))
                 : null;
@@ -290,7 +316,7 @@ final class CrossSlotRunner {
             } else if (request.isExec()) {
                 runner.runQueued(request.client, reply, queued -> run(copies, queued.spec(), queued.arguments()));
             } else if (request.spec.name().equals(WATCH)) {
-                watch(request.client.transaction(), request.keys, copies, reply);
+                watch(request, copies, reply);
             } else {
                 run(copies, request.spec, request.arguments);
             }
@@ -303,22 +329,26 @@ final class CrossSlotRunner {
         }
     }
 
-    private void watch(Transaction transaction, Set<Key> keys, Keyspace copies, ReplyWriter reply) {
+    private void watch(Request request, Keyspace copies, ReplyWriter reply) {
+        Transaction transaction = request.client.transaction();
         if (transaction.isOpen()) {
             reply.error("ERR WATCH inside MULTI is not allowed");
             return;
         }
-        keys.forEach(key -> transaction.watch(key.bytes(), version(copies, key.bytes())));
+        request.keys.forEach(key -> transaction.watch(key.bytes(), version(request, copies, key)));
         reply.ok();
     }
 
-    private long version(Keyspace copies, byte[] key) {
-        Entry entry = copies.slotOf(key).find(key);
-        return entry == null || entry.isExpired(execution.nowMs()) ? 0 : entry.version();
+    /** A number that changes with every write to the key, and when the key expires. */
+    private long version(Request request, Keyspace copies, Key key) {
+        Entry entry = copies.slotOf(key.bytes()).find(key.bytes());
+        long version = request.versions.get(key);
+        return entry != null && entry.isExpired(execution.nowMs()) ? -version : version;
     }
 
     /** Whether a watched key has changed, or may have changed on another node. All watched slots are reserved. */
-    private boolean isTouched(Transaction transaction, Keyspace copies) {
+    private boolean isTouched(Request request, Keyspace copies) {
+        Transaction transaction = request.client.transaction();
         locks.clear();
         transaction.watchedSlots().forEach(locks::add);
         locks.lock();
@@ -330,7 +360,7 @@ final class CrossSlotRunner {
             locks.unlock();
         }
         return transaction.watchedVersions().entrySet().stream()
-                .anyMatch(watch -> version(copies, watch.getKey().bytes()) != watch.getValue());
+                .anyMatch(watch -> version(request, copies, watch.getKey()) != watch.getValue());
     }
 
     private void run(Keyspace copies, CommandSpec spec, byte[][] arguments) {

@@ -12,8 +12,13 @@ import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.KeyspacePass;
+import dev.rondo.server.command.RequestSlots;
 import dev.rondo.server.command.SlotParkedException;
+import dev.rondo.server.command.Transaction;
+import dev.rondo.server.command.UnconfirmedReads;
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
@@ -45,6 +50,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link TransactionRunner} handles MULTI and EXEC.
  *   <li>{@link Execution} runs the commands.
  *   <li>{@link ScriptStarter} decides where scripts run.
+ *   <li>{@link RequestOrder} sees every reply, and keeps later requests behind one that the client will repeat.
  * </ul>
  *
  * @see <a href="https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/">for the redirections</a>
@@ -71,6 +77,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     private final TransactionRunner transactions;
     private final CrossSlotRunner crossSlots;
     private final ScriptStarter scripts;
+    private final RequestOrder order;
 
     public Dispatcher(Node node) {
         this(node, false);
@@ -98,6 +105,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         this.transactions = new TransactionRunner(node, call, execution, admission, waits, locks);
         this.crossSlots = new CrossSlotRunner(node, call, execution, admission, transactions, this::answerLate);
         this.scripts = new ScriptStarter(node, execution, held);
+        this.order = new RequestOrder(commands, execution);
     }
 
     /** Returns the dispatcher of a client's event loop. */
@@ -231,7 +239,11 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         reply.resp3(client.protocol() == 3);
         reply.clearError();
         laps.nextRequest();
+        List<Transaction.Queued> queued = client.transaction().queue();
         try {
+            if (held != null && client.keyspacePass() != null) {
+                client.keyspacePass().returnCommits(held.ledger());
+            }
             dispatch(client, arguments, reply);
         } catch (CommandException e) {
             reply.truncate(start);
@@ -243,11 +255,23 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         if (connection.isSuspended() && reply.size() > start) { // the fault came after the request had begun to wait
             connection.giveUpRequest();
         }
-        answered(client, reply, start, firstCommit);
+        boolean isSuspended = connection.isSuspended();
+        RequestSlots request = isSuspended || reply.errorAt(start) != null ? order.describe(arguments, queued) : null;
+        client.swapSuspendedRequest(isSuspended ? request : null);
+        answered(client, request, reply, start, firstCommit);
     }
 
-    /** Finishes a request. Its reply starts at {@code start}, unless the request has to wait. */
-    private void answered(Client client, ReplyWriter reply, int start, int firstCommit) {
+    /**
+     * Finishes a request. Its reply starts at {@code start}, unless the request has to wait.
+     *
+     * @param request may be null if the request has succeeded at once
+     */
+    private void answered(
+            Client client, @Nullable RequestSlots request, ReplyWriter reply, int start, int firstCommit) {
+        KeyspacePass pass = client.keyspacePass();
+        if (pass != null) {
+            endAttempt(client, pass, reply, start, firstCommit);
+        }
         if (reply.hasError()) { // from a gate: Execution has counted the errors of commands
             execution.countError(reply);
         }
@@ -255,12 +279,32 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             reply.truncate(start);
             client.replyDropped();
         }
-        if (held != null) {
-            held.answered(start, reply.size(), firstCommit);
+        String error = request == null ? null : reply.errorAt(start);
+        if (error != null) {
+            RequestOrder.failed(client, request, error);
+        }
+        if (held != null && held.ledger().size() > firstCommit) {
+            UnconfirmedReads.Read read =
+                    RequestOrder.committed(client, request, held.ledger(), firstCommit, reply.size() > start);
+            held.answered(start, reply.size(), firstCommit, read);
         }
         ClientCache cache = client.cache();
         if (cache != null && !client.connection().isSuspended()) {
             cache.answered(client, reply);
+        }
+    }
+
+    /** Called when a command on all keys has its reply, or waits for a slot. */
+    private void endAttempt(Client client, KeyspacePass pass, ReplyWriter reply, int start, int firstCommit) {
+        if (!client.connection().isSuspended()) {
+            client.keyspacePass(null);
+            String error = pass.hasChanges() ? reply.errorAt(start) : null;
+            if (error != null) { // a refusal would say that nothing was changed
+                reply.truncate(start);
+                reply.error("ERR Only some slots were emptied: " + error.replace(CommitMode.NOTHING_CHANGED, ""));
+            }
+        } else if (held != null) {
+            pass.keepCommits(held.ledger(), firstCommit);
         }
     }
 
@@ -279,7 +323,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         reply.resp3(client.protocol() == 3);
         reply.clearError();
         answer.accept(reply);
-        answered(client, reply, start, firstCommit);
+        answered(client, client.swapSuspendedRequest(null), reply, start, firstCommit);
     }
 
     @Override
@@ -368,6 +412,9 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         }
         boolean executes = client.isInTransaction() && execution.isExec(spec);
         CommandSpec.Lane lane = executes ? client.transaction().lane() : spec.lane();
+        if (client.fence().isUp() && RequestSlots.mayUseAll(spec, arguments) && admission.isAnyFenced(client, reply)) {
+            return;
+        }
         if (executes && crossSlots.beginExec(client, spec, arguments, reply)) {
             return;
         }
@@ -478,6 +525,9 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     /** Runs a command without keys. It starts again if it needs a slot that is parked or occupied by a script. */
     private void runWithoutKeys(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        if (spec.isWholeKeyspace() && client.keyspacePass() == null) {
+            client.keyspacePass(new KeyspacePass());
+        }
         int start = reply.size();
         while (true) {
             if (admission.admitUnslotted(client, spec.is(Flag.WRITE), arguments) != Verdict.RUNS
@@ -485,6 +535,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
                 return;
             }
             try {
+                call.servedSlots().checkComplete();
                 execution.runAndCommit(spec, arguments, admission.admittedAtNs());
                 return;
             } catch (SlotParkedException e) {

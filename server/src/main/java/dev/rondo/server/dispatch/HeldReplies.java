@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.command.UnconfirmedReads.Read;
 import dev.rondo.server.commit.CommitFigures;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
@@ -11,7 +12,6 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,18 +38,17 @@ final class HeldReplies {
     /** Approximate memory use of one commit and its request. */
     private static final int COMMIT_BYTES = 48;
 
+    /** The place of a reply in the bytes of its batch, and the range of its commits. */
+    private record Reply(int from, int to, int firstCommit, int nextCommit, @Nullable Read read) {}
+
     private final CommitLedger ledger;
     private final CommitRules rules;
     private final CommitFigures figures;
     private final LongSupplier nanoTime;
     private final Consumer<String> errors;
-    /**
-     * The requests of the current batch that wrote. Each has three numbers: start and end of its reply, and its first
-     * commit.
-     */
-    private int[] spans = new int[3 * 64];
+    /** The requests of the current batch that have commits. */
+    private List<Reply> current = new ArrayList<>();
 
-    private int spansUsed;
     private List<Batch> waiting = new ArrayList<>();
     /** Whether any replies wait. Read by the threads that report acknowledgements. */
     private volatile boolean isWaiting;
@@ -101,11 +100,15 @@ final class HeldReplies {
     /** Starts a new batch, and forgets all commits recorded so far. */
     void beginBatch() {
         ledger.truncate(0);
-        spansUsed = 0;
+        current.clear();
     }
 
-    /** Called after a request. Its reply is {@code reply[from..to)}, and its commits start at {@code firstCommit}. */
-    void answered(int from, int to, int firstCommit) {
+    /**
+     * Called after a request. Its reply is {@code reply[from..to)}, and its commits start at {@code firstCommit}.
+     *
+     * @param read null unless the reply can become a redirection
+     */
+    void answered(int from, int to, int firstCommit, @Nullable Read read) {
         if (ledger.size() == firstCommit) {
             return;
         }
@@ -113,13 +116,7 @@ final class HeldReplies {
             ledger.truncate(firstCommit);
             return;
         }
-        if (spansUsed == spans.length) {
-            spans = Arrays.copyOf(spans, 2 * spansUsed);
-        }
-        spans[spansUsed] = from;
-        spans[spansUsed + 1] = to;
-        spans[spansUsed + 2] = firstCommit;
-        spansUsed += 3;
+        current.add(new Reply(from, to, firstCommit, ledger.size(), read));
     }
 
     /**
@@ -132,15 +129,15 @@ final class HeldReplies {
         }
         int commits = ledger.size();
         Condition condition = ledger.take();
-        int[] written = Arrays.copyOf(spans, spansUsed);
-        spansUsed = 0;
+        List<Reply> written = current;
+        current = new ArrayList<>();
         if (loop == null) {
             loop = connection.loop();
         }
         long deadlineNs = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(rules.timeoutMs());
         Batch batch = new Batch(connection, condition, commits, written, reply.toByteArray(), deadlineNs);
         isWaiting = true; // set before the check, so that progress() reacts to later acknowledgements
-        if (!condition.reconsider()) {
+        if (!condition.reconsider() || batch.waitsForOrder()) {
             figures.held.increment();
             waiting.add(batch);
             alarm();
@@ -229,7 +226,7 @@ final class HeldReplies {
 
     private static boolean isOver(Batch batch, boolean reconsidering, long nowNs) {
         boolean decided = reconsidering ? batch.condition.reconsider() : batch.condition.decide();
-        return decided || nowNs - batch.deadlineNs >= 0;
+        return decided && !batch.waitsForOrder() || nowNs - batch.deadlineNs >= 0;
     }
 
     /** The replies to one batch of requests from a connection. */
@@ -238,11 +235,17 @@ final class HeldReplies {
         final Condition condition;
         private final int commits;
         final long deadlineNs;
-        private final int[] spans;
+        private final List<Reply> spans;
         private byte[] replies;
         private boolean settled;
 
-        Batch(Connection connection, Condition condition, int commits, int[] spans, byte[] replies, long deadlineNs) {
+        Batch(
+                Connection connection,
+                Condition condition,
+                int commits,
+                List<Reply> spans,
+                byte[] replies,
+                long deadlineNs) {
             this.connection = connection;
             this.condition = condition;
             this.commits = commits;
@@ -266,6 +269,21 @@ final class HeldReplies {
             return replies.length + commits * COMMIT_BYTES;
         }
 
+        /** Whether a read waits for another request of its client: an earlier read, or a later write. */
+        boolean waitsForOrder() {
+            boolean isFirstRead = true;
+            for (Reply each : spans) {
+                if (each.read != null) {
+                    if (isFirstRead && !each.read.isNext()
+                            || condition.redirects(each.firstCommit, each.nextCommit) && each.read.awaitsLaterWrite()) {
+                        return true;
+                    }
+                    isFirstRead = false;
+                }
+            }
+            return false;
+        }
+
         /**
          * Lets the replies be sent, whether their writes are confirmed or not. Replaces some with errors, as the
          * condition says.
@@ -275,15 +293,15 @@ final class HeldReplies {
             condition.decideEach();
             ByteArrayOutputStream out = null;
             int done = 0;
-            for (int i = 0; i < spans.length; i += 3) {
-                int next = i + 3 < spans.length ? spans[i + 5] : commits;
-                String error = condition.error(spans[i + 2], next, connection.usesTls());
+            for (Reply each : spans) {
+                String unmet = condition.error(each.firstCommit, each.nextCommit, connection.usesTls());
+                String error = each.read == null ? unmet : each.read.settle(unmet);
                 if (error != null) {
                     errors.accept(error);
                     out = out == null ? new ByteArrayOutputStream(replies.length) : out;
-                    out.write(replies, done, spans[i] - done);
+                    out.write(replies, done, each.from - done);
                     out.writeBytes(Ascii.bytes("-" + error + "\r\n"));
-                    done = spans[i + 1];
+                    done = each.to;
                 }
             }
             if (out != null) {

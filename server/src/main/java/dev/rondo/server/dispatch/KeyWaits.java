@@ -282,6 +282,11 @@ final class KeyWaits {
         } finally {
             call.commit();
         }
+        byte[] target = blocked.keyWait().target();
+        slot.publishSize();
+        if (target != null) {
+            blocked.keyspace().slotOf(target).publishSize();
+        }
         blocked.late().took(System.nanoTime() - startNs);
         Consumer<ReplyWriter> answer = Faults.replyOf(blocked.arguments(), this::copyOfReply);
         reply.reset(); // a large reply must not stay in memory until the next client is served

@@ -54,7 +54,6 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private final KeptSlots kept = new KeptSlots(this);
     private final SlotLocks locks = new SlotLocks();
     private @Nullable Slot home; // in a cluster, the first slot with keys that the script has touched
-    private @Nullable Slot written; // the slot of the last write
     private boolean isLocal = true; // the script has touched no other slot
     private boolean hasStrayed;
     private volatile @Nullable Slot awaited;
@@ -305,6 +304,12 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (request.isOnCopies() && spec.isWholeKeyspace()) {
             return WITH_SEVERAL_SLOTS;
         }
+        if (spec.isWholeKeyspace()
+                && spec.is(Flag.WRITE)
+                && request.client().transaction().isWatching()
+                && !runner.allowsStrayWrites()) {
+            return OTHER_SLOT;
+        }
         String forbidden = runner.refusal(spec, command);
         if (forbidden != null) {
             return forbidden;
@@ -372,11 +377,11 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     /**
-     * A slot that a command on the whole keyspace must wait for, because this node is about to serve it; null if there
-     * is none. If the command is not in a script but in a transaction, EXEC has waited before.
+     * A slot that a command on the whole keyspace must wait for, because this node is about to serve it or lacks a
+     * write of it; null if there is none. If the command is not in a script but in a transaction, EXEC has waited.
      */
     private @Nullable Slot missingSlot(CommandSpec spec) {
-        return inScript && spec.isWholeKeyspace() ? runner.dueSlot() : null;
+        return inScript && spec.isWholeKeyspace() ? runner.missingSlot(startedAtNs) : null;
     }
 
     private @Nullable String runLocked(CommandSpec spec, byte[][] command, ReplyWriter reply) {
@@ -386,8 +391,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
                 return NOT_HERE;
             }
             boolean crosses = home != null && home != first;
-            boolean writesAnother = spec.is(Flag.WRITE) && written != null && written != first;
-            if (crosses && !mayCrossSlots || writesAnother && !runner.allowsStrayWrites()) {
+            boolean isStrayWrite = spec.is(Flag.WRITE) && (crosses || !isLocal);
+            if (crosses && !mayCrossSlots || isStrayWrite && !runner.allowsStrayWrites()) {
                 return OTHER_SLOT;
             }
             isLocal &= !crosses;
@@ -408,7 +413,6 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         }
         runner.execute(spec, command, reply, locks);
         if (spec.is(Flag.WRITE)) {
-            written = first;
             writtenBytes += ObjectSize.ofArrays(command);
         }
         return null;

@@ -92,10 +92,12 @@ public final class ScriptRunner {
         this.transactions = new TransactionRunner(node, call, execution, admission, waits, locks);
     }
 
-    /** A slot that this node is about to serve; null if there is none. */
-    @Nullable Slot dueSlot() {
+    /** A slot that this node is about to serve, or that may lack a write from before a time; null if there is none. */
+    @Nullable Slot missingSlot(long beforeNs) {
         int due = node.ownership().nextDue(0);
-        return due < 0 ? null : databases.get(0).slot(due);
+        return due < 0
+                ? databases.get(0).lackingWrites(beforeNs)
+                : databases.get(0).slot(due);
     }
 
     /** Whether this node is about to serve the slot. */
@@ -589,7 +591,7 @@ public final class ScriptRunner {
         return node.commitMode().mayWrite(slot);
     }
 
-    /** Whether a script may write to several slots that its request does not name. */
+    /** Whether a script may write after it has used a slot that its request does not name. */
     boolean allowsStrayWrites() {
         return node.commitMode().allowsStrayWrites();
     }

@@ -14,7 +14,10 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ final class TransactionRunner {
     private final Databases databases;
     private final AccessControl access;
     private final boolean cluster;
+    private final boolean allowsStrayWrites;
     private final Call call;
     private final Execution execution;
     private final Admission admission;
@@ -37,6 +41,7 @@ final class TransactionRunner {
         this.databases = node.databases();
         this.access = node.access();
         this.cluster = node.ownership().isCluster();
+        this.allowsStrayWrites = node.commitMode().allowsStrayWrites();
         this.call = call;
         this.execution = execution;
         this.admission = admission;
@@ -144,6 +149,8 @@ final class TransactionRunner {
             locks.all().forEach(run::keep);
             if (keySlots > 0) {
                 run.home(keySlot(transaction));
+            } else if (!allowsStrayWrites && !transaction.watchedSlots().isEmpty()) {
+                run.home(transaction.watchedSlots().get(0)); // its scripts can write only there
             }
         } finally {
             locks.unlock();
@@ -155,6 +162,29 @@ final class TransactionRunner {
         }
         execution.executed(request.spec(), request.arguments());
         return true;
+    }
+
+    /**
+     * Whether a transaction can write to one slot while it watches a key of another one, and the commit mode needs both
+     * slots reserved for that. This node may have lost the watched slot without knowing it, and the write would still
+     * be committed.
+     */
+    boolean writesBesideWatchedKeys(Transaction transaction) {
+        if (allowsStrayWrites || !transaction.writes() || !transaction.isWatching()) {
+            return false;
+        }
+        Set<Integer> slots = new HashSet<>();
+        transaction.watchedSlots().forEach(slot -> slots.add(slot.index()));
+        for (Transaction.Queued queued : transaction.queue()) {
+            CommandSpec spec = queued.spec();
+            byte[][] keys = spec.hasKeys() ? spec.keys(queued.arguments()) : null;
+            if (keys != null) {
+                Arrays.stream(keys).forEach(key -> slots.add(KeySlot.of(key)));
+            } else if (spec.isWholeKeyspace() && spec.is(Flag.WRITE)) {
+                return true;
+            }
+        }
+        return slots.size() > 1;
     }
 
     /** Whether a watched key has changed, or may have changed on another node that serves its slot now. */
@@ -229,6 +259,11 @@ final class TransactionRunner {
         Verdict verdict = admission.admit(client, exec, use, locks.all(), home, arguments, call.reply());
         if (verdict != Verdict.RUNS) {
             return verdict;
+        }
+        if (writesBesideWatchedKeys(transaction)) { // its slots could not be reserved
+            execution.refused(exec);
+            call.reply().error(Admission.CROSS_SLOT);
+            return Verdict.ANSWERED;
         }
         if (cluster && home != null) {
             call.locked(home, home);

@@ -102,7 +102,7 @@ final class GatewayCommands {
 
     /** RONDO AGAIN slot: the gateway knows that a request for the slot was sent back, so new ones may run. */
     private void again(Call call) {
-        gateway(call).refused((int) call.longArgument(2) & KeySlot.SLOTS - 1, false);
+        gateway(call).fence().lift((int) call.longArgument(2) & KeySlot.SLOTS - 1);
         call.reply().ok();
     }
 

@@ -159,7 +159,7 @@ final class Guest {
     /** Sends a single command as soon as possible. Its reply goes to a place in a batch. */
     void submit(byte[][] arguments, int slot, boolean isRepeatable, Batch batch, int place) {
         Link link = peers.usualLink(slot);
-        if (link != null && waiting.isEmpty() && mayUse(link)) {
+        if (link != null && waiting.isEmpty() && mayUse(link) && !client.fence().isUp()) {
             long number = beginRequest();
             beginSending(link);
             link.send(new FastRequest(arguments, slot, isRepeatable, number, link, batch, place), arguments);
@@ -178,7 +178,8 @@ final class Guest {
     }
 
     private boolean isSent(Request request) {
-        Link link = request.isAbandoned() ? null : peers.linkFor(request, client.connection());
+        Link link =
+                request.isAbandoned() || request.isOutOfPatience() ? null : peers.linkFor(request, client.connection());
         if (link == null || !mayUse(link)) {
             return false;
         }

@@ -4,6 +4,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.dispatch.Refusals;
 import dev.rondo.server.resp.Ascii;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -257,18 +258,23 @@ final class Request implements Link.Answer {
 
     /** Answers the request, which is not under way, with an error. */
     void giveUp() {
-        String problem = wholeProblem();
+        String problem = earlierProblem();
         if (problem == null) {
             problem = Objects.requireNonNull(delay).problem();
         }
         if (whole != null) {
             whole.giveUp(problem);
         }
+        if (slot >= 0 && Refusals.isRefusal(problem)) {
+            guest.client().fence().raise(slot, problem);
+        }
         answer.accept(error(problem));
     }
 
-    private @Nullable String wholeProblem() {
-        return whole == null ? null : whole.problem();
+    /** Why another part of the command was given up, or an earlier request for the slot; null if none was. */
+    private @Nullable String earlierProblem() {
+        String ofPart = whole == null ? null : whole.problem();
+        return ofPart == null ? guest.client().fence().error(slot) : ofPart;
     }
 
     /** Whether the connection that watches keys has ended. Then the request must not run on another one. */
@@ -311,7 +317,7 @@ final class Request implements Link.Answer {
 
     /** Whether it has failed for so long that its client gets an error, or another part was given up. */
     boolean isOutOfPatience() {
-        return wholeProblem() != null || delay != null && delay.lastedNs() >= Guest.PATIENCE_NS;
+        return earlierProblem() != null || delay != null && delay.lastedNs() >= Guest.PATIENCE_NS;
     }
 
     // ---- replies ----

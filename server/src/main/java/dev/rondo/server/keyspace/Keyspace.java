@@ -52,9 +52,24 @@ public final class Keyspace {
         return byIndex[KeySlot.of(key)];
     }
 
-    /** The first slot from {@code from} on that has keys, whether this node serves it or not; null if there is none. */
+    /** The first slot from {@code from} on that {@link Slot#mayHaveKeys}, served or not; null if there is none. */
     public @Nullable Slot nextWithKeys(int from) {
-        return contents.keys.next(from, this::slot, slot -> slot.size() > 0);
+        return contents.keys.next(from, this::slot, Slot::mayHaveKeys);
+    }
+
+    /** A slot that {@linkplain Occupant#mayLackWrites may lack a write} from before a time; null if there is none. */
+    public @Nullable Slot lackingWrites(long beforeNs) {
+        for (Slot slot = nextOccupied(0); slot != null; slot = nextOccupied(slot.index() + 1)) {
+            Occupant occupant = slot.occupant();
+            if (occupant != null && occupant.mayLackWrites(beforeNs)) {
+                return slot;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Slot nextOccupied(int from) {
+        return contents.occupied.next(from, this::slot, Slot::isOccupied);
     }
 
     /** The first served slot from {@code from} on in which something may have expired; null if there is none. */
@@ -131,6 +146,11 @@ public final class Keyspace {
     /** The number of keys in the slots that this node serves as primary, or is just handing over. */
     public long primaryKeys() {
         return contents.tally.servedKeys();
+    }
+
+    /** Like {@link #primaryKeys}, without what unfinished transactions and scripts have changed so far. */
+    public long publishedKeys() {
+        return contents.tally.servedPublishedKeys();
     }
 
     /** The number of keys in all slots, including copies of slots that other nodes serve. */

@@ -10,6 +10,14 @@ public interface Occupant {
         return true;
     }
 
+    /**
+     * Whether the slot may lack a write that was acknowledged before this {@link System#nanoTime}. A transaction over
+     * several slots is acknowledged before its slots have the changes.
+     */
+    default boolean mayLackWrites(long beforeNs) {
+        return false;
+    }
+
     /** Whether the script has taken longer than clients have to wait. */
     boolean isOverdue();
 

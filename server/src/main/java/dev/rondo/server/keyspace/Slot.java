@@ -62,6 +62,7 @@ public final class Slot extends ObservableKeys {
     private volatile Role role = Role.ABSENT;
     private boolean inSync;
     private boolean whole;
+    private boolean hasUnpublishedSize;
     private volatile @Nullable Occupant occupant; // written under the lock
     private @Nullable Runnable whenVacant; // null unless a change waits for the occupant
     private @Nullable Waitlist parked;
@@ -109,6 +110,9 @@ public final class Slot extends ObservableKeys {
     public void unlock() {
         try {
             assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
+            if (hasUnpublishedSize && lock.holds() == 1 && occupant == null) {
+                publishSize();
+            }
             announceTouchedQueues();
             if (unpacked != null && lock.holds() == 1) {
                 UnpackedEntries changed = unpacked;
@@ -180,9 +184,13 @@ public final class Slot extends ObservableKeys {
         if (!stays && mayHaveReaders()) {
             untrack();
         }
+        if (occupant == null) {
+            publishSize();
+        }
         boolean wasServed = isServed();
         role = newRole;
         if (isServed() != wasServed) {
+            tellWatchers(key -> true); // only the primary sees every change in time
             memory.resized(wasServed, -bytes);
             memory.resized(!wasServed, bytes);
             memory.countExpiring(wasServed ? -expiry.expiring() : expiry.expiring());
@@ -243,7 +251,11 @@ public final class Slot extends ObservableKeys {
     /** Reserves the slot for a script. */
     public void occupy(Occupant newOccupant) {
         assert isLockedByMe();
+        if (occupant == null) {
+            publishSize();
+        }
         occupant = newOccupant;
+        contents.occupied.add(index);
     }
 
     /** Ends the reservation by a script, unless the slot was taken from it. Then makes the change that has waited. */
@@ -252,6 +264,7 @@ public final class Slot extends ObservableKeys {
         if (occupant != leaving) {
             return;
         }
+        publishSize();
         occupant = null;
         Runnable change = whenVacant;
         if (change != null) {
@@ -371,6 +384,31 @@ public final class Slot extends ObservableKeys {
         return entries.size();
     }
 
+    /**
+     * Whether the slot has keys, or had some before the request that is changing it now. So a transaction that deletes
+     * the only key and writes it again does not hide the slot. Requires no lock.
+     */
+    public boolean mayHaveKeys() {
+        return entries.size() > 0 || contents.tally.publishedKeys(index) > 0;
+    }
+
+    private void noteSize() {
+        contents.tally.noteKeys(this);
+        hasUnpublishedSize = true;
+    }
+
+    /**
+     * Shows the number of keys to commands on all keys, which take no lock. This happens by itself when a request frees
+     * the slot. Only a request that is answered sooner must call it.
+     */
+    public void publishSize() {
+        assert isLockedByMe();
+        if (hasUnpublishedSize) {
+            hasUnpublishedSize = false;
+            contents.tally.publishKeys(this);
+        }
+    }
+
     /** The number of keys that have an expiry. */
     public int expiring() {
         return expiry.expiring();
@@ -449,7 +487,7 @@ public final class Slot extends ObservableKeys {
             image.adding(entry.key());
         }
         entries.add(entry);
-        contents.tally.noteKeys(this);
+        noteSize();
         contents.keys.add(index);
         noteValue(entry, 0);
         return entry;
@@ -580,7 +618,7 @@ public final class Slot extends ObservableKeys {
         assert isLockedByMe();
         Entry removed = entries.remove(key, HashTable.hash(key));
         if (removed != null) {
-            contents.tally.noteKeys(this);
+            noteSize();
             keepInImages(removed);
             resized(-Footprint.accounted(removed));
             if (removed.hasExpiry()) {
@@ -676,7 +714,7 @@ public final class Slot extends ObservableKeys {
     }
 
     private void noteContents() {
-        contents.tally.noteKeys(this);
+        noteSize();
         contents.tally.noteExpiring(this);
         if (entries.size() > 0) {
             contents.keys.add(index);
@@ -780,7 +818,7 @@ public final class Slot extends ObservableKeys {
             image.clearing(all);
         }
         entries.clear();
-        contents.tally.noteKeys(this);
+        noteSize();
         resized(-bytes);
         countExpiring(-expiry.expiring());
         expiry.clear();

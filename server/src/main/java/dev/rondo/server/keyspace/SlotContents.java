@@ -9,6 +9,7 @@ final class SlotContents {
     final SlotSet expiries = new SlotSet();
     final SlotSet deletions = new SlotSet();
     final SlotSet tracked = new SlotSet();
+    final SlotSet occupied = new SlotSet();
     final SlotTally tally = new SlotTally();
 
     /** For each slot in {@link #expiries}: a search is useless until this Unix time in milliseconds. */

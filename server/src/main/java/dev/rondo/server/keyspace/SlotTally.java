@@ -25,6 +25,7 @@ public final class SlotTally {
 
     private final byte[] holdings = new byte[KeySlot.SLOTS];
     private final int[] keys = new int[KeySlot.SLOTS];
+    private final int[] publishedKeys = new int[KeySlot.SLOTS]; // without the changes of unfinished requests
     private final int[] expiring = new int[KeySlot.SLOTS];
 
     SlotTally() {}
@@ -43,6 +44,18 @@ public final class SlotTally {
 
     void noteKeys(Slot slot) {
         keys[slot.index()] = slot.size();
+    }
+
+    void publishKeys(Slot slot) {
+        publishedKeys[slot.index()] = slot.size();
+    }
+
+    int publishedKeys(int slot) {
+        return publishedKeys[slot];
+    }
+
+    long servedPublishedKeys() {
+        return sumOfServed(publishedKeys);
     }
 
     void noteExpiring(Slot slot) {

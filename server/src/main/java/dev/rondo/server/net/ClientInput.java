@@ -166,7 +166,7 @@ final class ClientInput {
         if (connection.isClosing()) {
             read = !hasEnded; // the input is dropped, but the client may take its last replies only after writing it
         } else {
-            read = mustWait() ? readsAhead() && !isFull() : waiting.isEmpty();
+            read = mustWait() ? (readsAhead() || collectsPipeline()) && !isFull() : waiting.isEmpty();
         }
         if (channel.config().isAutoRead() != read) {
             channel.config().setAutoRead(read);
@@ -184,6 +184,19 @@ final class ClientInput {
      */
     boolean readsAhead() {
         return (output.isSocketFull() || connection.isBlocked()) && decoder.isAuthenticated();
+    }
+
+    /**
+     * Whether the connection reads a little further behind a suspended request. If that request is refused, the ones
+     * that were sent meanwhile are then a part of {@linkplain Connection#atEndOfPipeline its pipeline}. After a refusal
+     * it does not, or the pipeline of a busy client would never end.
+     */
+    private boolean collectsPipeline() {
+        return connection.isSuspended()
+                && !connection.awaitsEndOfPipeline()
+                && !hasEnded
+                && waiting.bytes() < WaitingInput.TURN_BYTES
+                && decoder.isAuthenticated();
     }
 
     // ---- processing ----
@@ -339,6 +352,11 @@ final class ClientInput {
     /** Whether {@link SmallInputs} still has input of this client. */
     boolean hasUndelivered() {
         return undeliveredReads > 0;
+    }
+
+    /** Whether everything that was read has gone to the handler. Only valid between two batches. */
+    boolean isDrained() {
+        return undeliveredReads == 0 && leftover.length == 0 && waiting.isEmpty() && !decoder.isWithinRequest();
     }
 
     /** Bytes that were read ahead. Any thread may call it. */

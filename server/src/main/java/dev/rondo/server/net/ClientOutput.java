@@ -132,6 +132,16 @@ final class ClientOutput {
 
     // ---- what is left to send ----
 
+    /** See {@link HeldOutput#addedHolds}. */
+    long addedHolds() {
+        return held.addedHolds();
+    }
+
+    /** See {@link HeldOutput#releasedHolds}. */
+    long releasedHolds() {
+        return held.releasedHolds();
+    }
+
     boolean hasHeld() {
         return !held.isEmpty();
     }

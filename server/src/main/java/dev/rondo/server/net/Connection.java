@@ -36,6 +36,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** At the limit of waiting input, a client is disconnected after this time without reading. */
     private static final long STANDSTILL_MS = 5000;
 
+    private static final long UNTIL_SENT = Long.MAX_VALUE;
+
     private Worker worker;
     private final Listener listener;
     private final Activity activity = new Activity();
@@ -50,6 +52,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private boolean awaitsStop; // it is suspended, and gets no reply
     private boolean mustStay; // it was suspended, and objects of its event loop may still have tasks for it
     private boolean pushesWait;
+    private @Nullable Runnable atEndOfPipeline;
+    private long holdsOfPipeline; // so many holds must be released before that; UNTIL_SENT during a batch
     private volatile @Nullable Runnable whenGone; // cancels what the suspended request waits for
     private volatile boolean closing;
     private boolean usesTls;
@@ -128,10 +132,35 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      * Must end every turn of this connection on its loop: a read, a task, or the release of held output. While output
      * moves from one place to the next, a measurement can see none of it. So old output is noted again.
      */
-    private void notePending() {
+    private void endTurn() {
         if (pendingInputBytes() > 0 || pendingOutputBytes() > 0) {
             activity.note();
         }
+        Runnable action = atEndOfPipeline;
+        if (action != null && isPipelineOver()) {
+            atEndOfPipeline = null;
+            action.run();
+        }
+    }
+
+    /**
+     * Runs an action as soon as the replies so far no longer wait, and every request that was received until then is
+     * answered. Any further request can be the client's reaction to these replies. Replaces an earlier action.
+     */
+    public void atEndOfPipeline(Runnable action) {
+        if (atEndOfPipeline == action && holdsOfPipeline == UNTIL_SENT) {
+            return; // the same batch has asked before
+        }
+        atEndOfPipeline = action;
+        holdsOfPipeline = processing ? UNTIL_SENT : output.addedHolds();
+    }
+
+    boolean awaitsEndOfPipeline() {
+        return atEndOfPipeline != null;
+    }
+
+    private boolean isPipelineOver() {
+        return !processing && !suspended && input.isDrained() && output.releasedHolds() >= holdsOfPipeline;
     }
 
     /** Creates a connection to another server, which belongs to the same event loop. */
@@ -222,6 +251,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Moves the replies to the output. */
     void send(ReplyWriter reply) {
         Hold hold = worker.handler.hold(this, reply);
+        if (holdsOfPipeline == UNTIL_SENT) {
+            holdsOfPipeline = output.addedHolds() + (hold == null ? 0 : 1);
+        }
         if (hold != null) {
             output.hold(hold);
             releaseHeld();
@@ -235,7 +267,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Sends the held output that may leave now, as far as the client takes it. Event loop only. */
     public void releaseHeld() {
         output.release();
-        notePending();
+        endTurn();
         if (input.readsAhead()) {
             input.updateReading();
         }
@@ -284,7 +316,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Sends the replies that were written. Every read ends with this call. */
     void flush() {
         output.flush();
-        notePending();
+        endTurn();
         enforceOutputLimit();
     }
 
@@ -529,7 +561,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private void runOrClose(Runnable task) {
         try {
             task.run();
-            notePending();
+            endTurn();
         } catch (RuntimeException | Error e) {
             exceptionCaught(context, e);
         }

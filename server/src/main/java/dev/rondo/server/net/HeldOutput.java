@@ -32,6 +32,8 @@ final class HeldOutput {
     /** Number of bytes of the first part that were sent. */
     private int sent;
 
+    private long addedHolds;
+    private long releasedHolds;
     private boolean tooMuch;
     private long heldBytes;
     private volatile long bytes; // copy of heldBytes for other threads
@@ -49,7 +51,18 @@ final class HeldOutput {
         return bytes;
     }
 
+    /** The number of holds that were ever added. */
+    long addedHolds() {
+        return addedHolds;
+    }
+
+    /** The number of holds that no longer wait. They are released in order. */
+    long releasedHolds() {
+        return releasedHolds;
+    }
+
     void add(Hold hold) {
+        addedHolds++;
         add(new Part(hold, hold.replies(), hold.sizeBytes()));
     }
 
@@ -75,6 +88,7 @@ final class HeldOutput {
     private void removeFirst() {
         Part part = parts.remove();
         sent = 0;
+        releasedHolds += part.hold == null ? 0 : 1;
         if (part.bytes.length >= ReplyWriter.LARGE_BYTES) {
             shared.leave(part.bytes);
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.resp;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -117,6 +118,19 @@ public final class ReplyWriter {
     public boolean continuesWith(int position, byte[] start) {
         int from = index(position);
         return size - from >= start.length && Arrays.equals(buffer, from, from + start.length, start, 0, start.length);
+    }
+
+    /** The error that begins at a position, without its leading '-'; null if no reply or another one begins there. */
+    public @Nullable String errorAt(int position) {
+        int from = index(position);
+        if (from >= size || buffer[from] != '-') {
+            return null;
+        }
+        int end = from;
+        while (end < size && buffer[end] != '\r') {
+            end++;
+        }
+        return new String(buffer, from + 1, end - from - 1, StandardCharsets.ISO_8859_1);
     }
 
     /** Discards everything after the position {@code newSize}. */

@@ -122,6 +122,11 @@ public final class RequestDecoder {
         return requestBytes - (bulk == null ? 0 : bulkLength - bulkReceived);
     }
 
+    /** Whether the decoder has consumed the beginning of a request, and waits for the rest. */
+    public boolean isWithinRequest() {
+        return arguments != null;
+    }
+
     /** The memory in bytes that the incomplete request takes. */
     long heldBytes() {
         long held = arguments == null ? 0 : 8L * arguments.length;

@@ -291,6 +291,20 @@ class RaftCommitsTest {
     }
 
     @Test
+    void aLaterWriteConfirmsAReadOfOneSlot() {
+        ledger.read(slot);
+        ledger.readRange(slot.index(), slot.index());
+        Condition reads = ledger.take();
+        write(slot);
+        term.end();
+        assertTrue(reads.redirects(0, 1));
+        term.commit();
+        assertFalse(reads.redirects(0, 1));
+        assertNull(reads.error(0, 1));
+        assertTrue(reads.redirects(1, 2), "a command on all keys may have skipped slots");
+    }
+
+    @Test
     void afterALossOfTheStateNoChangeReachesTheLog() {
         term.term.diverged();
         write(slot);

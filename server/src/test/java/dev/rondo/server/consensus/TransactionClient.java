@@ -17,6 +17,7 @@ import dev.rondo.server.stats.CommandStats;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -50,6 +51,7 @@ final class TransactionClient implements SlotTransactions.Work {
     private final boolean hasFault;
     private boolean sawFullNode;
     private @Nullable Condition condition;
+    private int commitCount;
     private @Nullable String reply;
     private @Nullable String error;
 
@@ -97,7 +99,7 @@ final class TransactionClient implements SlotTransactions.Work {
         if (error != null) {
             return error.endsWith("nothing was changed") ? Outcome.REFUSED : Outcome.UNKNOWN;
         }
-        boolean isConfirmed = condition != null && condition.decide() && condition.error(0, 1) == null;
+        boolean isConfirmed = condition != null && condition.decide() && condition.error(0, commitCount) == null;
         return isConfirmed ? Outcome.DONE : Outcome.UNKNOWN;
     }
 
@@ -115,7 +117,7 @@ final class TransactionClient implements SlotTransactions.Work {
     }
 
     @Override
-    public void run(Keyspace copies, boolean isFull, Consumer<Boolean> done) {
+    public void run(Keyspace copies, Map<Key, Long> versions, boolean isFull, Consumer<Boolean> done) {
         sawFullNode = isFull;
         if (hasFault) {
             throw new IllegalStateException("a fault of the test");
@@ -152,8 +154,11 @@ final class TransactionClient implements SlotTransactions.Work {
     }
 
     @Override
-    public void ended(CommitLedger.Parcel commits) {
-        process.ledger.adopt(commits);
+    public void ended(CommitLedger.@Nullable Parcel commits) {
+        if (commits != null) {
+            process.ledger.adopt(commits);
+        }
+        commitCount = process.ledger.size();
         condition = process.ledger.take();
     }
 

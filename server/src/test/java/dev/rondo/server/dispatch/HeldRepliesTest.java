@@ -72,7 +72,7 @@ class HeldRepliesTest {
             if (!name.equals("quiet")) {
                 reply.bulk(arguments[1]);
             }
-            held.answered(from, reply.size(), firstCommit);
+            held.answered(from, reply.size(), firstCommit, null);
         }
 
         @Override

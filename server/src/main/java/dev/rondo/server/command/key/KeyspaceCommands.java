@@ -53,9 +53,7 @@ public final class KeyspaceCommands {
     }
 
     private static void dbSize(Call call) {
-        call.seenAll(); // this node can stop serving slots while it counts
-        call.reply().integer(call.keyspace().primaryKeys());
-        call.seenAll();
+        call.reply().integer(call.servedSlots().countKeys(call.keyspace()));
     }
 
     private static void flushDb(Call call) {
@@ -98,12 +96,13 @@ public final class KeyspaceCommands {
             return;
         }
         try {
-            keyspaces.forEach(keyspace -> call.servedSlots().each(keyspace, KeyspaceCommands::mayHoldKeys, slot -> {
-                if (mayHoldKeys(slot)) {
-                    call.clear(slot);
-                    call.propagate(slot, FLUSHDB);
-                }
-            }));
+            keyspaces.forEach(
+                    keyspace -> call.servedSlots().changeEach(keyspace, KeyspaceCommands::mayHoldKeys, slot -> {
+                        if (mayHoldKeys(slot)) {
+                            call.clear(slot);
+                            call.propagate(slot, FLUSHDB);
+                        }
+                    }));
         } finally { // also if only some slots were flushed: at a parked slot, the command starts again
             call.flushed();
         }
@@ -144,7 +143,7 @@ public final class KeyspaceCommands {
 
     /** Whether the slot holds keys here, or may hold keys on a node that is unreachable and will come back. */
     private static boolean mayHoldKeys(Slot slot) {
-        return slot.size() > 0 || slot.mayOthersHaveMore();
+        return slot.mayHaveKeys() || slot.mayOthersHaveMore();
     }
 
     private static void select(Call call) {

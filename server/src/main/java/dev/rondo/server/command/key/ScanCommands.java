@@ -77,10 +77,12 @@ public final class ScanCommands {
     private static void randomKey(Call call) {
         while (true) {
             Slot slot = call.keyspace().randomSlot(call.random());
-            if (slot == null) {
-                call.seenAll();
+            if (slot == null && call.servedSlots().countKeys(call.keyspace()) == 0) {
                 call.reply().nullBulk();
                 return;
+            } else if (slot == null) { // an unfinished request has removed the last keys
+                call.servedSlots().each(call.keyspace(), call.servedSlots()::checkVacant);
+                continue;
             }
             byte[] key = call.servedSlots().in(slot, locked -> randomKey(call, locked));
             if (key != null) {
@@ -92,6 +94,7 @@ public final class ScanCommands {
 
     /** Chooses a random key. If the key has expired, removes it and returns null. */
     private static byte @Nullable [] randomKey(Call call, Slot slot) {
+        call.servedSlots().checkVacant(slot);
         Entry entry = slot.random(call.random());
         return entry == null || call.peek(slot, entry.key()) == null ? null : entry.key();
     }
@@ -158,7 +161,9 @@ public final class ScanCommands {
                 long start = position;
                 Long next = call.servedSlots().in(slot, locked -> {
                     long end = scan.walk(start, cursor -> locked.scan(cursor, visitor), BUCKETS_PER_LOCK);
-                    expired.forEach(key -> call.peek(locked, key));
+                    if (!locked.isOccupied() || locked.isHalfDone()) { // a reserved slot must not change
+                        expired.forEach(key -> call.peek(locked, key));
+                    }
                     expired.clear();
                     return end;
                 });
@@ -178,7 +183,7 @@ public final class ScanCommands {
         }
         for (int i = from; i < KeySlot.SLOTS; i++) {
             Slot slot = keyspace.slot(i);
-            if (slot.size() > 0 || !slot.isServed()) { // in this order: a slot that is given up becomes empty later
+            if (slot.mayHaveKeys() || !slot.isServed()) { // in this order: a slot that is given up is emptied later
                 return slot;
             }
         }

@@ -49,6 +49,7 @@ final class Codec {
         if (message instanceof Message.Reserve reserve) {
             head(out, RESERVE, message);
             out.writeBoolean(reserve.mayWait());
+            out.writeBoolean(reserve.isWatching());
             list(out, reserve.keys(), Codec::writeBytes);
         } else if (message instanceof Message.Reserved reserved) {
             head(out, RESERVED, message);
@@ -96,7 +97,7 @@ final class Codec {
         int kind = in.readUnsignedByte();
         TransactionId id = TransactionId.read(in);
         return switch (kind) {
-            case RESERVE -> new Message.Reserve(id, in.readBoolean(), list(in, Codec::readBytes));
+            case RESERVE -> new Message.Reserve(id, in.readBoolean(), in.readBoolean(), list(in, Codec::readBytes));
             case RESERVED ->
                 new Message.Reserved(
                         id,

@@ -155,7 +155,8 @@ final class Coordinator {
     private void ask(Attempt attempt) {
         attempt.asked.sent(nanoTime.getAsLong());
         for (Map.Entry<Integer, List<byte[]>> each : attempt.missing.entrySet()) {
-            Message request = new Message.Reserve(attempt.id, attempt.isPatient, each.getValue());
+            Message request =
+                    new Message.Reserve(attempt.id, attempt.isPatient, attempt.work.isWatching(), each.getValue());
             groups.sendToLeader(each.getKey(), Codec.encode(request));
             if (attempt.isPatient) {
                 return;
@@ -234,6 +235,7 @@ final class Coordinator {
         attempt.copies.clear();
         attempt.work.run(
                 copies.keyspace(),
+                copies.versions(),
                 attempt.isFull,
                 counts -> thread.execute(() -> step(attempt, () -> ran(attempt, copies, counts))));
     }
@@ -257,16 +259,16 @@ final class Coordinator {
     /**
      * A request that has only read needs no decision. But its reply must wait for a confirmation that this node still
      * leads the home. Otherwise, a later leader may have freed some slots before the last ones were reserved, and the
-     * request has seen two states.
+     * request has seen two states. The client stays suspended meanwhile, so that it can still be told to try again.
      */
     private void endReading(Attempt attempt) {
         boolean isLeader = ifLeader(attempt.id, slots::read);
-        CommitLedger.Parcel reads = slots.handOver();
+        Runnable refuse = () -> attempt.work.refused(NOT_LEADER);
         giveUp(attempt);
         if (isLeader) {
-            attempt.work.ended(reads);
+            slots.await(() -> attempt.work.ended(null), refuse);
         } else {
-            attempt.work.refused(NOT_LEADER);
+            refuse.run();
         }
     }
 

@@ -9,8 +9,10 @@ import dev.rondo.server.persistence.DumpPayload;
 import dev.rondo.server.persistence.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -41,6 +43,7 @@ final class CopiedKeys {
 
     private final List<Reservation> reservations;
     private final Keyspace keyspace;
+    private final Map<Key, Long> versions = new HashMap<>();
     private final List<Changed> changed = new ArrayList<>(); // in the order of the reservations
 
     CopiedKeys(List<Reservation> reservations, List<KeyCopy> copies) {
@@ -48,7 +51,10 @@ final class CopiedKeys {
         this.keyspace = Keyspace.ofSlots(
                 reservations.stream().mapToInt(Reservation::slot).toArray());
         for (KeyCopy copy : copies) {
-            add(copy);
+            versions.put(new Key(copy.key()), copy.version());
+            if (copy.exists()) {
+                add(copy);
+            }
         }
         for (Reservation each : reservations) {
             Slot slot = keyspace.slot(each.slot());
@@ -80,6 +86,11 @@ final class CopiedKeys {
 
     Keyspace keyspace() {
         return keyspace;
+    }
+
+    /** The versions that the keys had when they were copied. */
+    Map<Key, Long> versions() {
+        return versions;
     }
 
     /** The changes since the copies were made, only for slots that have changed. */

@@ -5,14 +5,23 @@ import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.persistence.DumpPayload;
 
 /**
- * The state of a key that exists.
+ * The state of a key.
  *
  * @param version that of the last write to the key
  * @param expireAtMs Unix time in milliseconds, or {@link Entry#NO_EXPIRY}
  * @param sizeBytes the memory of the key, as MEMORY USAGE returns it. The payload can be much smaller
- * @param payload the value, as DUMP returns it
+ * @param payload the value, as DUMP returns it; empty for a missing key
  */
 record KeyCopy(byte[] key, long version, long expireAtMs, long sizeBytes, byte[] payload) {
+    /** A watched key that does not exist; see {@link MissingKeys}. */
+    static KeyCopy ofMissing(byte[] key, long version) {
+        return new KeyCopy(key, version, Entry.NO_EXPIRY, key.length, new byte[0]);
+    }
+
+    boolean exists() {
+        return payload.length > 0;
+    }
+
     static KeyCopy of(Entry entry) {
         return new KeyCopy(
                 entry.key(), entry.version(), entry.expireAtMs(), Footprint.of(entry), DumpPayload.of(entry.value()));

@@ -81,11 +81,6 @@ final class LoggedSlots {
         ledger.truncate(0);
     }
 
-    /** Removes and returns the changes and reads since the last wait. The reply to a client waits for them. */
-    CommitLedger.Parcel handOver() {
-        return ledger.handOver(0);
-    }
-
     /**
      * Waits for the changes and reads since the last wait. Must be called without the lock of a slot.
      *

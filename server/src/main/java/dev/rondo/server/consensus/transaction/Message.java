@@ -21,7 +21,7 @@ sealed interface Message {
     TransactionId id();
 
     /** The coordinator asks the leader of a group to reserve the slots of some keys. */
-    record Reserve(TransactionId id, boolean mayWait, List<byte[]> keys) implements Message {}
+    record Reserve(TransactionId id, boolean mayWait, boolean isWatching, List<byte[]> keys) implements Message {}
 
     /**
      * The slots are reserved, and a majority knows that.

@@ -38,6 +38,7 @@ final class Participant {
     private final Groups groups;
     private final Keyspace keyspace;
     private final MemoryUse memory;
+    private final MissingKeys missing;
     private final LoggedSlots slots;
     private final LongSupplier nanoTime;
     private final Executor thread;
@@ -57,6 +58,7 @@ final class Participant {
         this.groups = groups;
         this.keyspace = databases.get(0);
         this.memory = databases.memory();
+        this.missing = new MissingKeys(keyspace);
         this.slots = slots;
         this.nanoTime = nanoTime;
         this.thread = thread;
@@ -69,12 +71,12 @@ final class Participant {
         byte[] note = slot.notes().get(RESERVED);
         if (note != null) {
             Message.Inquiry reserved = Codec.decodeReservation(note);
-            occupy(slot, reserved.id(), reserved.reservation());
+            occupy(slot, reserved.id(), reserved.reservation(), true);
         }
     }
 
-    private void occupy(Slot slot, TransactionId id, Reservation reservation) {
-        SlotHolder holder = new SlotHolder(id, reservation, nanoTime);
+    private void occupy(Slot slot, TransactionId id, Reservation reservation, boolean isInherited) {
+        SlotHolder holder = new SlotHolder(id, reservation, isInherited, nanoTime);
         slot.occupy(holder);
         holders.put(slot.index(), holder);
     }
@@ -105,7 +107,7 @@ final class Participant {
             if (groups.refuses(group)) {
                 refusal = Message.Refusal.LOG_FULL;
             } else if (other == null) {
-                copies = copies(request.keys());
+                copies = copies(request);
                 refusal = copies == null ? Message.Refusal.TOO_LARGE : null;
             } else if (request.mayWait()) {
                 await(other, coordinator, request, group);
@@ -119,6 +121,7 @@ final class Participant {
         } finally {
             locks.unlock();
         }
+        missing.trim();
         if (refusal != null) {
             groups.send(coordinator, Codec.encode(new Message.Refused(request.id(), refusal)));
             return;
@@ -157,18 +160,18 @@ final class Participant {
         }
         Reservation reservation = new Reservation(slot.index(), slot.sequence() + 1);
         slots.change(slot, NotedEffects.note(RESERVED, Codec.encode(id, reservation)));
-        occupy(slot, id, reservation);
+        occupy(slot, id, reservation, false);
         return reservation;
     }
 
     /**
-     * Copies the keys that exist. Returns null if they are too large. A request that finds a copy expired deletes the
+     * Copies the keys. Returns null if they are too large. A request that finds a copy expired deletes the
      * key, so that a leader with a slower clock can't show it again.
      */
-    private @Nullable List<KeyCopy> copies(List<byte[]> keys) {
+    private @Nullable List<KeyCopy> copies(Message.Reserve request) {
         List<KeyCopy> copies = new ArrayList<>();
         long bytes = 0;
-        for (byte[] key : keys) {
+        for (byte[] key : request.keys()) {
             Entry entry = keyspace.slotOf(key).find(key);
             if (entry != null) {
                 bytes += Footprint.of(entry);
@@ -176,6 +179,8 @@ final class Participant {
                     return null;
                 }
                 copies.add(KeyCopy.of(entry));
+            } else if (request.isWatching()) {
+                copies.add(KeyCopy.ofMissing(key, missing.versionOf(keyspace.slotOf(key), key)));
             }
         }
         return copies;

@@ -21,10 +21,13 @@ final class SlotHolder implements Occupant {
     private final Reservation reservation;
     private final LongSupplier nanoTime;
     private final long sinceNs;
+    private final boolean isInherited;
     private final Waitlist waiting = new Waitlist();
     private long askedAtNs;
 
-    SlotHolder(TransactionId id, Reservation reservation, LongSupplier nanoTime) {
+    /** @param isInherited whether an earlier leader has reserved the slot */
+    SlotHolder(TransactionId id, Reservation reservation, boolean isInherited, LongSupplier nanoTime) {
+        this.isInherited = isInherited;
         this.id = id;
         this.reservation = reservation;
         this.nanoTime = nanoTime;
@@ -52,6 +55,11 @@ final class SlotHolder implements Occupant {
     @Override
     public boolean mayHaveChanges() {
         return false;
+    }
+
+    @Override
+    public boolean mayLackWrites(long beforeNs) {
+        return isInherited || sinceNs - beforeNs <= 0;
     }
 
     @Override

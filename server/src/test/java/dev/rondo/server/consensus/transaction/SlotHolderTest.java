@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SlotHolderTest {
     private final List<String> retried = new ArrayList<>();
     private final SlotHolder holder =
-            new SlotHolder(new TransactionId(1, 1, 1), new Reservation(1, 1), System::nanoTime);
+            new SlotHolder(new TransactionId(1, 1, 1), new Reservation(1, 1), false, System::nanoTime);
 
     @Test
     void aRequestThatComesTooLateToWaitContinuesAtOnce() {
@@ -36,7 +36,7 @@ class SlotHolderTest {
     @Test
     void aReservationIsOverdueAfterFiveSeconds() {
         AtomicLong nowNs = new AtomicLong();
-        SlotHolder slow = new SlotHolder(new TransactionId(1, 1, 1), new Reservation(1, 1), nowNs::get);
+        SlotHolder slow = new SlotHolder(new TransactionId(1, 1, 1), new Reservation(1, 1), false, nowNs::get);
         slow.await(() -> retried.add("request"));
         nowNs.set(TimeUnit.SECONDS.toNanos(5));
         assertFalse(slow.isOverdue());

@@ -1,4 +1,4 @@
-package dev.rondo.server.gateway;
+package dev.rondo.server.dispatch;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

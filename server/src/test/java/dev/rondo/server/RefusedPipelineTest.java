@@ -1,0 +1,118 @@
+package dev.rondo.server;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.rondo.server.WireClient.Err;
+import dev.rondo.server.commit.CommitFigures;
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.Ascii;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** No command overtakes an earlier one for its slot that the client is told to repeat. */
+class RefusedPipelineTest {
+    private static final Err REFUSED = new Err(CommitMode.LOG_FULL);
+
+    private final AtomicBoolean refusesNext = new AtomicBoolean(true);
+    private final PlainNode node = PlainNode.with(
+            Seams.NONE.withCommits(inner -> new RefusingOnce(inner, refusesNext)), PlainNode.clusterOfOne());
+    private final WireClient client = node.connect();
+
+    /** Refuses one write, like a slot that comes to this node in the middle of a pipeline. */
+    private record RefusingOnce(CommitMode inner, AtomicBoolean refusesNext) implements CommitMode {
+        @Override
+        public boolean refusesWrite(Slot slot) {
+            return refusesNext.getAndSet(false);
+        }
+
+        @Override
+        public CommitPath path() {
+            return inner.path();
+        }
+
+        @Override
+        public CommitRules rules() {
+            return inner.rules();
+        }
+
+        @Override
+        public int replicas(Slot slot) {
+            return inner.replicas(slot);
+        }
+
+        @Override
+        public CommitFigures figures() {
+            return inner.figures();
+        }
+
+        @Override
+        public @Nullable CommitLedger newLedger(Runnable progress) {
+            return inner.newLedger(progress);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private void expect(Object... replies) {
+        assertEquals(
+                List.of(replies),
+                Arrays.stream(replies).map(any -> client.read()).toList());
+    }
+
+    @Test
+    void laterCommandsForTheSlotGetTheSameErrorAndTheRepeatSucceeds() {
+        client.sendTogether("DEL k", "SET k v", "SET other v", "MSET {k}1 v {k}2 v", "GET k");
+        expect(REFUSED, REFUSED, "OK", REFUSED, REFUSED);
+        client.sendTogether("DEL k", "SET k v", "DBSIZE");
+        expect(0L, "OK", 2L);
+    }
+
+    @Test
+    void transactionsScriptsAndCommandsOnAllKeysStayBehindToo() {
+        String script = "EVAL redis.call('SET','k','v')";
+        client.sendTogether("DEL k", "MULTI", "SET k v", "EXEC", script + " 1 k", script + " 0", "FLUSHALL");
+        expect(REFUSED, "OK", "QUEUED", REFUSED, REFUSED, REFUSED, REFUSED);
+        assertNull(client.call("GET", "k"));
+    }
+
+    @Test
+    void theRuleCoversACommandThatWasReceivedInPart() {
+        client.sendRaw(Ascii.bytes("DEL k\r\n*3\r\n$3\r\nSET\r\n"));
+        expect(REFUSED);
+        client.sendRaw(Ascii.bytes("$1\r\nk\r\n$1\r\nv\r\n"));
+        expect(REFUSED);
+        assertEquals("OK", client.call("SET", "k", "v"));
+    }
+
+    @Test
+    void theRuleCoversACommandThatArrivesWhileTheFirstOneWaits() {
+        WireClient admin = node.connect();
+        admin.call("CLIENT", "PAUSE", "60000", "WRITE");
+        client.send("DEL", "k");
+        await().until(() -> admin.call("INFO", "clients").toString().contains("blocked_clients:1"));
+        client.send("SET", "k", "v");
+        await().until(() -> admin.call("CLIENT", "LIST").toString().matches("(?s).*flags=b[^\n]* qbuf=[1-9].*"));
+        admin.call("CLIENT", "UNPAUSE");
+        expect(REFUSED, REFUSED);
+    }
+
+    @Test
+    void anErrorThatAScriptMakesUpStopsNothing() {
+        refusesNext.set(false);
+        client.sendTogether("EVAL return{err='TRYAGAIN\\32later'} 1 k", "SET k v");
+        expect(new Err("TRYAGAIN later"), "OK");
+    }
+}

@@ -196,8 +196,8 @@ final class Assembly {
         ClusterJoin join = cluster == null
                 ? null
                 : new ClusterJoin(cluster, raft, address, directory, replayer, history, seams.tables(), startNs);
-        PeriodicTasks tasks =
-                new PeriodicTasks(node.get(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, raft);
+        PeriodicTasks tasks = new PeriodicTasks(
+                node.get(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster, raft);
         return new StartSequence(
                 config, addresses, node.get(), liveConfig, ports(), join, news -> logLibrary(news, 0), tasks, health);
     }

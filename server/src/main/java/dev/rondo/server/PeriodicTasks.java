@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.consensus.RaftCluster;
@@ -34,6 +35,7 @@ final class PeriodicTasks {
     private final NodeInfo nodeInfo;
     private final LiveConfig liveConfig;
     private final AtomicBoolean activeExpiry;
+    private final @Nullable ClusterService cluster;
     private final @Nullable RaftCluster raft; // null in the other commit modes
     private final Clock clock;
     private final PauseGate pauseGate;
@@ -48,6 +50,7 @@ final class PeriodicTasks {
             NodeInfo nodeInfo,
             LiveConfig liveConfig,
             AtomicBoolean activeExpiry,
+            @Nullable ClusterService cluster,
             @Nullable RaftCluster raft) {
         this.node = node;
         this.config = config;
@@ -56,6 +59,7 @@ final class PeriodicTasks {
         this.nodeInfo = nodeInfo;
         this.liveConfig = liveConfig;
         this.activeExpiry = activeExpiry;
+        this.cluster = cluster;
         this.raft = raft;
         this.clock = node.clock();
         this.pauseGate = node.pauseGate();
@@ -72,6 +76,9 @@ final class PeriodicTasks {
             pauseGate.tick(clock.nowMs());
             MemoryFigures.measure(node);
             heap.tick();
+            if (cluster != null) {
+                cluster.renewAllowances();
+            }
             clientEvictor.run();
             evictor.makeRoom(EVICTION_NS);
             scripts.tick();

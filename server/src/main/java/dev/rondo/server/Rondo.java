@@ -6,9 +6,11 @@ import dev.rondo.server.config.ConfigReader;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.Systemd;
 import dev.rondo.server.process.Background;
+import dev.rondo.server.process.HeapWatch;
 import dev.rondo.server.process.LogFile;
 import dev.rondo.server.process.LogSetup;
 import dev.rondo.server.process.PidFile;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -25,6 +27,8 @@ public final class Rondo {
 
     /** Arguments of "server" that ask for help or for the version. */
     private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
+
+    private static final byte[] OUT_OF_HEAP = Ascii.bytes("rondo: " + HeapWatch.SENTENCE + "\n");
 
     private Rondo() {}
 
@@ -73,11 +77,30 @@ public final class Rondo {
         // Both apply to the whole process: no client with TLS may keep a core busy with further handshakes, and a
         // thread of a library must not end without a log entry.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-        Thread.setDefaultUncaughtExceptionHandler(
-                (thread, e) -> log.error("The thread {} has ended by itself", thread.getName(), e));
+        Thread.setDefaultUncaughtExceptionHandler(Rondo::threadEnded);
         RondoServer server = RondoServer.prepare(config, Seams.NONE, startNs);
-        server.ownJvm();
+        server.ownJvm(Rondo::haltOutOfHeap);
         return server;
+    }
+
+    private static void threadEnded(Thread thread, Throwable cause) {
+        try {
+            log.error("The thread {} has ended by itself", thread.getName(), cause);
+        } finally {
+            if (cause instanceof OutOfMemoryError) {
+                haltOutOfHeap();
+            }
+        }
+    }
+
+    /** Ends the process as a crash would. An orderly stop needs memory, and could wait for threads that are gone. */
+    private static void haltOutOfHeap() {
+        try {
+            System.err.write(OUT_OF_HEAP, 0, OUT_OF_HEAP.length); // unlike the log, this needs no memory
+            log.error(HeapWatch.SENTENCE);
+        } finally {
+            Runtime.getRuntime().halt(1);
+        }
     }
 
     private static int server(List<String> arguments) throws InterruptedException {

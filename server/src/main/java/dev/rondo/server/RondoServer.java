@@ -68,14 +68,20 @@ public final class RondoServer implements AutoCloseable {
         }
     }
 
-    /** Lets this node set options of the JVM. Must be called only if nothing else uses the JVM. */
-    void ownJvm() {
+    /**
+     * Lets this node set options of the JVM. Must be called only if nothing else uses the JVM.
+     *
+     * @param outOfHeap ends the process
+     */
+    void ownJvm(Runnable outOfHeap) {
+        stopSequence.heapWatch().endBy(outOfHeap);
         parts.ownJvm();
     }
 
     /** Joins the cluster and serves clients. Closes the node if this fails. */
     void open() throws StartException {
         try {
+            stopSequence.heapWatch().start();
             startSequence.run();
         } catch (StartException | RuntimeException | Error e) {
             stopSequence.closeAfterFailedStart();

@@ -12,6 +12,7 @@ import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.process.DataDirectory;
 import dev.rondo.server.process.HeapMeter;
+import dev.rondo.server.process.HeapWatch;
 import dev.rondo.server.process.Housekeeping;
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.stats.Watchdog;
@@ -51,6 +52,7 @@ final class StopSequence {
     private final Housekeeping housekeeping;
     private final Reports reports;
     private final HeapMeter heap;
+    private final HeapWatch heapWatch;
     private final Watchdog watchdog;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -83,6 +85,7 @@ final class StopSequence {
         this.housekeeping = housekeeping;
         this.reports = reports;
         this.heap = heap;
+        this.heapWatch = new HeapWatch(node.databases().memory(), this::stopOutOfHeap);
         this.watchdog = watchdog;
     }
 
@@ -106,6 +109,24 @@ final class StopSequence {
         stopReason = sentence;
         exitCode = 1;
         stop();
+    }
+
+    /** Stops the node when it runs out of heap. The caller starts it. */
+    HeapWatch heapWatch() {
+        return heapWatch;
+    }
+
+    /** Stops the node without a handover, which would need memory. The JVM goes on. */
+    private void stopOutOfHeap() {
+        stopReason = HeapWatch.SENTENCE;
+        exitCode = 1;
+        try {
+            end(() -> log.error(HeapWatch.SENTENCE));
+            crash(0);
+        } catch (OutOfMemoryError e) { // those who wait must learn of the end nevertheless
+            stopped.countDown();
+            throw e;
+        }
     }
 
     /** Stops the node on a new thread, because the stop may wait for the thread of the caller. */
@@ -194,6 +215,7 @@ final class StopSequence {
         saveLast(); // only now, since other nodes have handed over slots and writes until here
         end(housekeeping::close);
         end(heap::close);
+        end(heapWatch::close);
         end(watchdog::close);
         if (monitoring != null) {
             end(monitoring::close);

@@ -104,6 +104,13 @@ public final class RondoCluster implements AutoCloseable {
         return startWithSecondPorts(RondoNodes::launch, "--gateway-port", size, directives);
     }
 
+    /** Like {@link #startWithGateways}, with one node for each of these heap sizes, such as "64m". */
+    public static RondoCluster startWithHeaps(List<String> heaps, String... directives) {
+        Iterator<String> next = heaps.iterator();
+        Launch launch = (port, others, all) -> RondoNodes.launchWithHeap(next.next(), port, others, all);
+        return startWithSecondPorts(launch, "--gateway-port", heaps.size(), directives);
+    }
+
     /** Like {@link #startWithGateways}, with the JVM flags of the launcher. For benchmarks. */
     public static RondoCluster startWithGatewaysAsUsersDo(int size) {
         return startWithSecondPorts(RondoNodes::launchAsUsersDo, "--gateway-port", size);

@@ -56,10 +56,14 @@ public final class RondoNodes {
     }
 
     /** Like {@link #plain}, with a heap of this size, such as "64m". */
-    public static ServerProcess plainWithHeap(String heap) {
+    public static ServerProcess plainWithHeap(String heap, String... directives) {
+        return launchPlain(flagsWithHeap(heap), directives).awaitPong();
+    }
+
+    private static List<String> flagsWithHeap(String heap) {
         List<String> flags = new ArrayList<>(JVM_FLAGS);
         flags.add("-Xmx" + heap); // the last flag counts
-        return launchPlain(flags).awaitPong();
+        return flags;
     }
 
     /** Like {@link #plain}, with the JVM's optimizing compiler. For long runs. */
@@ -95,6 +99,12 @@ public final class RondoNodes {
     /** Like {@link #launch}, in a JVM that ends with the node. Closing it leaves the files as a kill does. */
     static ServerProcess launchInOwnJvm(int port, List<Integer> otherBusPorts, String... directives) {
         return prepare(commandLine(), port, otherBusPorts, directives).launch();
+    }
+
+    /** Like {@link #launchInOwnJvm}, with a heap of this size. */
+    static ServerProcess launchWithHeap(String heap, int port, List<Integer> otherBusPorts, String... directives) {
+        return prepare(java(flagsWithHeap(heap)), port, otherBusPorts, directives)
+                .launch();
     }
 
     /** Like {@link #launch}, with the JVM's optimizing compiler. */

@@ -68,6 +68,7 @@ public final class ClusterService implements AutoCloseable {
     private final HeldSlots heldSlots;
     private final CompletableFuture<Cluster> cluster = new CompletableFuture<>();
     private final DirectMessages directMessages = new DirectMessages(() -> cluster.getNow(null));
+    private final WriteAllowances allowances;
     private final Acceptance acceptance;
     private final ClusterTasks tasks = new ClusterTasks();
     private volatile SlotTable table = SlotTable.NONE;
@@ -139,6 +140,8 @@ public final class ClusterService implements AutoCloseable {
         this.dueSlots = new DueSlots(keyspace, self.id(), this::table, roles, clientRouting);
         this.ownership = new ClusterOwnership(self, replication.states(), clientRouting, dueSlots, lease);
         this.copiesElsewhere = new CopiesElsewhere(self, this::table, () -> reachable, replication);
+        this.allowances = new WriteAllowances(self, keyspace, directMessages::toAllowances, System::nanoTime);
+        directMessages.whenToldByAllowances(allowances::received);
     }
 
     /**
@@ -187,6 +190,11 @@ public final class ClusterService implements AutoCloseable {
         dueSlots.governBy(other);
         copiesElsewhere.governBy(other);
         directMessages.governBy(other);
+    }
+
+    /** Tells the other nodes how much they may write to this one. One thread must call it several times a second. */
+    public void renewAllowances() {
+        allowances.tick(table, reachable());
     }
 
     /** Sends the requests that wait for a slot through all gates again. */

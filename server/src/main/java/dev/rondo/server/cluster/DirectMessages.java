@@ -4,23 +4,28 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.bus.Cluster;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries messages between the {@link SlotAuthority authorities} of two nodes, and between their gateways. The first
- * byte of a message tells them apart from each other and from the messages of replication. Thread-safe.
+ * Carries messages between the {@link SlotAuthority authorities} of two nodes, their gateways, and their {@link
+ * WriteAllowances}. The first byte of a message tells them apart from each other and from the messages of replication.
+ * Thread-safe.
  */
 public final class DirectMessages {
     /** First byte of a message between authorities. Messages of replication begin with smaller numbers. */
     private static final byte FOR_AUTHORITY = 100;
     /** First byte of a message between gateways. */
     private static final byte FOR_GATEWAY = 101;
+    /** First byte of a report of {@link WriteAllowances}. */
+    private static final byte FOR_ALLOWANCES = 110;
 
     private final Supplier<@Nullable Cluster> bus;
     private volatile @Nullable SlotAuthority authority; // null if the slot tables decide
     private volatile Consumer<byte[]> gateway = message -> {};
+    private volatile BiConsumer<NodeId, ByteBuffer> allowances = (from, message) -> {};
 
     /** @param bus null before this node joins the cluster */
     DirectMessages(Supplier<@Nullable Cluster> bus) {
@@ -53,6 +58,16 @@ public final class DirectMessages {
         send(to, false, mark(FOR_GATEWAY), ByteBuffer.wrap(message));
     }
 
+    /** Sets the receiver of the messages that other nodes send with {@link #toAllowances}. It must not block. */
+    void whenToldByAllowances(BiConsumer<NodeId, ByteBuffer> receiver) {
+        allowances = receiver;
+    }
+
+    /** Does not wait. The message may get lost. */
+    void toAllowances(NodeId to, ByteBuffer message) {
+        send(to, false, mark(FOR_ALLOWANCES), message);
+    }
+
     private static ByteBuffer mark(byte first) {
         return ByteBuffer.wrap(new byte[] {first});
     }
@@ -71,6 +86,10 @@ public final class DirectMessages {
             if (other != null) {
                 other.received(from, buffer, offset + 1, length - 1);
             }
+            return true;
+        }
+        if (buffer[offset] == FOR_ALLOWANCES) {
+            allowances.accept(from, ByteBuffer.wrap(buffer, offset + 1, length - 1));
             return true;
         }
         if (buffer[offset] == FOR_GATEWAY) {

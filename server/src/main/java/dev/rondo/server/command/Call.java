@@ -7,14 +7,19 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.pubsub.KeyspaceEvents;
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.HashTable;
 import dev.rondo.server.type.Limits;
+import dev.rondo.server.type.ObjectSize;
+import dev.rondo.server.type.StringValue;
+import dev.rondo.server.type.StringValue.RawString;
 import dev.rondo.server.type.Value;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -45,11 +50,11 @@ import org.jspecify.annotations.Nullable;
  */
 @Contended
 public final class Call extends Invocation {
-    private static final int LARGE_BYTES = 1 << 20;
-
     private final CommitPath commitPath;
     private final KeyspaceEvents events;
     private final Changes changes;
+    private final Reservation growth;
+    private final Reservation working;
     private final CommitPath notingClient = this::commit;
     private final Maintenance maintenance = new Maintenance(this);
     private final ServedSlots servedSlots = new ServedSlots(this);
@@ -62,6 +67,7 @@ public final class Call extends Invocation {
     private boolean explicitEffects;
     private @Nullable Slot versionSlot;
     private long version;
+    private long scriptEffectBytes;
     private @Nullable Consumer<KeyWait> blocker;
     private @Nullable DeferredCommand late;
 
@@ -86,6 +92,9 @@ public final class Call extends Invocation {
         this.commitPath = commitPath;
         this.events = events;
         this.changes = new Changes(cluster);
+        MemoryUse memory = databases.memory();
+        this.growth = new Reservation(memory::tryReserveGrowth, memory::releaseGrowth);
+        this.working = new Reservation(memory::tryReserve, memory::release);
     }
 
     /** Sets the function that blocks clients. Without it, commands never block. */
@@ -105,6 +114,7 @@ public final class Call extends Invocation {
         hashedKey = null;
         effectSlot = null;
         versionSlot = null;
+        scriptEffectBytes = 0;
         changes.clear();
     }
 
@@ -158,16 +168,73 @@ public final class Call extends Invocation {
     }
 
     /**
-     * Rejects a command that creates a large value, or enlarges one, if the heap has no room for it. Otherwise the
-     * garbage collector would stop all threads while it searches for memory. A replay is never rejected, because the
-     * primary has already accepted the write.
+     * Rejects the command unless this node and its replicas have room for {@code bytes} more of data. A command that
+     * can store much more than its arguments must call this before it allocates or changes anything. Calls add up. A
+     * replay is never rejected, because the primary has already accepted the write.
      */
-    public void requireRoom(long presentBytes, long bytes) {
-        if (bytes > presentBytes
-                && bytes > LARGE_BYTES
-                && !isApplying()
-                && !databases().memory().hasRoomFor(bytes)) {
+    public void requireRoom(long bytes) {
+        if (!isApplying()) {
+            growth.add(bytes);
+        }
+    }
+
+    /** As {@link #requireRoom}, for memory that the command needs only while it runs, and only on this node. */
+    public void requireWorkingRoom(long bytes) {
+        if (!isApplying()) {
+            working.add(bytes);
+        }
+    }
+
+    /** Requires room for one more member of a result. A command that writes is taken to store its result. */
+    public void requireRoomFor(byte[] member) {
+        if (spec().is(Flag.WRITE)) {
+            requireRoom(ObjectSize.MEMBER_BYTES + member.length);
+        } else {
+            requireWorkingRoom(ObjectSize.MEMBER_BYTES); // large members are shared with their source
+        }
+    }
+
+    /** Returns a string that changes in place and has room for {@code length} bytes, or rejects the command. */
+    public RawString growing(Object string, int length) {
+        requireRoom(StringValue.bytesToGrow(string, length));
+        return StringValue.growing(string, length);
+    }
+
+    /** Called before each command. A transaction or script passes the gates only once, but can write without end. */
+    public void requireRoomInGroup() {
+        if (!isInGroup() || !spec().is(Flag.WRITE)) {
+            return;
+        }
+        MemoryUse memory = databases().memory();
+        // The effects of a script stay on the heap until it ends, and are then encoded.
+        boolean hasTooManyEffects =
+                scriptEffectBytes > MemoryBudget.UNRESERVED_BYTES && 2 * scriptEffectBytes > memory.clientLimitBytes();
+        if (hasTooManyEffects || spec().is(Flag.DENYOOM) && !memory.mayGrowBy(Effects.sizeBytes(arguments()))) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** Must be called after each command. What it has stored counts as data by then. */
+    public void releaseRoom() {
+        growth.release();
+        working.release();
+    }
+
+    /**
+     * Rejects the command if its reply had no room. A command that removes what it replies calls this between the two
+     * steps. A transaction goes on, because its client may get no reply that shows the refusal.
+     */
+    public void requireWholeReply() {
+        if (reply().isCut() && (isInScript() || !isInGroup())) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** Called after a command. Replaces a reply that had no room with an error that tells whether anything changed. */
+    public void replaceCutReply(CommandSpec command, int start) {
+        if (reply().isCut()) {
+            boolean isUnchanged = command.is(Flag.READONLY) || command.is(Flag.WRITE) && !dirty;
+            reply().replaceIfCut(start, isUnchanged ? Errors.OUT_OF_MEMORY : Errors.REPLY_TOO_LARGE);
         }
     }
 
@@ -176,6 +243,9 @@ public final class Call extends Invocation {
      * effect.
      */
     public void collectEffects() {
+        if (dirty && isInScript()) {
+            scriptEffectBytes += ObjectSize.ofArrays(arguments());
+        }
         if (dirty && !explicitEffects && !isApplying()) {
             changes.of(Objects.requireNonNull(effectSlot))
                     .add(0, arguments(), keyspace().database());

@@ -30,6 +30,9 @@ public final class Errors {
 
     public static final String OUT_OF_MEMORY = "OOM command not allowed when used memory > 'maxmemory'.";
 
+    /** Does not begin with OOM, because clients take that to mean that nothing has changed. */
+    public static final String REPLY_TOO_LARGE = "ERR The command has run, but there is no memory for its reply";
+
     public static final String HEAP_EXHAUSTED = "OOM command not allowed: the server is out of memory";
 
     public static final String SCRIPT_WITHOUT_ALLOW_OOM =

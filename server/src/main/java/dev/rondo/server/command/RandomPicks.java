@@ -34,7 +34,7 @@ public final class RandomPicks {
             throw tooMany();
         }
         reply.array((int) count * perElement);
-        for (long left = count; left > 0; left--) {
+        for (long left = count; left > 0 && !reply.isCut(); left--) {
             writer.accept(reply, picker.get());
             if (reply.size() - start > MAX_REPLY_BYTES) {
                 reply.truncate(start);

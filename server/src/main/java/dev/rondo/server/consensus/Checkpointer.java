@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a checkpoint of a group when its log has grown. Stops the group's writes while its log is far too large and
- * the checkpoint fails or is late. Thread-safe.
+ * Writes a checkpoint of a group when its log has grown, or its data has {@linkplain DeletedData shrunk}. Stops the
+ * group's writes while its log is far too large and the checkpoint fails or is late. Thread-safe.
  */
 final class Checkpointer {
     private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
@@ -41,6 +41,7 @@ final class Checkpointer {
     private static final int MAX_WRITING = 2;
 
     private final LogBudget budget;
+    private final DeletedData deleted;
     private final ServedGroups served;
     private final LongSupplier nanoTime;
     private final RareWarning fullLogs =
@@ -72,6 +73,7 @@ final class Checkpointer {
         this.served = served;
         this.nanoTime = nanoTime;
         this.budget = budget;
+        this.deleted = new DeletedData(databases.get(0), budget.totalBytes() / 2);
         this.copies = copies;
         this.folder = folder;
         this.databases = databases;
@@ -89,11 +91,13 @@ final class Checkpointer {
         databases.memory().logBytes(usedBytes);
         long[] maxBytes = new long[SlotGroups.GROUPS];
         Arrays.setAll(maxBytes, group -> budget.maxGroupBytes(usedBytes, copies.isCopied(group), fileBytes.get(group)));
+        BitSet shrunk = deleted.dueGroups();
         node.logBytes().thenAccept(sizes -> {
             for (int group = 0; group < sizes.length; group++) {
                 logBytes.set(group, sizes[group]);
                 limit(group, budget.isFarExceeded(usedBytes, sizes[group]));
-                if (sizes[group] > maxBytes[group] && !isPaused(group) && begin(group)) {
+                boolean isDue = sizes[group] > maxBytes[group] || sizes[group] > 0 && shrunk.get(group);
+                if (isDue && !isPaused(group) && begin(group)) {
                     writeNext(node);
                 }
             }
@@ -192,6 +196,7 @@ final class Checkpointer {
     private boolean write(Checkpoint checkpoint) {
         int group = checkpoint.group();
         Path temporary = folder.temporary(group, "own");
+        long dataBytes = deleted.bytesOf(group);
         try {
             if (!SlotsFile.write(SlotGroups.slots(databases.get(0), group), temporary)) {
                 failed.add(group);
@@ -199,6 +204,7 @@ final class Checkpointer {
             }
             fileBytes.set(group, Files.size(temporary));
             folder.finish(temporary, group, checkpoint.snapshot());
+            deleted.checkpointed(group, dataBytes);
             failed.remove(group);
             return true;
         } catch (IOException | RuntimeException | Error e) {

@@ -666,6 +666,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             while (!(reason instanceof IOException) && reason.getCause() != null) {
                 reason = reason.getCause();
             }
+            if (reason instanceof OutOfMemoryError) {
+                databases.memory().applyFailed(reason);
+                return;
+            }
             log.error("This node stops, because its Raft log has failed: {}", reason.getMessage());
             stop.accept("the Raft log has failed: " + reason.getMessage());
         }

@@ -11,8 +11,10 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotTransactions;
 import dev.rondo.server.disk.Storage;
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Occupant;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.function.Consumer;
@@ -47,6 +49,7 @@ final class Admission {
     private final Storage storage;
     private final Execution execution;
     private final Evictor evictor;
+    private final MemoryUse memory;
     private boolean outOfMemory;
     private long admittedAtNs;
 
@@ -58,6 +61,7 @@ final class Admission {
         this.storage = node.storage();
         this.execution = execution;
         this.evictor = new Evictor(node);
+        this.memory = node.databases().memory();
     }
 
     /** Evicts keys if necessary. Each request needs this or its two halves first. No slot may be locked. */
@@ -67,15 +71,16 @@ final class Admission {
         }
     }
 
-    /** Notes and returns whether memory is exhausted. If so, {@link #makeRoom} must follow. */
+    /** Notes whether memory is exhausted. Returns true if {@link #makeRoom} must follow. */
     boolean needsRoom() {
-        outOfMemory = evictor.isNecessary();
-        return outOfMemory;
+        boolean isOver = evictor.isNecessary();
+        outOfMemory = isOver || !memory.isAllowed(0);
+        return isOver;
     }
 
     /** Evicts keys, which takes time. No slot may be locked. */
     void makeRoom() {
-        outOfMemory = !evictor.makeRoom();
+        outOfMemory = !evictor.makeRoom() || !memory.isAllowed(0);
     }
 
     /** Whether memory was exhausted when the present request began, also after any eviction. */
@@ -146,15 +151,17 @@ final class Admission {
 
     /** The error for a write that is too large, alone or with those of its transaction; null if it may run. */
     @Nullable String refusalOfSize(Client client, CommandSpec spec, byte[][] arguments) {
-        long most = commitMode.maxRequestBytes();
-        if (most == Long.MAX_VALUE || !spec.is(Flag.WRITE)) {
+        if (!spec.is(Flag.WRITE)) {
             return null;
         }
         long bytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
-        return bytes <= most
-                ? null
-                : "ERR In this commit mode, a write or a transaction can have up to " + most
-                        + " bytes. Nothing was changed.";
+        long most = commitMode.maxRequestBytes();
+        if (bytes > most) {
+            return "ERR In this commit mode, a write or a transaction can have up to " + most
+                    + " bytes. Nothing was changed.";
+        }
+        boolean isLarge = bytes > MemoryBudget.UNRESERVED_BYTES && spec.is(Flag.DENYOOM);
+        return isLarge && !memory.isAllowed(bytes) ? Errors.OUT_OF_MEMORY : null;
     }
 
     // ---- all gates together ----

@@ -3,6 +3,7 @@ package dev.rondo.server.dispatch;
 import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.net.Connection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,12 +14,16 @@ import org.slf4j.LoggerFactory;
  * Disconnects clients if the buffers of all clients together take more memory than maxmemory-clients allows. Clients
  * that have not logged in go first, then those that take the most memory. Confined to one thread.
  *
- * <p>Without that directive the limit is half of the JVM's heap, because beyond it a node could serve nobody. CLIENT
- * NO-EVICT protects a client only below that limit. Otherwise all other clients would be disconnected, and memory would
- * still be short.
+ * <p>Without that directive the limit is half of the JVM's heap, because beyond it a node could serve nobody. It is
+ * never more than the data leaves free. CLIENT NO-EVICT protects a client only below these two limits. Otherwise all
+ * other clients would be disconnected, and memory would still be short.
  */
 public final class ClientEvictor {
     private static final Logger log = LoggerFactory.getLogger(ClientEvictor.class);
+    /** The buffers of clients that have not logged in may take the free memory divided by this number. */
+    private static final int UNAUTHENTICATED_DIVISOR = 8;
+    /** A client with buffers up to this size may just be logging in. */
+    private static final int LOGIN_BYTES = 1024;
 
     /** Memory of a client at one moment. The actual value changes all the time, but sorting needs constant numbers. */
     private record Load(Client client, long bytes) {
@@ -48,11 +53,31 @@ public final class ClientEvictor {
     private long limitBytes() {
         long limit = config.get(Config.MAX_MEMORY_CLIENTS);
         long chosen = limit < 0 ? config.get(Config.MAX_MEMORY) / 100 * -limit : limit;
-        return chosen == 0 ? heapBytes / 2 : chosen;
+        return Math.min(chosen == 0 ? heapBytes / 2 : chosen, freeBytes());
+    }
+
+    private long freeBytes() {
+        return node.databases().memory().clientLimitBytes();
+    }
+
+    /** Leaves most of the free memory to users, for their large requests and replies. */
+    private void limitUnauthenticated() {
+        long leftBytes = freeBytes() / UNAUTHENTICATED_DIVISOR;
+        for (Client client : node.clients().memory().active()) {
+            Connection connection = client.connection();
+            if (!client.isAuthenticated() && connection.isServed()) {
+                long bytes = connection.pendingInputBytes() + connection.pendingOutputBytes();
+                leftBytes -= bytes;
+                if (leftBytes < 0 && bytes > LOGIN_BYTES) {
+                    evict(client, bytes);
+                }
+            }
+        }
     }
 
     /** Disconnects clients if necessary. Uses the last measurement. Must be called several times a second. */
     public void run() {
+        limitUnauthenticated();
         if (MemoryFigures.measuredClientBytes(node) <= limitBytes()) {
             return;
         }
@@ -63,7 +88,7 @@ public final class ClientEvictor {
         long bytes = MemoryFigures.countSharedOnce(
                 node, loads.stream().mapToLong(Load::bytes).sum());
         long excess = bytes - limitBytes();
-        boolean sparesSome = bytes <= heapBytes / 2;
+        boolean sparesSome = bytes <= Math.min(heapBytes / 2, freeBytes());
         loads.sort(Comparator.comparing(Load::isUnauthenticated)
                 .thenComparingLong(Load::bytes)
                 .reversed());

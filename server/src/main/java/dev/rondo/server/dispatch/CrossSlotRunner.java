@@ -300,10 +300,17 @@ final class CrossSlotRunner {
             request.client.entersLane(script);
             node.scripts().submit(script);
             return;
-        } else {
-            runHere(request, copies, reply, isTouched);
         }
-        ended.accept(reply.pieces());
+        reply.budget(node.databases().memory());
+        try {
+            if (refusal == null) {
+                runHere(request, copies, reply, isTouched);
+            }
+            reply.replaceIfCut(0, Errors.REPLY_TOO_LARGE);
+            ended.accept(reply.pieces());
+        } finally {
+            reply.reset();
+        }
     }
 
     private void runHere(Request request, Keyspace copies, ReplyWriter reply, boolean isTouched) {

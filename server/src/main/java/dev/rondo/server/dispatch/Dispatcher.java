@@ -29,6 +29,7 @@ import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.type.HashTable;
@@ -125,6 +126,11 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     /** Whether a reply that waits can still become a redirection, such as MOVED. */
     public boolean redirectsLate() {
         return node.commitMode().redirectsLate();
+    }
+
+    @Override
+    public MemoryBudget budget() {
+        return databases.memory();
     }
 
     @Override
@@ -268,6 +274,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
      */
     private void answered(
             Client client, @Nullable RequestSlots request, ReplyWriter reply, int start, int firstCommit) {
+        reply.replaceIfCut(start, Errors.REPLY_TOO_LARGE);
         KeyspacePass pass = client.keyspacePass();
         if (pass != null) {
             endAttempt(client, pass, reply, start, firstCommit);

@@ -128,7 +128,11 @@ final class Execution {
         ReplyWriter reply = call.reply();
         call.command(spec, arguments);
         try {
+            boolean wasCut = reply.isCut(); // by an earlier command of the transaction
             runBody(body, replyStart);
+            if (!wasCut) {
+                call.replaceCutReply(spec, replyStart);
+            }
             call.collectEffects();
             if (spec.is(Flag.READONLY)) {
                 remember(spec);
@@ -173,10 +177,13 @@ final class Execution {
     /** Runs the command. After a client's mistake, an error reply replaces what was written so far. */
     private void runBody(CommandSpec.Body body, int replyStart) {
         try {
+            call.requireRoomInGroup();
             body.run(call);
         } catch (CommandException e) {
             call.reply().truncate(replyStart);
             call.reply().error(e.getMessage());
+        } finally {
+            call.releaseRoom();
         }
     }
 

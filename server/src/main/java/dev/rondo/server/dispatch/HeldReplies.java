@@ -10,7 +10,6 @@ import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -135,7 +134,7 @@ final class HeldReplies {
             loop = connection.loop();
         }
         long deadlineNs = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(rules.timeoutMs());
-        Batch batch = new Batch(connection, condition, commits, written, reply.toByteArray(), deadlineNs);
+        Batch batch = new Batch(connection, condition, commits, written, reply.pieces(), deadlineNs);
         isWaiting = true; // set before the check, so that progress() reacts to later acknowledgements
         if (!condition.reconsider() || batch.waitsForOrder()) {
             figures.held.increment();
@@ -144,9 +143,7 @@ final class HeldReplies {
             return batch;
         }
         isWaiting = !waiting.isEmpty();
-        byte[] asWritten = batch.replies;
-        batch.settle();
-        return batch.replies == asWritten ? null : batch;
+        return batch.settle() ? batch : null;
     }
 
     // ---- waiting ----
@@ -236,7 +233,7 @@ final class HeldReplies {
         private final int commits;
         final long deadlineNs;
         private final List<Reply> spans;
-        private byte[] replies;
+        private List<byte[]> replies; // large values are not copied
         private boolean settled;
 
         Batch(
@@ -244,7 +241,7 @@ final class HeldReplies {
                 Condition condition,
                 int commits,
                 List<Reply> spans,
-                byte[] replies,
+                List<byte[]> replies,
                 long deadlineNs) {
             this.connection = connection;
             this.condition = condition;
@@ -260,13 +257,17 @@ final class HeldReplies {
         }
 
         @Override
-        public byte[] replies() {
+        public List<byte[]> replies() {
             return replies;
         }
 
         @Override
         public int sizeBytes() {
-            return replies.length + commits * COMMIT_BYTES;
+            long bytes = (long) commits * COMMIT_BYTES;
+            for (byte[] piece : replies) {
+                bytes += piece.length;
+            }
+            return (int) Math.min(bytes, Integer.MAX_VALUE);
         }
 
         /** Whether a read waits for another request of its client: an earlier read, or a later write. */
@@ -286,27 +287,43 @@ final class HeldReplies {
 
         /**
          * Lets the replies be sent, whether their writes are confirmed or not. Replaces some with errors, as the
-         * condition says.
+         * condition says. Returns whether it has replaced any.
          */
-        void settle() {
+        boolean settle() {
             settled = true;
             condition.decideEach();
-            ByteArrayOutputStream out = null;
+            ReplyWriter out = null;
             int done = 0;
             for (Reply each : spans) {
                 String unmet = condition.error(each.firstCommit, each.nextCommit, connection.usesTls());
                 String error = each.read == null ? unmet : each.read.settle(unmet);
                 if (error != null) {
                     errors.accept(error);
-                    out = out == null ? new ByteArrayOutputStream(replies.length) : out;
-                    out.write(replies, done, each.from - done);
-                    out.writeBytes(Ascii.bytes("-" + error + "\r\n"));
+                    out = out == null ? ReplyWriter.referring(0) : out;
+                    copy(done, each.from, out);
+                    out.raw(Ascii.bytes("-" + error + "\r\n"));
                     done = each.to;
                 }
             }
             if (out != null) {
-                out.write(replies, done, replies.length - done);
-                replies = out.toByteArray();
+                copy(done, Integer.MAX_VALUE, out);
+                replies = out.pieces();
+            }
+            return out != null;
+        }
+
+        /** Writes the replies between two positions. */
+        private void copy(int from, int to, ReplyWriter out) {
+            int position = 0;
+            for (byte[] piece : replies) {
+                int start = Math.max(from - position, 0);
+                int end = Math.min(to - position, piece.length);
+                if (start == 0 && end == piece.length) {
+                    out.raw(piece);
+                } else if (start < end) {
+                    out.raw(piece, start, end - start);
+                }
+                position += piece.length;
             }
         }
     }

@@ -65,7 +65,7 @@ final class KeyWaits {
     private final Call call;
     private final Admission admission;
     private final @Nullable CommitLedger ledger;
-    private final ReplyWriter reply = new ReplyWriter(1024);
+    private final ReplyWriter reply = ReplyWriter.referring(1024);
     private final SlotLocks locks = new SlotLocks();
 
     KeyWaits(LateAnswer lateAnswer, Node node, Call call, Admission admission, @Nullable CommitLedger ledger) {
@@ -266,6 +266,7 @@ final class KeyWaits {
         long startNs = System.nanoTime();
         Client client = blocked.client();
         reply.reset();
+        reply.budget(node.databases().memory());
         reply.resp3(client.protocol() == 3);
         reply.clearError();
         int kept = ledger == null ? 0 : ledger.size();
@@ -274,6 +275,7 @@ final class KeyWaits {
         call.command(blocked.spec(), blocked.arguments());
         try {
             takeOrRefuse(blocked, key, nowMs);
+            call.replaceCutReply(blocked.spec(), 0);
             call.collectEffects();
         } catch (RuntimeException | Error e) { // the client is claimed, and must get an answer
             call.abortChanges();
@@ -300,8 +302,8 @@ final class KeyWaits {
         if (error != null) {
             return late -> late.error(error);
         }
-        byte[] bytes = reply.toByteArray();
-        return late -> late.raw(bytes);
+        List<byte[]> pieces = reply.pieces();
+        return late -> pieces.forEach(late::raw);
     }
 
     private void takeOrRefuse(BlockedClient blocked, byte[] key, long nowMs) {

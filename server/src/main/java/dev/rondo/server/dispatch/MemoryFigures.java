@@ -2,10 +2,12 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.net.SharedBytes;
 import dev.rondo.server.script.FunctionLibraries;
 
 /**
- * Memory use of a node, as far as it counts for maxmemory: the entries of all slots, and the present use of clients and
+ * Memory use of a node, as INFO shows it in used_memory: the entries of all slots, and the present use of clients and
  * scripts. It excludes the JVM's own objects and garbage. It also excludes streams to other nodes, just as Redis
  * excludes the buffers of replicas.
  *
@@ -15,6 +17,9 @@ import dev.rondo.server.script.FunctionLibraries;
  * @param scripts bytes of interpreters and stored scripts
  */
 public record MemoryFigures(long data, long tables, long clients, long scripts) {
+    /** As in Redis, a node without keys uses some memory. So {@code maxmemory 1} refuses all writes. */
+    private static final long EMPTY_NODE_BYTES = 1024;
+
     /** Collects the present figures. Thread-safe. */
     public static MemoryFigures of(Node node) {
         return new MemoryFigures(
@@ -23,13 +28,13 @@ public record MemoryFigures(long data, long tables, long clients, long scripts) 
                         .mapToLong(Keyspace::keysAndCopies)
                         .sum()),
                 countSharedOnce(node, node.clients().memoryBytes()),
-                scriptBytes(node));
+                node.scripts().memoryBytes() + storedScriptBytes(node));
     }
 
-    private static long scriptBytes(Node node) {
+    private static long storedScriptBytes(Node node) {
         ScriptLanes lanes = node.scripts();
         FunctionLibraries functions = lanes.functions();
-        return lanes.memoryBytes() + functions.memoryBytes() + lanes.cache().bytes() + functions.codeBytes();
+        return functions.memoryBytes() + lanes.cache().bytes() + functions.codeBytes();
     }
 
     /** Bytes of all clients at the last call of {@link #measure}. */
@@ -45,7 +50,13 @@ public record MemoryFigures(long data, long tables, long clients, long scripts) 
     /** Adds the use of clients and scripts, which no slot reports, to the memory account. Must be called regularly. */
     public static void measure(Node node) {
         node.clients().memory().measure();
-        node.databases().memory().other(measuredClientBytes(node) + scriptBytes(node));
+        // Large replies can fill the heap between two measurements, so they count as they come and go.
+        SharedBytes large = node.network().shared;
+        long restBytes = Math.max(0, measuredClientBytes(node) - large.distinctBytes())
+                + node.scripts().memoryBytes();
+        MemoryUse memory = node.databases().memory();
+        memory.clients(() -> restBytes + large.distinctBytes());
+        memory.other(EMPTY_NODE_BYTES + storedScriptBytes(node));
     }
 
     public long used() {

@@ -263,6 +263,11 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     @Override
+    public long freeBytes() {
+        return runner.memory().clientLimitBytes();
+    }
+
+    @Override
     public boolean isInScript() {
         return inScript;
     }
@@ -280,6 +285,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
 
     @Override
     public @Nullable String call(byte[][] command, ReplyWriter reply) {
+        reply.budget(runner.memory());
         CommandSpec spec = find(command);
         String refusal = refusal(spec, command);
         if (spec != null && refusal == null) {
@@ -324,7 +330,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (unable != null) {
             return "-" + unable;
         }
-        if (spec.is(Flag.DENYOOM) && (!mayGrow || runner.isHeapFull())) {
+        if (spec.is(Flag.DENYOOM) && (!mayGrow || runner.memory().isHeapFull())) {
             return "-" + Errors.OUT_OF_MEMORY;
         }
         mayGrow |= spec.is(Flag.WRITE); // a script that has begun to write may finish

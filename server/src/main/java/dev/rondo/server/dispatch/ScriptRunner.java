@@ -13,6 +13,7 @@ import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.ReplyWriter;
@@ -163,6 +164,7 @@ public final class ScriptRunner {
     }
 
     private void prepareReply(Client client) {
+        reply.budget(memory());
         reply.reset();
         reply.resp3(client.protocol() == 3);
         reply.clearError();
@@ -205,6 +207,7 @@ public final class ScriptRunner {
             }
             execution.reject(request.client(), request.spec(), reply, refusal);
         }
+        reply.replaceIfCut(0, Errors.REPLY_TOO_LARGE);
         execution.countError(reply);
         boolean hasRun = answered && !(request.isOnCopies() && run.isAborted());
         request.leftLane(hasRun ? reply.pieces() : null, takeCommits());
@@ -581,9 +584,8 @@ public final class ScriptRunner {
         return admission.isOutOfMemory() || ScriptRun.of(call).request().isElsewhereFull();
     }
 
-    /** Whether the heap is full. Then even scripts that have begun to write must not use more memory. */
-    boolean isHeapFull() {
-        return databases.memory().isHeapFull();
+    MemoryUse memory() {
+        return databases.memory();
     }
 
     /** Whether enough replicas follow the locked slot. */

@@ -230,8 +230,8 @@ final class Batch implements Hold {
 
     /** Nothing is known before the replies are there. Then {@link #moveTo} or {@link #pieces} delivers them. */
     @Override
-    public byte[] replies() {
-        return NOTHING;
+    public List<byte[]> replies() {
+        return List.of();
     }
 
     /** Ends the batch if it returns true. The buffer has the replies in their order of arrival, so they are sorted. */

@@ -15,6 +15,7 @@ import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -108,6 +109,11 @@ final class GatewayHandler implements RequestHandler {
     }
 
     // ---- replies ----
+
+    @Override
+    public MemoryBudget budget() {
+        return local.budget();
+    }
 
     @Override
     public void beginBatch() {

@@ -2,6 +2,7 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.Client;
+import dev.rondo.server.resp.BufferReservation;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -28,6 +29,7 @@ final class Guest {
 
     private final Client client;
     private final Peers peers;
+    private final BufferReservation reservation; // for heldBytes
     /** Requests that are not under way, in their order. */
     private final Queue<Request> waiting = new PriorityQueue<>(2, Comparator.comparingLong(Request::number));
 
@@ -48,6 +50,7 @@ final class Guest {
     Guest(Client client, Peers peers) {
         this.client = client;
         this.peers = peers;
+        this.reservation = client.connection().newReservation();
     }
 
     Client client() {
@@ -97,7 +100,7 @@ final class Guest {
      */
     boolean holds(int replyBytes) {
         expectedBytes = Math.max(replyBytes, expectedBytes - expectedBytes / 16);
-        if (heldBytes > MOST_HELD_BYTES) {
+        if (heldBytes > MOST_HELD_BYTES || !reserve(heldBytes + replyBytes)) {
             closeOverLimit(heldBytes);
         }
         heldBytes += replyBytes;
@@ -115,6 +118,12 @@ final class Guest {
     /** Called when replies go to the client's connection, which counts them from now on. */
     void released(long replyBytes) {
         heldBytes -= replyBytes;
+        reserve(heldBytes);
+    }
+
+    /** Nothing would end the reservation of a client that is gone. */
+    private boolean reserve(long bytes) {
+        return client.isGone() || reservation.resize(bytes);
     }
 
     /** The connection on which the client watches keys; null if it watches none. */
@@ -330,6 +339,7 @@ final class Guest {
 
     /** Called when the client is gone. */
     void close() {
+        reservation.resize(0);
         whenIdle = null;
         waiting.forEach(Guest::closeLinkOf);
         Link link = watching;

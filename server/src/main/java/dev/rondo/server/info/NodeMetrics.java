@@ -125,7 +125,7 @@ public final class NodeMetrics {
         metrics.gauge("rondo_memory_used_bytes", "Memory of keys, copies, clients and scripts", memory.used())
                 .gauge(
                         "rondo_memory_uncounted_bytes",
-                        "The part of the used memory that does not count for maxmemory",
+                        "The part of the data that does not count for maxmemory",
                         node.databases().memory().uncountedBytes())
                 .gauge("rondo_memory_max_bytes", "The directive maxmemory; 0 = no limit", config.get(Config.MAX_MEMORY))
                 .gauge("rondo_memory_data_bytes", "Memory of keys and values, with copies", memory.data())

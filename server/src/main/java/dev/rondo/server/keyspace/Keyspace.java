@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The 16384 slots of one database of a node. Thread-safe: each slot is guarded by its own lock. */
 public final class Keyspace {
+    private final MemoryUse memory;
     private final Slot[] byIndex = new Slot[KeySlot.SLOTS];
     private final List<Slot> slots;
     private final SlotContents contents = new SlotContents();
@@ -23,6 +24,7 @@ public final class Keyspace {
     }
 
     private Keyspace(int database, int[] indexes, TrackingTable tracking, MemoryUse memory) {
+        this.memory = memory;
         this.database = database;
         for (int index : indexes) {
             byIndex[index] = new Slot(database, index, tracking, memory, contents);
@@ -172,5 +174,10 @@ public final class Keyspace {
             skip -= size;
         }
         return last < 0 ? null : byIndex[last];
+    }
+
+    /** The account of the node. */
+    public MemoryUse memory() {
+        return memory;
     }
 }

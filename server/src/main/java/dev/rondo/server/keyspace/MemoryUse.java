@@ -1,24 +1,44 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.stats.EstimatedSum;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
  * The memory accounting of a node: the size of the entries in its slots, the last measurement of all other memory that
  * counts, and the limits. Slots report each change under their own lock. Sums may be a moment old. Thread-safe.
+ *
+ * <ul>
+ *   <li>Keys and stored scripts count for maxmemory, and for the limit of the heap. Beyond these, keys are evicted.
+ *   <li>Clients, running scripts and reservations get the rest of the heap and its headroom. They never evict keys.
+ *   <li>In a cluster, writes must also stay within the {@linkplain #allowGrowthTo allowance} of the nodes that apply
+ *       them.
+ * </ul>
  */
-public final class MemoryUse {
+public final class MemoryUse implements MemoryBudget {
     /** The step of each {@link EstimatedSum}. With it, the bound of a sum is about 16 MB above the sum. */
     private static final long STEP_BYTES = 64 << 10;
+    /** How far a request that was admitted may exceed the allowance. So usual transactions never fail in the middle. */
+    private static final long OVERDRAFT_BYTES = 2 << 20;
 
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
     private final EstimatedSum served = new EstimatedSum(STEP_BYTES);
     private final EstimatedSum copies = new EstimatedSum(STEP_BYTES);
     private final LongAdder expiring = new LongAdder();
+    private final AtomicLong reservedBytes = new AtomicLong();
+    private final AtomicLong reservedGrowthBytes = new AtomicLong(); // a part of reservedBytes
+    private final AtomicLong takenOverBytes = new AtomicLong(); // the part of served that has come by changes of roles
     private volatile long otherBytes; // written by one thread, like peakBytes
+    private volatile LongSupplier clientBytes = () -> 0;
+    private volatile long headroomBytes;
+    private volatile long maxGrowthBytes = Long.MAX_VALUE;
+    private volatile long maxWriteBytes = Long.MAX_VALUE;
+    private volatile boolean hasRunOut;
     private volatile long peakBytes;
     private volatile long logBytes;
     private volatile EvictionRules rules = EvictionRules.NONE;
@@ -46,6 +66,18 @@ public final class MemoryUse {
         }
     }
 
+    /** Called when this node begins or ceases to serve a slot with entries of this size. */
+    void roleChanged(boolean isServed, long bytes) {
+        if (isServed) { // in this order, so that the growth never seems too high
+            takenOverBytes.addAndGet(bytes);
+        }
+        resized(!isServed, -bytes);
+        resized(isServed, bytes);
+        if (!isServed) {
+            takenOverBytes.addAndGet(-bytes);
+        }
+    }
+
     /** Adds {@code more} to the number of keys with an expiry in served slots. */
     void countExpiring(int more) {
         expiring.add(more);
@@ -66,7 +98,12 @@ public final class MemoryUse {
         entry.useMark(UseMark.used(entry.useMark(), nowMs, rules, random));
     }
 
-    /** Records the memory besides the entries: buffers of clients, and scripts. Must be called by one thread only. */
+    /** Sets the source for the memory of clients and of the scripts that they run. */
+    public void clients(LongSupplier bytes) {
+        clientBytes = bytes;
+    }
+
+    /** Records what is stored besides the entries: scripts and functions. Must be called by one thread only. */
     public void other(long bytes) {
         otherBytes = bytes;
         peakBytes = Math.max(peakBytes, usedBytes());
@@ -93,15 +130,20 @@ public final class MemoryUse {
 
     /** Bytes in use: entries and all other memory that counts. */
     public long usedBytes() {
-        return dataBytes() + otherBytes;
+        return dataBytes() + otherBytes + clientBytes.getAsLong();
     }
 
-    /** Bytes in use that don't count towards the limit. */
+    /** Bytes of entries that don't count towards the limit. */
     public long uncountedBytes() {
         return rules.leavesCopiesOut() ? copies.exact() : 0;
     }
 
-    /** Sets how many bytes can be in use before the heap is full. Must be called regularly. */
+    /** Sets how much of the heap is still there for clients and replication when it is full. */
+    public void headroomBytes(long bytes) {
+        headroomBytes = bytes;
+    }
+
+    /** Sets how many bytes can be stored before the heap is full. Must be called regularly. */
     public void heapBytes(long bytes) {
         heapBytes = bytes;
     }
@@ -111,9 +153,91 @@ public final class MemoryUse {
         return isAbove(heapBytes, true);
     }
 
-    /** Whether the heap has room for {@code bytes} more. */
-    public boolean hasRoomFor(long bytes) {
-        return usedBytes() + bytes <= heapBytes;
+    /** What the stored data leaves of the heap and its headroom. Negative if it takes more. */
+    public long freeBytes() {
+        return hardLimitBytes() - dataBytes() - otherBytes;
+    }
+
+    private long hardLimitBytes() {
+        return heapBytes + headroomBytes;
+    }
+
+    /** The memory that clients and reservations may take together. They always have the headroom. */
+    public long clientLimitBytes() {
+        return Math.max(freeBytes(), headroomBytes);
+    }
+
+    @Override
+    public boolean tryReserve(long bytes) {
+        while (true) {
+            long before = reservedBytes.get(); // first, because memory is counted before its reservation ends
+            if (before + bytes > clientLimitBytes() - clientBytes.getAsLong()) {
+                return false;
+            } else if (reservedBytes.compareAndSet(before, before + bytes)) {
+                return true;
+            }
+        }
+    }
+
+    @Override
+    public void release(long bytes) {
+        reservedBytes.addAndGet(-bytes);
+    }
+
+    /** As {@link #tryReserve}, for data that the replicas will store too. {@link #releaseGrowth} must follow. */
+    public boolean tryReserveGrowth(long bytes) {
+        if (!tryReserve(bytes)) {
+            return false;
+        } else if (mayGrowBy(reservedGrowthBytes.addAndGet(bytes))) {
+            return true;
+        }
+        releaseGrowth(bytes);
+        return false;
+    }
+
+    public void releaseGrowth(long bytes) {
+        reservedGrowthBytes.addAndGet(-bytes);
+        release(bytes);
+    }
+
+    /** What writes have added to the slots of this node while it served them, minus what they have removed. */
+    public long growthBytes() {
+        return served.exact() - takenOverBytes.get();
+    }
+
+    /**
+     * Sets the allowance for writes.
+     *
+     * @param totalBytes the limit for {@link #growthBytes}
+     * @param atOnceBytes the limit for a single write; deletions don't raise it, because they may be on other replicas
+     */
+    public void allowGrowthTo(long totalBytes, long atOnceBytes) {
+        maxGrowthBytes = totalBytes;
+        maxWriteBytes = Math.max(0, atOnceBytes);
+    }
+
+    /** Whether this node and its replicas can store {@code bytes} more for a request that was admitted. */
+    public boolean mayGrowBy(long bytes) {
+        return isAllowed(bytes - OVERDRAFT_BYTES) && !isAbove(hardLimitBytes() - bytes, true);
+    }
+
+    /** Whether the allowance covers {@code bytes} more. As fast as {@link #isOver}. */
+    public boolean isAllowed(long bytes) {
+        long most = maxGrowthBytes;
+        return bytes <= maxWriteBytes
+                && (served.atMost() - takenOverBytes.get() + bytes <= most || growthBytes() + bytes <= most);
+    }
+
+    /** Called if this node has failed to apply a write of its cluster. A lack of memory then stops the node. */
+    public void applyFailed(Throwable failure) {
+        if (failure instanceof OutOfMemoryError) {
+            hasRunOut = true;
+        }
+    }
+
+    /** Whether this node had no memory for a write of its cluster. */
+    public boolean hasRunOut() {
+        return hasRunOut;
     }
 
     /** Whether memory use exceeds the configured limit or fills the heap. */
@@ -129,10 +253,10 @@ public final class MemoryUse {
                 && served.exact() + (withCopies ? copies.exact() : 0) > roomBytes;
     }
 
-    /** Whether memory use exceeds the limit and no key may be evicted. */
+    /** Whether memory use exceeds the limit and no key may be evicted, or the allowance is used up. */
     public boolean isExhausted() {
         EvictionPolicy policy = rules.policy();
-        return isOver() && !(policy.evicts() && hasKeys(policy.isVolatileOnly()));
+        return !isAllowed(0) || isOver() && !(policy.evicts() && hasKeys(policy.isVolatileOnly()));
     }
 
     /** Records whether memory use still exceeds the limit after evictions. */

@@ -191,8 +191,7 @@ public final class Slot extends ObservableKeys {
         role = newRole;
         if (isServed() != wasServed) {
             tellWatchers(key -> true); // only the primary sees every change in time
-            memory.resized(wasServed, -bytes);
-            memory.resized(!wasServed, bytes);
+            memory.roleChanged(!wasServed, bytes);
             memory.countExpiring(wasServed ? -expiry.expiring() : expiry.expiring());
         }
         inSync = complete;
@@ -576,6 +575,11 @@ public final class Slot extends ObservableKeys {
                 memory.countExpiring(more);
             }
         }
+    }
+
+    /** The account of the node. */
+    public MemoryUse memory() {
+        return memory;
     }
 
     /** Bytes of the entries. Without the lock, the result may be outdated. */

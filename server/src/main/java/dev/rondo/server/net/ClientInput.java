@@ -63,6 +63,7 @@ final class ClientInput {
         this.collects = !connection.usesTls() && worker.handler.wantsUpcomingKeys();
         this.movable = connection::tryMove;
         this.lastRead = worker.moderation.opened();
+        decoder.budget(worker.handler.budget());
     }
 
     /** Uses the objects of another event loop from now on. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.resp.BufferReservation;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.Guard;
 import io.netty.buffer.ByteBuf;
@@ -166,7 +167,17 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Creates a connection to another server, which belongs to the same event loop. */
     Upstream newUpstream(Upstream.Events events) {
         return new Upstream(
-                worker::input, worker.buffers, context.channel().eventLoop(), listener.stats().shared, events);
+                worker::input,
+                worker.buffers,
+                context.channel().eventLoop(),
+                listener.stats().shared,
+                newReservation(),
+                events);
+    }
+
+    /** Creates an empty reservation, for replies that are not in the output of a connection yet. */
+    public BufferReservation newReservation() {
+        return new BufferReservation(worker.handler.budget());
     }
 
     // ---- requests ----
@@ -250,6 +261,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Moves the replies to the output. */
     void send(ReplyWriter reply) {
+        if (reply.isCut()) {
+            closeOverLimit(reply.size());
+            reply.reset();
+            return;
+        }
         Hold hold = worker.handler.hold(this, reply);
         if (holdsOfPipeline == UNTIL_SENT) {
             holdsOfPipeline = output.addedHolds() + (hold == null ? 0 : 1);

@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class HeldOutput {
     static final int CHUNK_BYTES = 64 * 1024;
 
-    private record Part(@Nullable Hold hold, byte[] bytes, int sizeBytes) {
+    private record Part(@Nullable Hold hold, List<byte[]> arrays, int sizeBytes) {
+        Part(byte[] bytes) {
+            this(null, List.of(bytes), bytes.length);
+        }
+
         boolean mayLeave() {
             return hold == null || hold.isSettled();
         }
@@ -69,7 +73,7 @@ final class HeldOutput {
     /** Adds output that may leave as soon as everything before it has left. The array must not change. */
     void add(byte[] output) {
         if (output.length > 0) {
-            add(new Part(null, output, output.length));
+            add(new Part(output));
         }
     }
 
@@ -79,8 +83,10 @@ final class HeldOutput {
     }
 
     private void added(Part part) {
-        if (part.bytes.length >= ReplyWriter.LARGE_BYTES) {
-            shared.use(part.bytes);
+        for (byte[] array : part.arrays) {
+            if (array.length >= ReplyWriter.LARGE_BYTES) {
+                shared.use(array);
+            }
         }
         resized(part.sizeBytes);
     }
@@ -89,8 +95,10 @@ final class HeldOutput {
         Part part = parts.remove();
         sent = 0;
         releasedHolds += part.hold == null ? 0 : 1;
-        if (part.bytes.length >= ReplyWriter.LARGE_BYTES) {
-            shared.leave(part.bytes);
+        for (byte[] array : part.arrays) {
+            if (array.length >= ReplyWriter.LARGE_BYTES) {
+                shared.leave(array);
+            }
         }
         resized(-part.sizeBytes);
     }
@@ -122,10 +130,10 @@ final class HeldOutput {
         for (Part first = parts.peek(); first != null && first.mayLeave(); first = parts.peek()) {
             int room = CHUNK_BYTES - chunk.readableBytes();
             if (first.hold == null) {
-                int count = Math.min(first.bytes.length - sent, room);
-                chunk.writeBytes(first.bytes, sent, count);
+                int count = Math.min(first.sizeBytes - sent, room);
+                chunk.writeBytes(first.arrays.get(0), sent, count);
                 sent += count;
-                if (sent < first.bytes.length) {
+                if (sent < first.sizeBytes) {
                     return;
                 }
                 removeFirst();
@@ -144,7 +152,7 @@ final class HeldOutput {
         for (int i = pieces.size() - 1; i >= 0; i--) {
             byte[] piece = pieces.get(i);
             if (piece.length > 0) {
-                Part part = new Part(null, piece, piece.length);
+                Part part = new Part(piece);
                 parts.addFirst(part);
                 added(part);
             }

@@ -16,12 +16,12 @@ public interface Hold {
     /** Whether the replies may be sent. */
     boolean isSettled();
 
-    /** The bytes of the replies. They may change until {@link #isSettled} is true. */
-    byte[] replies();
+    /** The arrays with the replies, as far as they are known. They may change until {@link #isSettled} is true. */
+    List<byte[]> replies();
 
-    /** The same bytes in several arrays, so that large replies need not be copied. Called at most once. */
+    /** All replies, in several arrays so that large ones need not be copied. Called at most once. */
     default List<byte[]> pieces() {
-        return List.of(replies());
+        return replies();
     }
 
     /**

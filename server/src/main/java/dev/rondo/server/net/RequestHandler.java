@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,11 @@ public interface RequestHandler {
 
     /** Called when a connection has come from another event loop, between two of its requests. */
     default void adopt(Connection connection) {}
+
+    /** The memory for large requests and replies; null if there is no limit. */
+    default @Nullable MemoryBudget budget() {
+        return null;
+    }
 
     /** Called before each batch of requests. */
     default void beginBatch() {}

@@ -1,6 +1,7 @@
 package dev.rondo.server.net;
 
 import dev.rondo.server.net.tls.ClientTls;
+import dev.rondo.server.resp.BufferReservation;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyScanner;
 import dev.rondo.server.resp.ReplyWriter;
@@ -86,6 +87,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private final EventLoop loop;
     private final Events events;
     private final ReplyWriter requests = ReplyWriter.referring(1024);
+    private final BufferReservation reservation; // for an incomplete reply
     private final HeldOutput held;
     private final ReplyScanner scanner = new ReplyScanner();
     private byte[] leftover = NOTHING;
@@ -113,11 +115,13 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             @Nullable SocketBuffers buffers,
             EventLoop loop,
             SharedBytes shared,
+            BufferReservation reservation,
             Events events) {
         this.scratch = scratch;
         this.buffers = buffers;
         this.loop = loop;
         this.held = new HeldOutput(shared);
+        this.reservation = reservation;
         this.events = events;
     }
 
@@ -128,7 +132,8 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     /** Begins to connect to a server without being near a client. */
     public static Upstream open(EventLoop loop, Endpoint server, int maxReplyBytes, Events events) {
-        return new Upstream(byte[]::new, null, loop, new SharedBytes(), events).open(server, maxReplyBytes);
+        return new Upstream(byte[]::new, null, loop, new SharedBytes(), new BufferReservation(null), events)
+                .open(server, maxReplyBytes);
     }
 
     private Upstream open(Endpoint server, int newMaxReplyBytes) {
@@ -333,11 +338,14 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                 isSkipping = false;
             } else {
                 answered++;
+                reservation.resize(0); // the receiver counts the reply from now on
                 events.replied(input, from, scanner.position());
             }
             from = scanner.position();
         }
-        if (!isSkipping && !closed && Math.max(limit, scanner.position()) - from > maxReplyBytes) {
+        int restBytes = Math.max(limit, scanner.position()) - from;
+        if (!isSkipping && !closed && (restBytes > maxReplyBytes || !reservation.resize(restBytes))) {
+            reservation.resize(0);
             isSkipping = true;
             answered++;
             events.replyIsTooLarge();
@@ -386,6 +394,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             closed = true;
             hasRoom = false;
             held.clear();
+            reservation.resize(0);
             if (channel != null) {
                 channel.close();
             }

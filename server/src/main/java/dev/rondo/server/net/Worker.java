@@ -28,6 +28,7 @@ final class Worker {
         this.balancer = rounds.balancer;
         this.siblings = siblings;
         this.smallInputs = new SmallInputs(handler);
+        reply.budget(handler.budget());
     }
 
     /** The worker of the same port on another event loop. Must be called on that loop. */

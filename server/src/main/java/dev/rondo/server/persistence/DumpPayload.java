@@ -1,5 +1,7 @@
 package dev.rondo.server.persistence;
 
+import java.util.function.LongConsumer;
+
 /**
  * The payload of DUMP and RESTORE: the type and value in RDB encoding, two bytes for the RDB version, and eight bytes
  * for the {@link Crc64}. Version and checksum are little-endian. Pure functions.
@@ -59,7 +61,13 @@ public final class DumpPayload {
 
     /** Returns the value of an {@linkplain #isIntact intact} payload. Like Redis, ignores any bytes after the value. */
     public static Object parse(byte[] payload) throws RdbFormatException {
+        return parse(payload, bytes -> {});
+    }
+
+    /** As {@link #parse(byte[])}. See {@link RdbReader#beforeExpanding} for {@code room}. */
+    public static Object parse(byte[] payload, LongConsumer room) throws RdbFormatException {
         RdbReader reader = new RdbReader(payload, 0, payload.length);
+        reader.beforeExpanding(room);
         if (payload.length >= FOOTER_BYTES) {
             reader.version(versionOf(payload));
         }

@@ -2,6 +2,7 @@ package dev.rondo.server.persistence;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,13 @@ public final class FunctionPayload {
 
     /** Returns the code of the libraries in an {@linkplain DumpPayload#isIntact intact} payload. */
     public static List<byte[]> parse(byte[] payload) throws FormatException {
+        return parse(payload, bytes -> {});
+    }
+
+    /** As {@link #parse(byte[])}. See {@link RdbReader#beforeExpanding} for {@code room}. */
+    public static List<byte[]> parse(byte[] payload, LongConsumer room) throws FormatException {
         RdbReader reader = new RdbReader(payload, 0, payload.length - FOOTER_BYTES);
+        reader.beforeExpanding(room);
         List<byte[]> codes = new ArrayList<>();
         try {
             while (reader.position() < payload.length - FOOTER_BYTES) {

@@ -3,10 +3,12 @@ package dev.rondo.server.persistence;
 import dev.rondo.server.type.BorrowedValue;
 import dev.rondo.server.type.DataType;
 import dev.rondo.server.type.Listpack;
+import dev.rondo.server.type.ObjectSize;
 import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.Value;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,7 @@ public final class RdbReader {
     private final @Nullable Source source; // null if the array has all bytes
     private boolean isOfValkey;
     private boolean skipsDuplicateCheck;
+    private LongConsumer room = more -> {};
     private byte[] bytes;
     private int end;
     private int at;
@@ -71,6 +74,11 @@ public final class RdbReader {
     RdbReader(Source source) {
         this.source = source;
         this.bytes = new byte[WINDOW_BYTES];
+    }
+
+    /** Announces the memory that values will take beyond their encoded size. The receiver may throw. */
+    void beforeExpanding(LongConsumer newRoom) {
+        room = newRoom;
     }
 
     /**
@@ -216,6 +224,7 @@ public final class RdbReader {
         if (count < 0 || count > remaining() / minBytes) {
             throw truncated();
         }
+        room.accept(count * ObjectSize.MEMBER_BYTES);
         return checked(count);
     }
 
@@ -264,6 +273,7 @@ public final class RdbReader {
         if (length < 0 || length > MAX_ARRAY || Lzf.minCompressed(length) > compressedLength) {
             throw new RdbFormatException("impossible length " + length);
         }
+        room.accept(length);
         byte[] expanded = new byte[(int) length];
         int compressedEnd = at + (int) compressedLength;
         if (length > 0) { // like Redis: its decoder returns 0 both for an error and for no bytes

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class HeapMeter implements AutoCloseable {
     /** Maximum part of the heap to use. Beyond it, collectors take more and more time. */
     private static final double MOST_USED = 0.85;
+    /** The part of the heap beyond that for clients, and for writes that other nodes have accepted. */
+    private static final double HEADROOM = 0.05;
 
     private static final int COLLECTIONS = 3;
     /**
@@ -148,6 +150,7 @@ public final class HeapMeter implements AutoCloseable {
         // G1 may measure nothing before the heap is full, so the Raft logs count at once.
         long surplusBytes = Math.max(minSurplus(), assumedSurplus() + memory.logBytes());
         memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
+        memory.headroomBytes((long) (heapBytes * HEADROOM));
         SoftHeapLimit limit = softLimit;
         if (limit != null) {
             limit.follow(memory.usedBytes(), surplusBytes);

@@ -133,6 +133,7 @@ final class CopyIntake {
         try {
             applied = apply(kind, record.from(), state, record.fields());
         } catch (RuntimeException | Error e) {
+            state.slot().memory().applyFailed(e);
             log.error("Slot {}: {} can't be applied; the slot will be copied anew", slot, kind, e);
             dropBroken(state);
             record.reader().drop(slot, record.end());

@@ -100,6 +100,7 @@ final class Inbound implements AutoCloseable {
             reader.read(at, message, offset + header, length - header, delivery);
             noteHalf(from, reader.begun());
         } catch (RuntimeException | Error e) {
+            states.keyspace().memory().applyFailed(e);
             log.error("The stream from {} can't be applied; its slots will be copied anew", from.hex(), e);
             refuse(from, reader, streamId);
             return;

@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  * takes no extra memory, even if many clients get it. The arrays of these strings must never change. Sizes and
  * positions count them as if they were copied.
  *
+ * <p>A writer with a {@linkplain #budget budget} leaves out what it gets no memory for, and is then {@linkplain #isCut
+ * cut}. It throws nothing, because a command may be in the middle of a change.
+ *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP specification</a>
  */
 @Contended
 public final class ReplyWriter {
     /** Maximum buffer size that {@link #reset} keeps after a large reply. */
-    private static final int KEPT_BYTES = 256 * 1024;
+    private static final int KEPT_BYTES = MemoryBudget.UNRESERVED_BYTES;
     /** Minimum length of the strings that a referring writer does not copy. */
     public static final int LARGE_BYTES = 64 * 1024;
 
@@ -35,6 +38,7 @@ public final class ReplyWriter {
     /** Room for a header and the line end after a bulk string. */
     private static final int MAX_FRAME_BYTES = 32;
 
+    private static final int NOT_CUT = Integer.MAX_VALUE;
     private static final String TOO_LARGE = "reply larger than 2 GB";
     private static final byte[] NOTHING = {};
     private static final byte[] OK = Ascii.bytes("+OK\r\n");
@@ -53,6 +57,8 @@ public final class ReplyWriter {
     private boolean resp3;
     private @Nullable String lastError;
     private boolean hasError;
+    private @Nullable BufferReservation reservation; // null without a budget
+    private int cutAt = NOT_CUT; // the first position at which something was left out
 
     public ReplyWriter() {
         this(16 * 1024);
@@ -70,6 +76,31 @@ public final class ReplyWriter {
     /** Creates a writer that refers to large strings. Its output is available as {@link #pieces}. */
     public static ReplyWriter referring(int initialBytes) {
         return new ReplyWriter(initialBytes, true);
+    }
+
+    /** Limits the memory of the output. Only the first budget counts. {@link #reset} must then follow each use. */
+    public void budget(@Nullable MemoryBudget budget) {
+        if (reservation == null && budget != null) {
+            reservation = new BufferReservation(budget);
+        }
+    }
+
+    /** Whether a part of the output is missing for lack of memory. Such output must not be sent. */
+    public boolean isCut() {
+        return cutAt != NOT_CUT;
+    }
+
+    /**
+     * If the output is cut, replaces the reply at {@code start} with an error. All output before that position must be
+     * whole. The output stays cut if there is no room for the error, which can happen only behind much output.
+     */
+    public void replaceIfCut(int start, String error) {
+        if (isCut()) {
+            truncate(start);
+            cutAt = NOT_CUT;
+            shrink();
+            error(error);
+        }
     }
 
     /** Sets the protocol of everything that is written from now on. */
@@ -135,6 +166,9 @@ public final class ReplyWriter {
 
     /** Discards everything after the position {@code newSize}. */
     public void truncate(int newSize) {
+        if (newSize < cutAt) {
+            cutAt = NOT_CUT;
+        }
         size = index(newSize);
         while (!references.isEmpty() && references.get(references.size() - 1).position() >= newSize) {
             referredBytes -= references.remove(references.size() - 1).bytes.length;
@@ -148,14 +182,29 @@ public final class ReplyWriter {
             references.clear();
             referredBytes = 0;
         }
+        cutAt = NOT_CUT;
+        shrink();
+    }
+
+    /** Gives up a large buffer and its reservation, unless the output needs them. */
+    private void shrink() {
+        if (size > KEPT_BYTES) {
+            return;
+        }
+        if (reservation != null) {
+            reservation.resize(0);
+        }
         if (buffer.length > KEPT_BYTES) {
-            buffer = NOTHING; // first, since there may be no room for both buffers
-            buffer = new byte[KEPT_BYTES];
+            if (size == 0) {
+                buffer = NOTHING; // first, since there may be no room for both buffers
+            }
+            buffer = Arrays.copyOf(buffer, KEPT_BYTES);
         }
     }
 
     /** A copy of the output. */
     public byte[] toByteArray() {
+        assert !isCut();
         byte[] all = Arrays.copyOf(buffer, size());
         int end = size; // the buffer up to here is still to be copied
         for (int i = references.size() - 1; i >= 0; i--) {
@@ -170,6 +219,7 @@ public final class ReplyWriter {
 
     /** The output in order: the strings that it refers to, and copies of the bytes between them. */
     public List<byte[]> pieces() {
+        assert !isCut();
         List<byte[]> pieces = new ArrayList<>(2 * references.size() + 1);
         int from = 0;
         for (Reference each : references) {
@@ -259,7 +309,9 @@ public final class ReplyWriter {
             }
             return;
         }
-        ensure((int) mostBytes);
+        if (!ensure((int) mostBytes)) {
+            return;
+        }
         byte[] out = buffer;
         int at = header(out, size, '*', strings.length);
         for (byte[] string : strings) {
@@ -270,14 +322,17 @@ public final class ReplyWriter {
 
     private void refer(byte[] bytes) {
         if ((long) buffer.length + referredBytes + bytes.length > MAX_BYTES) {
-            throw new OutOfMemoryError(TOO_LARGE);
+            cut();
+            return;
         }
         references.add(new Reference(bytes, size, referredBytes));
         referredBytes += bytes.length;
     }
 
     public void bulk(byte[] bytes, int offset, int length) {
-        ensure(length + MAX_FRAME_BYTES);
+        if (!ensure(length + MAX_FRAME_BYTES)) {
+            return;
+        }
         size = bulk(buffer, size, bytes, offset, length);
     }
 
@@ -296,7 +351,9 @@ public final class ReplyWriter {
     /** A bulk string that holds the decimal form of {@code value}. */
     public void bulkLong(long value) {
         header('$', Ascii.length(value));
-        ensure(Ascii.MAX_LONG_DIGITS + 2);
+        if (!ensure(Ascii.MAX_LONG_DIGITS + 2)) {
+            return;
+        }
         size = Ascii.write(value, buffer, size);
         crlf();
     }
@@ -377,7 +434,9 @@ public final class ReplyWriter {
             bulk(text);
             return;
         }
-        ensure(text.length + 36);
+        if (!ensure(text.length + 36)) {
+            return;
+        }
         header('=', text.length + 4L);
         put(format);
         buffer[size++] = ':';
@@ -416,14 +475,18 @@ public final class ReplyWriter {
 
     /** Writes bytes that are already encoded. */
     public void raw(byte[] bytes, int offset, int length) {
-        ensure(length);
+        if (!ensure(length)) {
+            return;
+        }
         System.arraycopy(bytes, offset, buffer, size, length);
         size += length;
     }
 
     private void insertHeader(int mark, char type, long count) {
         int headerBytes = 3 + Ascii.length(count);
-        ensure(headerBytes);
+        if (!ensure(MAX_FRAME_BYTES)) {
+            return;
+        }
         int at = index(mark);
         System.arraycopy(buffer, at, buffer, at + headerBytes, size - at);
         int end = size + headerBytes;
@@ -438,7 +501,9 @@ public final class ReplyWriter {
     }
 
     private void header(char type, long value) {
-        ensure(Ascii.MAX_LONG_DIGITS + 3);
+        if (!ensure(Ascii.MAX_LONG_DIGITS + 3)) {
+            return;
+        }
         size = header(buffer, size, type, value);
     }
 
@@ -462,21 +527,27 @@ public final class ReplyWriter {
     }
 
     private void line(char type, String text) {
-        ensure(text.length() + 3);
+        if (!ensure(text.length() + 3)) {
+            return;
+        }
         buffer[size++] = (byte) type;
         put(text);
         crlf();
     }
 
     private void put(String text) {
-        ensure(text.length() + 2);
+        if (!ensure(text.length() + 2)) {
+            return;
+        }
         for (int i = 0; i < text.length(); i++) {
             buffer[size++] = (byte) text.charAt(i);
         }
     }
 
     private void crlf() {
-        ensure(2);
+        if (!ensure(2)) {
+            return;
+        }
         size = crlf(buffer, size);
     }
 
@@ -486,14 +557,36 @@ public final class ReplyWriter {
         return at + 2;
     }
 
-    private void ensure(int more) {
-        if (buffer.length - size < more) {
-            long needed = (long) size + more;
-            int most = MAX_BYTES - referredBytes;
-            if (needed > most) {
-                throw new OutOfMemoryError(TOO_LARGE);
+    /** Returns false if there is no room for more bytes. The output is then cut. */
+    private boolean ensure(int more) {
+        return buffer.length - size >= more || grow((long) size + more);
+    }
+
+    private boolean grow(long needed) {
+        int most = MAX_BYTES - referredBytes;
+        if (needed <= most && !isCut()) {
+            long present = buffer.length;
+            if (tryResize((int) Math.min(most, Math.max(needed, 2 * present)))
+                    || tryResize((int) Math.min(most, Math.max(needed, present + present / 4)))) {
+                return true;
             }
-            buffer = Arrays.copyOf(buffer, (int) Math.min(most, Math.max(needed, 2L * buffer.length)));
         }
+        cut();
+        return false;
+    }
+
+    private boolean tryResize(int capacity) {
+        if (reservation != null && !reservation.resize(capacity)) {
+            return false;
+        }
+        buffer = Arrays.copyOf(buffer, capacity);
+        return true;
+    }
+
+    private void cut() {
+        if (reservation == null) { // nobody would ask whether the output is whole
+            throw new OutOfMemoryError(TOO_LARGE);
+        }
+        cutAt = Math.min(cutAt, size());
     }
 }

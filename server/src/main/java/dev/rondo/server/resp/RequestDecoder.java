@@ -33,6 +33,7 @@ public final class RequestDecoder {
     private static final byte[] EMPTY = {};
 
     private SpareRequests spares;
+    private @Nullable MemoryBudget budget;
 
     private int maxBulkBytes = DEFAULT_MAX_BULK_BYTES;
     private long maxRequestBytes = DEFAULT_MAX_REQUEST_BYTES;
@@ -85,6 +86,11 @@ public final class RequestDecoder {
     public void limits(int newMaxBulkBytes, long newMaxRequestBytes) {
         maxBulkBytes = newMaxBulkBytes;
         maxRequestBytes = newMaxRequestBytes;
+    }
+
+    /** Refuses large requests that this budget has no room for; null means no limit. */
+    public void budget(@Nullable MemoryBudget newBudget) {
+        budget = newBudget;
     }
 
     /** Sets whether the client has authenticated. Until then, it may send only small requests. */
@@ -348,10 +354,10 @@ public final class RequestDecoder {
     }
 
     /** Takes the received bytes of a large argument out of the input. The array grows as bytes arrive. */
-    private boolean continueBulk(byte[] input, int limit) {
+    private boolean continueBulk(byte[] input, int limit) throws ProtocolException {
         int wanted = Math.min(bulkLength - bulkReceived, limit - position);
         if (bulkReceived + wanted > bulk.length) {
-            bulk = Arrays.copyOf(bulk, bulkRoom(bulkReceived + wanted));
+            growBulk(bulkRoom(bulkReceived + wanted));
         }
         System.arraycopy(input, position, bulk, bulkReceived, wanted);
         bulkReceived += wanted;
@@ -363,6 +369,17 @@ public final class RequestDecoder {
         add(bulk);
         bulk = null;
         return true;
+    }
+
+    /** The reservation ends at once, because the received bytes count as memory of the client. */
+    private void growBulk(int capacity) throws ProtocolException {
+        if (budget != null && capacity > MemoryBudget.UNRESERVED_BYTES) {
+            if (!budget.tryReserve(capacity - bulk.length)) {
+                throw ProtocolException.tooLarge();
+            }
+            budget.release(capacity - bulk.length);
+        }
+        bulk = Arrays.copyOf(bulk, capacity);
     }
 
     private boolean bulkHeader(byte[] input, int limit) throws ProtocolException {

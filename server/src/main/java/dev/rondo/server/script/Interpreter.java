@@ -143,7 +143,7 @@ public final class Interpreter {
         if (host != null && host.isKilled()) {
             throw ending("ERR " + KILLED);
         }
-        memory.check(machine, wantedBytes);
+        memory.check(machine, wantedBytes, host == null ? Long.MAX_VALUE : host.freeBytes());
     }
 
     /** If a host function swallows the error by mistake, the script's next step raises it again. */

@@ -38,6 +38,7 @@ final class RedisLibrary {
 
     void end() {
         host = null;
+        reply.reset();
     }
 
     /** Whether the script has selected RESP3. */

@@ -27,6 +27,11 @@ public interface ScriptHost {
      */
     default void begins(Runnable look) {}
 
+    /** The memory that the data of the node leaves for all running scripts together. */
+    default long freeBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Whether the script must end now. The interpreter calls this from time to time. */
     boolean isKilled();
 }

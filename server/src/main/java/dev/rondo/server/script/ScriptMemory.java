@@ -61,19 +61,21 @@ final class ScriptMemory {
      * spared.
      *
      * @param wantedBytes number of bytes that the script is about to allocate
+     * @param freeBytes see {@link ScriptHost#freeBytes}
      */
-    void check(Machine machine, long wantedBytes) {
+    void check(Machine machine, long wantedBytes, long freeBytes) {
         long allocated = THREADS.getCurrentThreadAllocatedBytes();
         if (allocated - allocatedAtLast + wantedBytes < allowance) {
             return;
         }
         long taken = MemoryGauge.measure(machine) + wantedBytes;
         taken(taken);
-        boolean isTogetherTooMuch = TOGETHER.get() > MAX_TOGETHER && taken > MAX_TOGETHER / MIN_PART;
+        boolean isTogetherTooMuch =
+                TOGETHER.get() > Math.min(MAX_TOGETHER, freeBytes) && taken > MAX_TOGETHER / MIN_PART;
         if (taken > maxBytes || isTogetherTooMuch) {
             throw Machine.outOfMemory();
         }
         allocatedAtLast = allocated;
-        allowance = Math.max(maxBytes / MIN_PART, Math.min(taken, maxBytes - taken));
+        allowance = Math.max(maxBytes / MIN_PART, Math.min(taken, Math.min(maxBytes, freeBytes) - taken));
     }
 }

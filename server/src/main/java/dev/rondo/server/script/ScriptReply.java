@@ -43,7 +43,7 @@ final class ScriptReply {
 
     private void value(@Nullable Object value, int level) {
         machine.spend(1);
-        if (reply.copiedBytes() > ScriptMemory.MAX_TOGETHER) {
+        if (reply.isCut() || reply.copiedBytes() > ScriptMemory.MAX_TOGETHER) {
             throw Machine.outOfMemory();
         }
         machine.beforeDeepWork(level);

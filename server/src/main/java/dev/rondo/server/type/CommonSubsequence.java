@@ -30,6 +30,11 @@ public final class CommonSubsequence {
         return (long) firstLength * secondLength <= MAX_PAIRS;
     }
 
+    /** The memory that {@link #length} or {@link #of} needs for strings of these lengths. */
+    public static long workingBytes(long firstLength, long secondLength, boolean lengthOnly) {
+        return Integer.BYTES * secondLength + (lengthOnly ? 0 : firstLength * secondLength / Byte.SIZE);
+    }
+
     /** The length alone. Needs memory in proportion to {@code second} only. */
     public static int length(byte[] first, byte[] second) {
         return fill(first, second, null);

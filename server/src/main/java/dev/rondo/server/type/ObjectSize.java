@@ -22,6 +22,9 @@ public final class ObjectSize {
     /** A node's share of the buckets. A table is between half full and full. */
     private static final int BUCKET_BYTES = 2 * REFERENCE;
 
+    /** About the most that a member of a large collection takes besides its own bytes. For estimates in advance. */
+    public static final long MEMBER_BYTES = 80;
+
     /** Up to this size, arrays leave at most a sixteenth of the smallest region empty. */
     private static final int SMALL_BYTES = 16 * 1024;
 

@@ -93,6 +93,13 @@ public final class StringValue {
         return new RawString(Arrays.copyOf(bytes, RawString.capacityFor(comingLength, bytes.length)), bytes.length);
     }
 
+    /** The size of the array that is needed to change a string in place up to a length; 0 if its own array will do. */
+    public static long bytesToGrow(Object string, int comingLength) {
+        int capacity = string instanceof RawString buffer ? buffer.array().length : length(string);
+        boolean fits = string instanceof RawString && comingLength <= capacity;
+        return fits ? 0 : ObjectSize.ofArray(RawString.capacityFor(comingLength, capacity));
+    }
+
     /** A copy that is not affected by later changes of {@code string}. */
     public static Object copy(Object string) {
         return string instanceof RawString buffer ? RawString.owning(buffer.toByteArray()) : string;

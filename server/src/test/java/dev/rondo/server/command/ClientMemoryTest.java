@@ -61,8 +61,8 @@ class ClientMemoryTest {
         }
 
         @Override
-        public byte[] replies() {
-            return Ascii.bytes("+OK\r\n");
+        public List<byte[]> replies() {
+            return List.of(Ascii.bytes("+OK\r\n"));
         }
 
         @Override

@@ -55,6 +55,19 @@ class CheckpointerTest {
     }
 
     @Test
+    void aRestartNeedNotBringBackMuchDeletedData() {
+        Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
+        for (String[] command : new String[][] {{"SETRANGE", "{t}a", "3000000", "x"}, {"DEL", "{t}a"}}) {
+            node.run(command);
+            cluster.run();
+            node.tick(checkpointer);
+            Path latest =
+                    node.checkpoints.file(MemoryCluster.GROUP, node.ask(raft -> raft.snapshotAt(raft.commitIndex())));
+            assertEquals(command[0].equals("DEL"), Files.exists(latest));
+        }
+    }
+
+    @Test
     void aFailedCheckpointLeavesNoFileAndIsRepeatedAfterAPause() throws IOException {
         Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
         fill();

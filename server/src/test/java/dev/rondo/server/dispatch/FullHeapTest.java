@@ -123,7 +123,7 @@ class FullHeapTest {
                 await().until(() -> isAnyoneWaiting(writer));
 
                 assertEquals("OK", writer.call("RENAME", "prepared", "stream"));
-                assertEquals(new Err(Errors.HEAP_EXHAUSTED), waiting.read());
+                assertEquals(new Err(Errors.OUT_OF_MEMORY), waiting.read());
             }
         }
 

@@ -25,8 +25,8 @@ final class HeldOutputTest {
         }
 
         @Override
-        public byte[] replies() {
-            return new byte[0];
+        public List<byte[]> replies() {
+            return List.of();
         }
 
         @Override

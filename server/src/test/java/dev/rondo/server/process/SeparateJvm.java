@@ -17,6 +17,12 @@ public final class SeparateJvm {
     /** Fails unless the program ends with exit code 0 within two minutes. Its output goes to a file in the folder. */
     public static void assertSucceeds(Class<?> program, String classPath, Path folder, String... jvmOptions)
             throws IOException, InterruptedException {
+        outputOf(program, 0, classPath, folder, jvmOptions);
+    }
+
+    /** Like {@link #assertSucceeds}, for any exit code. Returns the output. */
+    public static String outputOf(Class<?> program, int exitCode, String classPath, Path folder, String... jvmOptions)
+            throws IOException, InterruptedException {
         Path output = folder.resolve("output");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -29,7 +35,8 @@ public final class SeparateJvm {
                 .start();
         try {
             assertTrue(process.waitFor(2, TimeUnit.MINUTES), "it ends");
-            assertEquals(0, process.exitValue(), Files.readString(output));
+            assertEquals(exitCode, process.exitValue(), Files.readString(output));
+            return Files.readString(output);
         } finally {
             process.destroyForcibly();
         }

@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.UseMark;
 import dev.rondo.server.persistence.DumpPayload;
 import dev.rondo.server.persistence.RdbFormatException;
@@ -49,7 +50,13 @@ public final class DumpCommands {
 
     private static void dump(Call call) {
         Entry entry = call.read(call.argument(1));
-        call.reply().bulkOrNull(entry == null ? null : DumpPayload.of(entry.value()));
+        call.reply().bulkOrNull(entry == null ? null : payloadOf(call, entry));
+    }
+
+    /** Serializes a value, or rejects the command if there is no room for the payload and for its buffer. */
+    static byte[] payloadOf(Call call, Entry entry) {
+        call.requireWorkingRoom(2 * Footprint.of(entry));
+        return DumpPayload.of(entry.value());
     }
 
     /** The options of RESTORE. The eviction policy decides whether IDLETIME or FREQ is used. */
@@ -95,7 +102,7 @@ public final class DumpCommands {
         if (ttl < 0) {
             throw new CommandException("ERR Invalid TTL value, must be >= 0");
         }
-        Object value = parse(payload);
+        Object value = parse(call, payload);
         if (value instanceof Value collection) {
             collection.fit(call.limits());
         }
@@ -124,12 +131,13 @@ public final class DumpCommands {
         }
     }
 
-    private static Object parse(byte[] payload) {
+    private static Object parse(Call call, byte[] payload) {
         if (!DumpPayload.isIntact(payload)) {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
         }
         try {
-            return DumpPayload.parse(payload);
+            call.requireRoom(payload.length);
+            return DumpPayload.parse(payload, call::requireRoom);
         } catch (RdbFormatException e) {
             throw new CommandException("ERR Bad data format");
         }

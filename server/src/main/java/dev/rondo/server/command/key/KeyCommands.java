@@ -197,7 +197,7 @@ public final class KeyCommands {
             call.reply().integer(0);
             return;
         }
-        call.requireRoom(0, Footprint.of(source));
+        call.requireRoom(Footprint.of(source));
         call.remove(targetSlot, to);
         call.put(targetSlot, to, DataType.copy(source.value()), source.expireAtMs());
         call.event(EventClass.GENERIC, "copy_to", targetSlot, to);

@@ -14,6 +14,7 @@ import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.type.ListValue;
+import dev.rondo.server.type.ObjectSize;
 import dev.rondo.server.type.ScoreText;
 import dev.rondo.server.type.SetValue;
 import dev.rondo.server.type.SortedSetValue;
@@ -103,6 +104,7 @@ public final class SortCommands {
             from = 0; // weights must be valid even if the result is empty
             to = 0;
         }
+        requireWorkingRoom(call, source, options.unsorted() && !(source instanceof SetValue) ? to - from : size);
         if (!options.unsorted()) {
             return sorted(allOf(source), options, call, from, to);
         }
@@ -113,6 +115,12 @@ public final class SortCommands {
             return inOrder(set, options.descending(), from, to);
         }
         return allOf(source).subList(from, to);
+    }
+
+    /** Requires room for so many elements of the source, with their weights. Those of a list are copied. */
+    private static void requireWorkingRoom(Call call, @Nullable Object source, int elements) {
+        long copyBytes = source instanceof ListValue list ? list.footprintBytes() / list.size() : 0;
+        call.requireWorkingRoom(elements * (ObjectSize.MEMBER_BYTES + copyBytes));
     }
 
     private static int size(@Nullable Object source) {
@@ -199,6 +207,9 @@ public final class SortCommands {
         if (weight != null && options.alpha() && options.target() == null) {
             weight = text(weight); // Redis compares all bytes only if it stores the result
         }
+        if (weight != null && options.by() != null) {
+            call.requireWorkingRoom(weight.length);
+        }
         boolean number = !options.alpha() && weight != null;
         return new Weighted(element, number ? ScoreText.parseWeight(weight) : 0, weight);
     }
@@ -240,6 +251,9 @@ public final class SortCommands {
             for (SortPattern get : gets) {
                 reply.bulkOrNull(get.find(call, element));
             }
+            if (reply.isCut()) {
+                return;
+            }
         }
     }
 
@@ -248,10 +262,11 @@ public final class SortCommands {
         if (gets.isEmpty()) {
             return elements;
         }
-        List<byte[]> results = new ArrayList<>(elements.size() * gets.size());
+        List<byte[]> results = new ArrayList<>();
         for (byte[] element : elements) {
             for (SortPattern get : gets) {
                 byte[] found = get.find(call, element);
+                call.requireWorkingRoom(ObjectSize.ofArray(found == null ? 0 : found.length) + ObjectSize.REFERENCE);
                 results.add(found == null ? new byte[0] : found);
             }
         }
@@ -259,6 +274,8 @@ public final class SortCommands {
     }
 
     private static void store(Call call, byte[] target, List<byte[]> results) {
+        results.forEach(
+                element -> call.requireRoom(2 * ObjectSize.ofArray(element.length))); // the list and the effects
         if (call.write(target) != null) {
             call.propagate(call.slotOf(target), KeyExpiry.DEL, target);
         }

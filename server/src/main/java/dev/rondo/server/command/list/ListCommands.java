@@ -159,6 +159,7 @@ public final class ListCommands {
         } else {
             list.forEachFromTail(popped, elementsTo(call.reply()));
         }
+        call.requireWholeReply();
         remove(call, list, popped, left);
         call.changedOrEmptied(entry, EventClass.LIST, popped(left));
     }

@@ -201,7 +201,7 @@ public final class FunctionCommands {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
         }
         try {
-            libraries.restore(FunctionPayload.parse(payload), how);
+            libraries.restore(FunctionPayload.parse(payload, call::requireWorkingRoom), how);
             commit(call);
         } catch (FunctionPayload.FormatException | ScriptException e) {
             throw new CommandException("ERR " + e.getMessage());

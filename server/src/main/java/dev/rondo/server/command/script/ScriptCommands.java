@@ -112,7 +112,7 @@ public final class ScriptCommands {
         if (call.databases().memory().isHeapFull()) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
-        call.requireRoom(0, BYTES_PER_SOURCE_BYTE * body.length);
+        call.requireWorkingRoom(BYTES_PER_SOURCE_BYTE * body.length);
         try {
             return lanes.cache().define(body, stays);
         } catch (ScriptException e) {

@@ -77,7 +77,10 @@ public final class SetAlgebraCommands {
 
     private static void answer(Call call, Operation operation) {
         List<byte[]> found = new ArrayList<>();
-        operation.apply(sets(call, 1, call.count()), found::add);
+        operation.apply(sets(call, 1, call.count()), member -> {
+            call.requireRoomFor(member);
+            found.add(member);
+        });
         SetCommands.writeSet(call.reply(), found);
     }
 
@@ -85,7 +88,10 @@ public final class SetAlgebraCommands {
     private static void store(Call call, Operation operation) {
         byte[] target = call.argument(1);
         SetValue result = new SetValue();
-        operation.apply(sets(call, 2, call.count()), member -> result.add(member, call.limits()));
+        operation.apply(sets(call, 2, call.count()), member -> {
+            call.requireRoomFor(member);
+            result.add(member, call.limits());
+        });
         if (result.size() == 0) {
             call.delete(target);
         } else {

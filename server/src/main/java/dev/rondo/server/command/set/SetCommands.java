@@ -170,6 +170,8 @@ public final class SetCommands {
     private static void popSeveral(Call call, long count) {
         Entry entry = call.write(call.argument(1), SetValue.class);
         List<byte[]> members = entry == null ? List.of() : ((SetValue) entry.value()).sample(count, call.random());
+        writeSet(call.reply(), members);
+        call.requireWholeReply();
         if (entry != null && members.size() == ((SetValue) entry.value()).size()) {
             call.event(EventClass.SET, "spop", entry);
             call.delete(entry.key());
@@ -177,7 +179,6 @@ public final class SetCommands {
         } else if (entry != null && !members.isEmpty()) {
             removeAll(call, entry, members);
         }
-        writeSet(call.reply(), members);
     }
 
     /** Removes random members and propagates which ones. A replica would choose other members. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.sortedset;
 
 import static dev.rondo.server.command.CommandSpec.command;
+import static dev.rondo.server.command.sortedset.SortedSetRangeCommands.addResult;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
@@ -9,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.PartialSort;
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.type.ObjectSize;
 import dev.rondo.server.type.SortedSetValue;
 import dev.rondo.server.type.geo.GeoPoint;
 import java.util.ArrayList;
@@ -74,7 +76,7 @@ public final class GeoSearchCommands {
     private static void search(Call call, int keyAt, GeoQuery.Form form, boolean mayStore) {
         SortedSetValue set = SortedSetCommands.read(call, keyAt);
         GeoQuery query = GeoQuery.parse(call, form, mayStore, set);
-        List<Found> found = set == null ? List.of() : find(set, query);
+        List<Found> found = set == null ? List.of() : find(call, set, query);
         double metersPerUnit = set == null ? 1 : query.shape().metersPerUnit();
         if (query.target != null) {
             String event = form == GeoQuery.Form.SEARCH_STORE ? "geosearchstore" : "georadiusstore";
@@ -84,9 +86,10 @@ public final class GeoSearchCommands {
         }
     }
 
-    private static List<Found> find(SortedSetValue set, GeoQuery query) {
+    private static List<Found> find(Call call, SortedSetValue set, GeoQuery query) {
         List<Found> found = new ArrayList<>();
         query.shape().search(set, (member, score, point, meters) -> {
+            call.requireWorkingRoom(ObjectSize.MEMBER_BYTES);
             found.add(new Found(member, score, point, meters));
             return !query.any || found.size() < query.count;
         });
@@ -143,7 +146,7 @@ public final class GeoSearchCommands {
         SortedSetValue result = SortedSetValue.indexed();
         for (Found each : found) {
             double score = metersPerUnit > 0 ? each.meters / metersPerUnit : each.score;
-            result.put(each.member, score, call.limits());
+            addResult(call, result, each.member, score);
         }
         result.fit(call.limits());
         SortedSetRangeCommands.store(call, target, result, event);

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.sortedset;
 
 import static dev.rondo.server.command.CommandSpec.command;
+import static dev.rondo.server.command.sortedset.SortedSetRangeCommands.addResult;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
@@ -9,6 +10,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.type.HashTable;
+import dev.rondo.server.type.ObjectSize;
 import dev.rondo.server.type.SortedSetValue;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -174,23 +176,24 @@ public final class SortedSetAlgebraCommands {
         SortedSetValue result = SortedSetValue.indexed();
         switch (operation) {
             case UNION ->
-                union(bySize(inputs), aggregate).forEach(total -> result.put(total.key(), total.score, call.limits()));
+                union(call, bySize(inputs), aggregate)
+                        .forEach(total -> addResult(call, result, total.key(), total.score));
             case INTERSECTION -> {
                 SortedSetInput[] sorted = bySize(inputs);
                 sorted[0].forEach((member, score) -> {
                     double total = intersection(sorted, member, score, aggregate);
-                    return Double.isNaN(total) || result.put(member, total, call.limits());
+                    return Double.isNaN(total) || addResult(call, result, member, total);
                 });
             }
             case DIFFERENCE -> {
                 Predicate<byte[]> excluded = excluded(inputs);
-                inputs[0].forEach((member, score) -> excluded.test(member) || result.put(member, score, call.limits()));
+                inputs[0].forEach((member, score) -> excluded.test(member) || addResult(call, result, member, score));
             }
         }
         return result;
     }
 
-    private static HashTable<Total> union(SortedSetInput[] inputs, Aggregate aggregate) {
+    private static HashTable<Total> union(Call call, SortedSetInput[] inputs, Aggregate aggregate) {
         HashTable<Total> totals = new HashTable<>();
         for (SortedSetInput input : inputs) {
             input.forEach((member, score) -> {
@@ -198,6 +201,7 @@ public final class SortedSetAlgebraCommands {
                 int hash = HashTable.hash(member);
                 Total total = totals.find(member, hash);
                 if (total == null) {
+                    call.requireWorkingRoom(ObjectSize.MEMBER_BYTES);
                     totals.add(new Total(member, hash, weighed));
                 } else {
                     total.score = aggregate.of(total.score, weighed);

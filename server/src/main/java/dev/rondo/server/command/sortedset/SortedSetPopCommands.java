@@ -153,6 +153,7 @@ public final class SortedSetPopCommands {
             return --left[0] > 0;
         });
         reply.end();
+        call.requireWholeReply();
         remove(call, entry, highest, count);
     }
 

@@ -162,11 +162,17 @@ public final class SortedSetRangeCommands {
         SortedSetValue result = new SortedSetValue();
         if (source != null) {
             query.forEach(source, (member, score) -> {
-                result.put(member, score, call.limits());
+                addResult(call, result, member, score);
                 return true;
             });
         }
         store(call, call.argument(1), result, call.spec().name());
+    }
+
+    /** Adds a member to a result, or rejects the command for lack of memory. Returns whether the member is new. */
+    static boolean addResult(Call call, SortedSetValue result, byte[] member, double score) {
+        call.requireRoomFor(member);
+        return result.put(member, score, call.limits());
     }
 
     /** Sets a key to the result, or deletes the key if the result is empty. Replies with the size of the result. */

@@ -6,7 +6,6 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.StringValue;
 import dev.rondo.server.type.StringValue.RawString;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +51,8 @@ public record BitAccess(LongSupplier maxStringBytes) {
      */
     static RawString writable(Call call, @Nullable Entry entry, long lastBit) {
         Object value = entry == null ? EMPTY : Call.stringOf(entry);
-        call.requireRoom(StringValue.length(value), lastBit >>> 3);
         int minLength = (int) (lastBit >>> 3) + 1;
-        RawString string = StringValue.growing(value, minLength);
+        RawString string = call.growing(value, minLength);
         string.growTo(minLength);
         return string;
     }

@@ -176,7 +176,7 @@ public final class BitmapCommands {
             operands[i] = string == null ? EMPTY : StringValue.array(string);
             lengths[i] = string == null ? 0 : StringValue.length(string);
         }
-        call.requireRoom(0, Arrays.stream(lengths).max().orElse(0));
+        call.requireRoom(Arrays.stream(lengths).max().orElse(0));
         byte[] target = call.argument(2);
         byte[] result = Bitmap.combine(operation, operands, lengths);
         if (result.length == 0) {

@@ -149,6 +149,7 @@ public final class StringCommands {
         boolean allowed = options.allow(present);
         if (options.get()) {
             replyWithValue(call.reply(), present);
+            call.requireWholeReply();
         }
         if (!allowed) {
             if (!options.get()) {
@@ -197,6 +198,7 @@ public final class StringCommands {
         byte[] value = call.argument(2);
         Entry present = call.read(key);
         replyWithValue(call.reply(), present);
+        call.requireWholeReply();
         call.set(key, present, StringValue.of(value), false);
         call.event(EventClass.STRING, "set", key);
         call.propagate(SET, key, value);
@@ -206,6 +208,7 @@ public final class StringCommands {
         byte[] key = call.argument(1);
         Object value = call.readString(key);
         reply(call.reply(), value);
+        call.requireWholeReply();
         if (call.delete(key)) {
             call.propagate(KeyExpiry.DEL, key);
         }
@@ -222,6 +225,7 @@ public final class StringCommands {
         Object value = Call.stringOf(entry);
         long expireAtMs = options.expireAtMs(call);
         reply(call.reply(), value);
+        call.requireWholeReply();
         if (options.isAbsolute() && call.isPast(expireAtMs)) {
             call.delete(key);
             call.propagate(KeyExpiry.DEL, key);

@@ -74,8 +74,8 @@ public final class StringPartCommands {
             return;
         }
         Object value = Call.stringOf(entry);
-        requireLength(call, value, (long) StringValue.length(value) + more.length);
-        RawString raw = StringValue.growing(value, StringValue.length(value) + more.length);
+        requireLength(call, (long) StringValue.length(value) + more.length);
+        RawString raw = call.growing(value, StringValue.length(value) + more.length);
         raw.append(more);
         call.replace(entry, raw);
         call.event(EventClass.STRING, "append", key);
@@ -100,8 +100,8 @@ public final class StringPartCommands {
             call.reply().integer(StringValue.length(value));
             return;
         }
-        requireLength(call, value, offset > Integer.MAX_VALUE ? offset : offset + patch.length);
-        RawString raw = StringValue.growing(value, (int) offset + patch.length);
+        requireLength(call, offset > Integer.MAX_VALUE ? offset : offset + patch.length);
+        RawString raw = call.growing(value, (int) offset + patch.length);
         raw.write((int) offset, patch);
         call.set(key, entry, raw, true);
         call.event(EventClass.STRING, "setrange", key);
@@ -112,11 +112,10 @@ public final class StringPartCommands {
      * Rejects a value that would be too long. A replay is never rejected, because the primary has already accepted the
      * write.
      */
-    private void requireLength(Call call, Object value, long bytes) {
+    private void requireLength(Call call, long bytes) {
         if (bytes > maxStringBytes.getAsLong() && !call.isApplying()) {
             throw new CommandException("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         }
-        call.requireRoom(StringValue.length(value), bytes);
     }
 
     private static void getRange(Call call) {
@@ -142,8 +141,8 @@ public final class StringPartCommands {
     private static void lcs(Call call) {
         Entry firstEntry = call.read(call.argument(1));
         Entry secondEntry = call.read(call.argument(2));
-        byte[] first = lcsOperand(firstEntry);
-        byte[] second = lcsOperand(secondEntry);
+        byte[] first = lcsOperand(call, firstEntry);
+        byte[] second = lcsOperand(call, secondEntry);
         boolean index = false;
         boolean lengthOnly = false;
         boolean withLength = false;
@@ -168,6 +167,7 @@ public final class StringPartCommands {
         if (!CommonSubsequence.isPossible(first.length, second.length)) {
             throw new CommandException("ERR Insufficient memory, failed allocating transient memory for LCS");
         }
+        call.requireWorkingRoom(CommonSubsequence.workingBytes(first.length, second.length, lengthOnly));
         if (lengthOnly) {
             call.reply().integer(CommonSubsequence.length(first, second));
         } else if (index) {
@@ -177,13 +177,14 @@ public final class StringPartCommands {
         }
     }
 
-    private static byte[] lcsOperand(@Nullable Entry entry) {
+    private static byte[] lcsOperand(Call call, @Nullable Entry entry) {
         if (entry == null) {
             return EMPTY;
         }
         if (entry.type() != DataType.STRING) {
             throw new CommandException("ERR The specified keys must contain string values");
         }
+        call.requireWorkingRoom(StringValue.length(entry.value()));
         return StringValue.bytes(entry.value());
     }
 

@@ -1,0 +1,265 @@
+package dev.rondo.server.cluster;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.SlotTable;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.Slot;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares the free heap of each node among the primaries that write to it. A replica can't refuse a write, so each
+ * primary stays within an allowance that its replicas have granted in advance, like a sender within a TCP window.
+ *
+ * <ul>
+ *   <li>A node divides its free heap into one share for each member, and one in reserve for reports that are under way.
+ *   <li>A primary reports the size of the slots that a replica follows. What the replica has less, it has yet to apply.
+ *       That memory is not free.
+ *   <li>A grant is a limit for the primary's {@linkplain MemoryUse#growthBytes growth}: its reported growth plus a
+ *       share. So a report may be lost or repeated.
+ *   <li>A node that is gone or silent holds nobody back.
+ * </ul>
+ *
+ * <p>Thread-safe. It takes no slot lock, and sends nothing under its own monitor.
+ */
+final class WriteAllowances {
+    /** A node reports at least this often. */
+    static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** A report is forgotten after this time. */
+    static final long VALID_NS = 3 * REPEAT_NS;
+    /** A node reports at once when its memory has changed by its share divided by this number. */
+    private static final int CHANGE_DIVISOR = 16;
+
+    /** Some slots, and the size of their entries on one node. */
+    private record Portion(int slots, long bytes) {
+        static final Portion NONE = new Portion(0, 0);
+
+        Portion plus(Portion other) {
+            return new Portion(slots + other.slots, bytes + other.bytes);
+        }
+    }
+
+    /**
+     * What one node tells another.
+     *
+     * @param replicated the slots of the sender that the receiver follows
+     * @param grantee the incarnation of the receiver that the grant is for; 0 if the sender has no report of it
+     * @param grantedBytes the limit for the growth of the receiver
+     */
+    private record Report(
+            long incarnation,
+            long growthBytes,
+            Portion replicated,
+            long grantee,
+            long grantedBytes,
+            long shareBytes,
+            boolean wantsAnswer) {
+        static final int BYTES = 6 * Long.BYTES + Integer.BYTES + 1;
+
+        static Report read(ByteBuffer in) {
+            return new Report(
+                    in.getLong(),
+                    in.getLong(),
+                    new Portion(in.getInt(), in.getLong()),
+                    in.getLong(),
+                    in.getLong(),
+                    in.getLong(),
+                    in.get() != 0);
+        }
+
+        ByteBuffer encoded() {
+            return ByteBuffer.allocate(BYTES)
+                    .putLong(incarnation)
+                    .putLong(growthBytes)
+                    .putInt(replicated.slots)
+                    .putLong(replicated.bytes)
+                    .putLong(grantee)
+                    .putLong(grantedBytes)
+                    .putLong(shareBytes)
+                    .put((byte) (wantsAnswer ? 1 : 0))
+                    .flip();
+        }
+    }
+
+    private record Received(Report report, long atNs) {}
+
+    /**
+     * The memory of this node at one moment.
+     *
+     * @param replicated the slots that this node serves, by replica
+     * @param followed the slots that this node has complete copies of, by primary
+     */
+    private record Measurement(
+            SlotTable table,
+            long growthBytes,
+            long freeBytes,
+            Map<NodeId, Portion> replicated,
+            Map<NodeId, Portion> followed,
+            long atNs) {}
+
+    private final Member self;
+    private final Keyspace keyspace;
+    private final MemoryUse memory;
+    private final BiConsumer<NodeId, ByteBuffer> bus;
+    private final LongSupplier nanoTime;
+    private final Map<NodeId, Received> peers = new HashMap<>(); // guarded by this, like the fields below
+    private @Nullable Measurement last; // null before the first tick
+    private long reportedShareBytes;
+
+    /** @param bus sends a message without waiting */
+    WriteAllowances(Member self, Keyspace keyspace, BiConsumer<NodeId, ByteBuffer> bus, LongSupplier nanoTime) {
+        this.self = self;
+        this.keyspace = keyspace;
+        this.memory = keyspace.memory();
+        this.bus = bus;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Measures and reports, if there is news. One thread must call it several times a second. */
+    void tick(SlotTable table, List<Member> reachable) {
+        if (isDue(table)) {
+            adopt(measure(table), reachable).forEach(bus);
+        }
+    }
+
+    private synchronized boolean isDue(SlotTable table) {
+        if (last == null || !last.table.equals(table) || nanoTime.getAsLong() - last.atNs >= REPEAT_NS) {
+            return true;
+        }
+        long grownBytes = Math.abs(memory.growthBytes() - last.growthBytes);
+        long shareChange = Math.abs(shareBytes(memory.freeBytes()) - reportedShareBytes);
+        return grownBytes > 0 && !memory.isAllowed(CHANGE_DIVISOR * grownBytes)
+                || shareChange > Math.abs(reportedShareBytes) / CHANGE_DIVISOR;
+    }
+
+    /** Reads the growth first and the free memory last. So a concurrent write may count twice, but is never missed. */
+    private Measurement measure(SlotTable table) {
+        long growthBytes = memory.growthBytes();
+        Map<NodeId, Portion> replicated = new HashMap<>();
+        Map<NodeId, Portion> followed = new HashMap<>();
+        for (SlotTable.Range range : table.ranges()) {
+            List<Member> owners = range.owners();
+            int rank = table.ownerIndex(self.id(), range.first());
+            if (rank > 0) {
+                followed.merge(owners.get(0).id(), completeSlots(range), Portion::plus);
+            } else if (rank == 0 && owners.size() > 1) {
+                Portion served = completeSlots(range);
+                owners.subList(1, owners.size())
+                        .forEach(replica -> replicated.merge(replica.id(), served, Portion::plus));
+            }
+        }
+        return new Measurement(table, growthBytes, memory.freeBytes(), replicated, followed, nanoTime.getAsLong());
+    }
+
+    private Portion completeSlots(SlotTable.Range range) {
+        int slots = 0;
+        long bytes = 0;
+        for (int index = range.first(); index <= range.last(); index++) {
+            Slot slot = keyspace.slot(index);
+            if (slot.isServed() || slot.isInSync()) {
+                slots++;
+                bytes += slot.bytes();
+            }
+        }
+        return new Portion(slots, bytes);
+    }
+
+    /** Returns the reports for the other nodes. */
+    private synchronized Map<NodeId, ByteBuffer> adopt(Measurement now, List<Member> reachable) {
+        boolean hasGrown = last == null || last.growthBytes != now.growthBytes;
+        last = now;
+        Set<NodeId> others = reachable.stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(self.id()))
+                .collect(Collectors.toSet());
+        peers.keySet().retainAll(others);
+        peers.values().removeIf(peer -> now.atNs - peer.atNs >= VALID_NS);
+        reportedShareBytes = shareBytes(now.freeBytes);
+        applyGrants(reportedShareBytes);
+        Map<NodeId, ByteBuffer> reports = new HashMap<>();
+        others.forEach(id -> reports.put(id, reportFor(id, reportedShareBytes, hasGrown || grantOf(id) == null)));
+        return reports;
+    }
+
+    /** Takes the report of another node. Does not block. */
+    void received(NodeId from, ByteBuffer message) {
+        if (message.remaining() < Report.BYTES) {
+            throw new IllegalArgumentException("a report of memory with " + message.remaining() + " bytes");
+        }
+        ByteBuffer answer = note(from, Report.read(message));
+        if (answer != null) {
+            bus.accept(from, answer);
+        }
+    }
+
+    private synchronized @Nullable ByteBuffer note(NodeId from, Report report) {
+        Received before = peers.put(from, new Received(report, nanoTime.getAsLong()));
+        if (last == null) {
+            return null;
+        }
+        long shareBytes = shareBytes(last.freeBytes);
+        applyGrants(shareBytes);
+        boolean isNew = before == null || before.report.incarnation != report.incarnation;
+        return report.wantsAnswer || isNew ? reportFor(from, shareBytes, false) : null;
+    }
+
+    private ByteBuffer reportFor(NodeId id, long shareBytes, boolean wantsAnswer) {
+        Received peer = peers.get(id);
+        return new Report(
+                        self.incarnation(),
+                        last.growthBytes,
+                        last.replicated.getOrDefault(id, Portion.NONE),
+                        peer == null ? 0 : peer.report.incarnation,
+                        peer == null ? 0 : peer.report.growthBytes + shareBytes,
+                        shareBytes,
+                        wantsAnswer)
+                .encoded();
+    }
+
+    /** What each primary may add to this node. Negative if this node has too much already. */
+    private long shareBytes(long freeBytes) {
+        long unappliedBytes = 0;
+        for (Map.Entry<NodeId, Received> peer : peers.entrySet()) {
+            Portion there = peer.getValue().report.replicated;
+            Portion here = last.followed.getOrDefault(peer.getKey(), Portion.NONE);
+            if (there.slots == here.slots) { // otherwise slots are moving, and the sizes can't be compared
+                unappliedBytes += Math.max(0, there.bytes - here.bytes);
+            }
+        }
+        return (freeBytes - unappliedBytes) / (last.table.members().size() + 1);
+    }
+
+    /** The last report of a node, if it has a grant for this run of this node. */
+    private @Nullable Report grantOf(NodeId id) {
+        Received peer = peers.get(id);
+        return peer != null && peer.report.grantee == self.incarnation() ? peer.report : null;
+    }
+
+    /** Limits the writes of this node by the smallest grant. The node gets a share of its own heap, like the others. */
+    private void applyGrants(long ownShareBytes) {
+        if (last.replicated.isEmpty() && last.followed.isEmpty()) {
+            memory.allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
+            return;
+        }
+        long totalBytes = last.growthBytes + ownShareBytes;
+        long atOnceBytes = ownShareBytes;
+        for (NodeId replica : last.replicated.keySet()) {
+            Report grant = grantOf(replica);
+            if (grant != null) {
+                totalBytes = Math.min(totalBytes, grant.grantedBytes);
+                atOnceBytes = Math.min(atOnceBytes, grant.shareBytes);
+            }
+        }
+        memory.allowGrowthTo(totalBytes, atOnceBytes);
+    }
+}

@@ -2,11 +2,13 @@ package dev.rondo.membership;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Rules 5 to 8 wait until all members have reported, unless the copy is in sync. If members write an append-only
  * log, a slot without a copy in sync also waits for its last owners, but not forever. One of them may have newer data
- * on its disk, so the best outdated copy is then compared with the copies of rule 8.
+ * on its disk, so the best outdated copy is then compared with the copies of rule 8. A slot without a copy in sync
+ * always waits for a last owner that has withdrawn because it is stuck.
  */
 public final class Succession {
     /** The index that stands for no member. */
@@ -92,6 +95,7 @@ public final class Succession {
     private final LostSlots lostSlots;
     private final boolean isComplete;
     private final boolean isPatient;
+    private final Set<NodeId> withdrawn;
     private final List<SlotReport> reports;
     private final List<Member> members;
     private final Holdings[] holdings;
@@ -118,6 +122,18 @@ public final class Succession {
             LostSlots lostSlots,
             boolean isComplete,
             boolean isPatient) {
+        this(newest, reports, lostSlots, isComplete, isPatient, Set.of());
+    }
+
+    /** As the other constructor, while some nodes have {@linkplain TablePlanner.Config#withdrawn withdrawn}. */
+    Succession(
+            SlotTable newest,
+            Collection<SlotReport> reports,
+            LostSlots lostSlots,
+            boolean isComplete,
+            boolean isPatient,
+            Set<NodeId> withdrawn) {
+        this.withdrawn = withdrawn;
         this.newest = newest;
         this.lostSlots = lostSlots;
         this.isComplete = isComplete;
@@ -223,9 +239,9 @@ public final class Succession {
             return best;
         }
         if (holdings[best[0]].restored().has(slot) && !hasCurrentCopy(slot)) {
-            return isComplete && !isAwaited(slot) ? withCopiesFromDisk(best, slot) : NONE;
+            return areAllCopiesKnown(slot) && !isAwaited(slot) ? withCopiesFromDisk(best, slot) : NONE;
         }
-        return isComplete || holdings[best[0]].isInSync(slot) ? best : NONE;
+        return areAllCopiesKnown(slot) || holdings[best[0]].isInSync(slot) ? best : NONE;
     }
 
     /** The best members after comparing one more with them; {@code order} is positive if that one is better. */
@@ -306,6 +322,14 @@ public final class Succession {
         return best;
     }
 
+    /** Whether all nodes that are alive and may have a copy have reported. */
+    private boolean areAllCopiesKnown(int slot) {
+        return isComplete
+                && (withdrawn.isEmpty()
+                        || Collections.disjoint(
+                                withdrawn, newest.lastOwners(slot).ids()));
+    }
+
     /** Whether the slot waits for a last owner that is away and may have newer data on its disk. */
     private boolean isAwaited(int slot) {
         return isPatient
@@ -362,7 +386,7 @@ public final class Succession {
     /** Whether the slot starts empty with these {@link #primaries}, or with any member if there are none. */
     public boolean isBorn(int slot, int[] primaries) {
         if (primaries.length == 0) {
-            return newest.epoch() == 0 || isComplete && lostSlots == LostSlots.RESET && !isAwaited(slot);
+            return newest.epoch() == 0 || areAllCopiesKnown(slot) && lostSlots == LostSlots.RESET && !isAwaited(slot);
         }
         int named = sameIncarnation(newest.primary(slot)); // may not know yet that the slot starts empty with it
         boolean isUnaware = newest.isBorn(slot) && primaries[0] == named && !hasSeenNewest(named);

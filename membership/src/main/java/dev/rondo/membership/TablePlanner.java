@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,20 @@ public final class TablePlanner {
      *     weaker replaces it
      * @param isPatient whether a slot that nobody serves waits for its last owners that are away; they may have its
      *     newest data on disk
+     * @param withdrawn nodes that are stuck and still have their data; only a copy in sync replaces it
      */
-    public record Config(int replicas, LostSlots lostSlots, int maxMovingSlots, boolean isComplete, boolean isPatient) {
+    public record Config(
+            int replicas,
+            LostSlots lostSlots,
+            int maxMovingSlots,
+            boolean isComplete,
+            boolean isPatient,
+            Set<NodeId> withdrawn) {
+        /** The goals while no node has withdrawn. */
+        public Config(int replicas, LostSlots lostSlots, int maxMovingSlots, boolean isComplete, boolean isPatient) {
+            this(replicas, lostSlots, maxMovingSlots, isComplete, isPatient, Set.of());
+        }
+
         /** The goals for a plan with the reports of all members. */
         public Config(int replicas, LostSlots lostSlots, int maxMovingSlots) {
             this(replicas, lostSlots, maxMovingSlots, true, false);
@@ -76,7 +89,8 @@ public final class TablePlanner {
         this.runs = runs;
         this.newest = newest;
         this.config = config;
-        this.succession = new Succession(newest, reports, config.lostSlots, config.isComplete, config.isPatient);
+        this.succession = new Succession(
+                newest, reports, config.lostSlots, config.isComplete, config.isPatient, config.withdrawn);
         this.moves = new MoveRules(newest, succession);
         this.members = succession.members();
         this.realCount = new int[members.size()];

@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,7 @@ class SuccessionTest {
     private List<Member> owners = List.of(a, b);
     private List<Member> target = List.of();
     private boolean isComplete = true;
+    private Set<NodeId> withdrawn = Set.of();
 
     /**
      * A member reports of the slot.
@@ -86,7 +88,7 @@ class SuccessionTest {
         } else {
             table.owners(SLOT, present, target.stream().map(Member::id).toList());
         }
-        return new Succession(table.build(), reports, LostSlots.WAIT, isComplete, false);
+        return new Succession(table.build(), reports, LostSlots.WAIT, isComplete, false, withdrawn);
     }
 
     private void assertPrimary(Member... expected) {
@@ -336,5 +338,18 @@ class SuccessionTest {
         assertPrimary();
         report(d, EPOCH, Held.COPY, 7, a);
         assertPrimary(d);
+    }
+
+    @Test
+    void onlyACopyInSyncReplacesAWithdrawnOwner() {
+        report(b, EPOCH, Held.OUTDATED, 7, a);
+        withdrawn = Set.of(d.id());
+        assertPrimary(b);
+
+        withdrawn = Set.of(a.id());
+        assertPrimary();
+
+        report(c, EPOCH, Held.COPY, 9, a);
+        assertPrimary(c);
     }
 }

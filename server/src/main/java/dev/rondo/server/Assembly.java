@@ -96,7 +96,7 @@ final class Assembly {
     private final Housekeeping housekeeping = new Housekeeping();
     private final Reports reports = new Reports();
     private final HeapMeter heap;
-    private final Watchdog watchdog = new Watchdog();
+    private final Watchdog watchdog;
     private final PauseGate pauseGate = new PauseGate();
     private final AtomicBoolean activeExpiry = new AtomicBoolean(true);
     private final Broker broker = new Broker(new ClusterRelay());
@@ -127,6 +127,7 @@ final class Assembly {
         this.address = new ClusterAddress(config, addresses);
         this.directory = directory;
         this.seams = seams;
+        this.watchdog = new Watchdog(() -> config.get(Config.NODE_TIMEOUT_MS));
         ClusterClock ofRaft =
                 ConfiguredCommits.isRaft(config) ? new ClusterClock(seams.clock(), System::nanoTime) : null;
         this.clock = ofRaft == null ? seams.clock() : ofRaft;
@@ -417,7 +418,7 @@ final class Assembly {
             RaftCluster made = new RaftCluster(
                     of,
                     databases,
-                    seams.effects().apply(new ReplayedEffects(replayer)),
+                    new WatchedEffects(seams.effects().apply(new ReplayedEffects(replayer)), watchdog),
                     new ConfiguredCommits(config),
                     time,
                     directory.path(),
@@ -448,6 +449,7 @@ final class Assembly {
                 seams.effects().apply(new ReplayedEffects(replayer)),
                 new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
                 ReplicationSettings.DEFAULT.with(journal, eventLoops()),
+                watchdog,
                 this::stopRefused,
                 this::slotLeft);
     }

@@ -54,11 +54,11 @@ final class Health {
         for (int i = 0; i < loops.size(); i++) {
             watchdog.watch(EVENT_LOOP + i, loops.get(i));
         }
-        watchdog.watch("housekeeping", task -> housekeeping.after(0, task));
-        if (cluster != null) {
-            cluster.watch(watchdog);
+        watchdog.watchBackground("housekeeping", task -> housekeeping.after(0, task));
+        if (raft != null) {
+            raft.watchBy(watchdog);
         }
-        watchdog.start();
+        watchdog.start(cluster == null ? verdict -> {} : cluster.watchThreads());
     }
 
     /** The names of the event loops that are stuck. */
@@ -85,6 +85,10 @@ final class Health {
         }
         if (!isServing) {
             return "The node is starting: it loads its data" + (cluster == null ? "." : " or joins its cluster.");
+        }
+        List<String> stuck = watchdog.stuck();
+        if (!stuck.isEmpty()) {
+            return "The node is stuck. These threads make no progress: " + String.join(", ", stuck) + ".";
         }
         if (raft != null) {
             return raft.obstacle();

@@ -5,8 +5,8 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.bus.data.DataLinks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class Bus implements AutoCloseable {
         /** Called when the view changes. The first member leads. */
         void view(ViewOfBus view);
 
-        /** Called when a message of any kind but APPLICATION arrives. */
+        /** Called when a message of any kind but APPLICATION and CONDITION arrives. */
         void mail(Identity from, MailKind kind, byte[] buffer, int offset, int length) throws IOException;
 
         /** Called when the sockets of a member have closed, or when such a member has {@code answered} after all. */
@@ -57,10 +57,14 @@ final class Bus implements AutoCloseable {
      * The nodes that can be reached.
      *
      * @param id grows with every view
-     * @param members in the order in which they joined; the first one leads
+     * @param members in the order in which they joined, but stuck ones last; the first one leads
+     * @param withdrawn nodes that are alive, but do not count as members while they are stuck
      * @param awaited number of nodes that are known to be starting and have not joined yet
      */
-    record ViewOfBus(long id, List<Identity> members, int awaited) {}
+    record ViewOfBus(long id, List<Identity> members, Set<NodeId> withdrawn, int awaited) {}
+
+    /** The view of JGroups, which also has the nodes that have withdrawn. */
+    private record ChannelView(long id, Map<Identity, Address> addresses, int awaited) {}
 
     private static final class Link {
         final long createTimeMs;
@@ -83,6 +87,8 @@ final class Bus implements AutoCloseable {
     private final DataLinks dataLinks;
     private final Courier courier;
     private final Listener listener;
+    private final NodeConditions conditions; // guarded by itself
+    private ChannelView channelView = new ChannelView(0, Map.of(), 0); // guarded by conditions
     private final Map<Identity, Link> links = new ConcurrentHashMap<>();
     private volatile Map<Identity, Address> addresses = Map.of();
     /** The reverse of {@link #addresses}. Looking a sender up is cheaper than decoding its address. */
@@ -108,6 +114,7 @@ final class Bus implements AutoCloseable {
         this.self = self;
         this.clusterName = config.clusterName();
         this.listener = listener;
+        this.conditions = new NodeConditions(self);
         try {
             channel = BusStack.open(config);
         } catch (IOException e) {
@@ -149,27 +156,19 @@ final class Bus implements AutoCloseable {
 
         @Override
         public void viewAccepted(View view) {
-            List<Identity> inView = new ArrayList<>();
-            Map<Identity, Address> newAddresses = new HashMap<>();
-            Map<Address, Identity> newIdentities = new HashMap<>();
+            Map<Identity, Address> inView = new LinkedHashMap<>();
             for (Address address : view.getMembers()) {
                 Identity identity = BusAddress.identity(address);
                 if (identity != null) {
-                    inView.add(identity);
-                    newAddresses.put(identity, address);
-                    newIdentities.put(address, identity);
-                    lastLives.put(identity.id(), identity);
-                    links.computeIfAbsent(identity, key -> new Link(System.currentTimeMillis()));
+                    inView.put(identity, address);
                 }
             }
-            addresses.forEach(Bus.this::rememberOutsider);
-            addresses = newAddresses;
-            identities = newIdentities;
-            dataLinks.viewChanged(newAddresses.keySet());
-            outsiders.keySet().removeAll(newAddresses.keySet());
-            chooseLives(inView, null);
-            links.keySet().retainAll(newAddresses.keySet());
-            listener.view(new ViewOfBus(view.getViewId().getId(), List.copyOf(inView), discovery.awaited(view)));
+            int awaited = discovery.awaited(view);
+            synchronized (conditions) {
+                channelView = new ChannelView(view.getViewId().getId(), inView, awaited);
+                conditions.viewChanged(List.copyOf(inView.keySet()));
+                installView();
+            }
         }
 
         @Override
@@ -198,10 +197,68 @@ final class Bus implements AutoCloseable {
                 if (kind == null) {
                     throw new IOException("unknown kind " + buffer[offset]);
                 }
-                listener.mail(from, kind, buffer, offset + 1, message.getLength() - 1);
+                if (kind == MailKind.CONDITION) {
+                    heard(from, Mail.readCondition(buffer, offset + 1, message.getLength() - 1));
+                } else {
+                    listener.mail(from, kind, buffer, offset + 1, message.getLength() - 1);
+                }
             } catch (IOException e) {
                 LOG.warn("ignored a damaged {} message from node {}: {}", kind, from.id(), e.getMessage());
             }
+        }
+    }
+
+    /** Called under the lock of {@link #conditions}. From here on, a withdrawn node is like any other outsider. */
+    private void installView() {
+        List<Identity> inView = conditions.members();
+        Map<Identity, Address> newAddresses = new HashMap<>(channelView.addresses);
+        newAddresses.keySet().retainAll(inView);
+        Map<Address, Identity> newIdentities = new HashMap<>();
+        for (Identity identity : inView) {
+            newIdentities.put(newAddresses.get(identity), identity);
+            lastLives.put(identity.id(), identity);
+            links.computeIfAbsent(identity, key -> new Link(System.currentTimeMillis()));
+        }
+        addresses.forEach(this::rememberOutsider);
+        addresses = newAddresses;
+        identities = newIdentities;
+        dataLinks.viewChanged(newAddresses.keySet());
+        outsiders.keySet().removeAll(newAddresses.keySet());
+        chooseLives(inView, null);
+        links.keySet().retainAll(newAddresses.keySet());
+        listener.view(
+                new ViewOfBus(channelView.id, inView, conditions.others(NodeCondition.WITHDRAWN), channelView.awaited));
+    }
+
+    private void heard(Identity from, Mail.Condition notice) {
+        synchronized (conditions) {
+            if (conditions.heard(from, notice)) {
+                installView();
+            }
+        }
+    }
+
+    /** See {@link Cluster#announce}. */
+    void announce(NodeCondition condition) {
+        synchronized (conditions) {
+            Mail.Condition last = conditions.of(self);
+            if (condition != last.condition()) {
+                heard(self, new Mail.Condition(last.number() + 1, condition));
+            } else if (last.number() == 0) {
+                return; // this node has never stalled
+            }
+            byte[] notice = Mail.condition(conditions.of(self));
+            channelView.addresses.forEach((node, address) -> {
+                if (!node.equals(self)) {
+                    courier.post(address, MailKind.CONDITION, notice);
+                }
+            });
+        }
+    }
+
+    Set<NodeId> workingPeers() {
+        synchronized (conditions) {
+            return conditions.others(NodeCondition.WORKING);
         }
     }
 

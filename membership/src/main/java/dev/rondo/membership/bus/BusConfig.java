@@ -2,6 +2,7 @@ package dev.rondo.membership.bus;
 
 import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.LostSlots;
+import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.TablePlanner;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -191,7 +193,7 @@ public record BusConfig(
      * @param complete whether every member has reported
      * @param isPatient whether slots without a primary wait for nodes with data on disk
      */
-    TablePlanner.Config planning(ClusterSettings settings, boolean complete, boolean isPatient) {
+    TablePlanner.Config planning(ClusterSettings settings, boolean complete, boolean isPatient, Set<NodeId> withdrawn) {
         boolean reset =
                 LostSlots.RESET.name().equalsIgnoreCase(settings.text(ClusterSettings.LOST_SLOTS, lostSlots.name()));
         return new TablePlanner.Config(
@@ -199,7 +201,8 @@ public record BusConfig(
                 reset ? LostSlots.RESET : LostSlots.WAIT,
                 settings.number(ClusterSettings.MOVING_SLOTS, maxMovingSlots),
                 complete,
-                isPatient);
+                isPatient,
+                withdrawn);
     }
 
     private BusConfig with(Consumer<Draft> change) {

@@ -104,6 +104,7 @@ public final class BusParsers {
             case REFUSED -> Mail.readSentence(body, 0, body.length);
             case MEMBERSHIP_CHECK -> Mail.readMembershipCheck(body, 0, body.length);
             case MEMBERSHIP_STATUS -> Mail.readMembershipStatus(body, 0, body.length);
+            case CONDITION -> Mail.readCondition(body, 0, body.length);
             case LEAVE, APPLICATION -> {}
         }
     }

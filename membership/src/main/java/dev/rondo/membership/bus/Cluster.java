@@ -10,6 +10,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -235,6 +236,19 @@ public final class Cluster implements AutoCloseable {
      */
     public void doubtMembership() {
         membership.doubtMembership();
+    }
+
+    /**
+     * Tells the other nodes whether this node's threads make progress. The message can get lost, so one thread must
+     * call this regularly. Never blocks, and does not need the membership thread.
+     */
+    public void announce(NodeCondition condition) {
+        membership.announce(condition);
+    }
+
+    /** The other members that are {@link NodeCondition#WORKING}. Does not need the membership thread. */
+    public Set<NodeId> workingPeers() {
+        return bus.workingPeers();
     }
 
     /** Runs a task on the membership thread soon. */

@@ -74,7 +74,7 @@ public interface ClusterListener {
 
     /**
      * Called when other nodes say that they have excluded this node. Until {@link #standingClear}, it should not act as
-     * a member.
+     * a member. Also called by the thread that announces {@link NodeCondition#WITHDRAWN}, so it must not block.
      */
     void standingInDoubt();
 

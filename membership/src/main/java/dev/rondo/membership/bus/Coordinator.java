@@ -85,6 +85,7 @@ final class Coordinator {
     private long viewId;
     private long round;
     private int awaited;
+    private Set<NodeId> withdrawn = Set.of();
     private long viewNs;
     private long lastAskNs;
     private long lastTellNs;
@@ -154,6 +155,11 @@ final class Coordinator {
     /** Sets the number of nodes that are known to be starting and are not in the view yet. */
     void awaits(int nodes) {
         awaited = nodes;
+    }
+
+    /** Sets the nodes that are outside the view only while they are stuck. */
+    void withdrawn(Set<NodeId> nodes) {
+        withdrawn = nodes;
     }
 
     /**
@@ -240,7 +246,7 @@ final class Coordinator {
         SlotTable plan = settings.isRaft()
                 ? SlotTable.builder(0, admitted.stream().map(SlotReport::member).toList())
                         .build()
-                : TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient));
+                : TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient, withdrawn));
         SlotTable next = plan.numbered(
                         ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epochs.next(viewId, plan))
                 .with(settings);

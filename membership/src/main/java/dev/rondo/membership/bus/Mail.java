@@ -48,6 +48,13 @@ final class Mail {
      */
     record MembershipStatus(boolean asked, long askedAtNs, boolean member, long epoch, SlotTable table) {}
 
+    /**
+     * The condition of the sender.
+     *
+     * @param number grows with every change of the condition
+     */
+    record Condition(long number, NodeCondition condition) {}
+
     private interface Body {
         void write(DataOutputStream out) throws IOException;
     }
@@ -130,6 +137,23 @@ final class Mail {
                 in.readBoolean(),
                 in.readLong(),
                 in.readBoolean() ? SlotTable.read(in) : SlotTable.NONE);
+    }
+
+    static byte[] condition(Condition notice) {
+        return bytes(out -> {
+            out.writeLong(notice.number);
+            out.writeByte(notice.condition.ordinal());
+        });
+    }
+
+    static Condition readCondition(byte[] buffer, int offset, int length) throws IOException {
+        DataInputStream in = in(buffer, offset, length);
+        long number = in.readLong();
+        int code = in.readUnsignedByte();
+        if (code >= NodeCondition.values().length) {
+            throw new IOException("unknown condition " + code);
+        }
+        return new Condition(number, NodeCondition.values()[code]);
     }
 
     static byte[] sentence(String sentence) {

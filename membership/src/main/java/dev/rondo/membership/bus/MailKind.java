@@ -21,7 +21,9 @@ enum MailKind {
     /** A node in doubt to another one: am I in your view? Body: time of the question, epoch of its newest table. */
     MEMBERSHIP_CHECK(7),
     /** The answer, or a notice to a node that has dropped out of the view. Body: {@link Mail.MembershipStatus}. */
-    MEMBERSHIP_STATUS(8);
+    MEMBERSHIP_STATUS(8),
+    /** A node to all others, again and again: whether its threads make progress. Body: {@link Mail.Condition}. */
+    CONDITION(9);
 
     private static final MailKind[] KINDS = values();
 
@@ -36,7 +38,7 @@ enum MailKind {
      * there.
      */
     boolean isForOutsiders() {
-        return this == MEMBERSHIP_CHECK || this == MEMBERSHIP_STATUS;
+        return this == MEMBERSHIP_CHECK || this == MEMBERSHIP_STATUS || this == CONDITION;
     }
 
     byte code() {

@@ -80,7 +80,7 @@ final class Mailbox implements Bus.Listener {
                 }
                 membershipCheck.told(from, news);
             }
-            case APPLICATION -> throw new IOException("not a message for the cluster itself");
+            case APPLICATION, CONDITION -> throw new IOException("not a message for the membership thread");
         }
         wake.run();
     }

@@ -84,7 +84,7 @@ final class Membership implements AutoCloseable {
 
     private final Suspicions suspicions = new Suspicions();
     private Set<Identity> suspects = Set.of();
-    private Bus.ViewOfBus view = new Bus.ViewOfBus(0, List.of(), 0);
+    private Bus.ViewOfBus view = new Bus.ViewOfBus(0, List.of(), Set.of(), 0);
     /** The table that the listener follows, and the members that it was last notified of. */
     private SlotTable actedBy = SlotTable.NONE;
 
@@ -191,6 +191,11 @@ final class Membership implements AutoCloseable {
         if (membershipCheck.doubt()) {
             wake();
         }
+    }
+
+    void announce(NodeCondition condition) {
+        membershipCheck.withdrawn(condition == NodeCondition.WITHDRAWN); // before any other node can take over
+        bus.announce(condition);
     }
 
     void execute(Runnable task) {
@@ -312,6 +317,7 @@ final class Membership implements AutoCloseable {
         if (coordinates) {
             coordinator.lead(next.id(), next.members(), nowNs);
             coordinator.awaits(next.awaited());
+            coordinator.withdrawn(next.withdrawn());
         } else {
             coordinator.rest();
             mailbox.takeReports();
@@ -493,6 +499,9 @@ final class Membership implements AutoCloseable {
     private long coordinate() {
         if (!coordinator.leads() || !membershipCheck.isSure()) {
             return NOT_DUE; // other nodes may have excluded this one, so what it knows about them may be old
+        }
+        if (mailbox.view() != null) {
+            return 0; // another node may have become the coordinator while this thread was stuck
         }
         Coordinator.Step step = coordinator.step(nowNs);
         byte[] question = Mail.request(

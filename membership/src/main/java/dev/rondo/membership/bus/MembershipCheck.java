@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Exchanges messages about who is still a member. It asks other nodes while the {@link MembershipStatus} of this node
  * is in doubt, answers their questions, and takes their notices. Incoming messages wait here for the membership thread,
- * the newest of each sender. That thread calls all methods except {@link #doubt}, {@link #asked} and {@link #told}.
+ * the newest of each sender. That thread calls all methods except those marked for any thread.
  */
 final class MembershipCheck {
 
@@ -28,6 +28,7 @@ final class MembershipCheck {
     private final ClusterListener listener;
     private final MembershipStatus membershipStatus;
     private final AtomicBoolean stalled = new AtomicBoolean();
+    private final AtomicBoolean isWithdrawn = new AtomicBoolean();
     private final Map<Identity, Mail.MembershipCheckRequest> questions = new ConcurrentHashMap<>();
     private final Map<Identity, Mail.MembershipStatus> answers = new ConcurrentHashMap<>();
     private final Map<Identity, Mail.MembershipStatus> words = new ConcurrentHashMap<>();
@@ -64,11 +65,21 @@ final class MembershipCheck {
         return !stalled.getAndSet(true);
     }
 
+    /** Sets whether this node has asked the others to go on without it. Its standing is in doubt from then on. */
+    void withdrawn(boolean yes) {
+        if (!isWithdrawn.getAndSet(yes) && yes) {
+            listener.standingInDoubt();
+        }
+    }
+
     void asked(Identity from, Mail.MembershipCheckRequest question) {
         questions.put(from, question);
     }
 
     void told(Identity from, Mail.MembershipStatus news) {
+        if (news.member() && isWithdrawn.get()) {
+            return; // the sender has not heard of the withdrawal yet
+        }
         (news.asked() ? answers : words).put(from, news);
     }
 
@@ -113,7 +124,7 @@ final class MembershipCheck {
         Map<Identity, Mail.MembershipStatus> heard = take(words);
         beginDoubt(others, heard.keySet(), epoch, nowNs);
         heard.forEach((from, word) -> {
-            if (word.table().epoch() != 0) {
+            if (word.table().epoch() != 0 && !isWithdrawn.get()) { // joining anew would not help a withdrawn node
                 merging.heard(from, word.table().members().size(), nowNs);
             }
             if (membershipStatus.excluded(from, word.table().epoch(), nowNs)) {

@@ -101,6 +101,7 @@ public final class ClusterInfo {
         Replication replication = cluster.replication();
         text.field("cluster_enabled", true)
                 .field("cluster_leaving", isLeaving.getAsBoolean())
+                .field("cluster_withdrawals", cluster.withdrawals())
                 .field("cluster_slots_primary", slots.primary())
                 .field("cluster_slots_replica", slots.replica())
                 .field("cluster_slots_incomplete", slots.incomplete())

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.SlotTable;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.dispatch.Ownership;
@@ -9,6 +10,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState;
 import dev.rondo.server.replication.SlotStates;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The {@link Ownership} of a cluster node. Redirects clients to the node that serves their slot. Thread-safe. */
 final class ClusterOwnership implements Ownership {
@@ -16,6 +18,7 @@ final class ClusterOwnership implements Ownership {
     private static final long NOTE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Member self;
+    private final Supplier<SlotTable> table;
     private final SlotStates states;
     private final ClientRouting clientRouting;
     private final DueSlots dueSlots;
@@ -23,8 +26,14 @@ final class ClusterOwnership implements Ownership {
     private volatile long redirectedAtNs = System.nanoTime();
 
     ClusterOwnership(
-            Member self, SlotStates states, ClientRouting clientRouting, DueSlots dueSlots, ServingLease lease) {
+            Member self,
+            Supplier<SlotTable> table,
+            SlotStates states,
+            ClientRouting clientRouting,
+            DueSlots dueSlots,
+            ServingLease lease) {
         this.self = self;
+        this.table = table;
         this.states = states;
         this.clientRouting = clientRouting;
         this.dueSlots = dueSlots;
@@ -44,6 +53,11 @@ final class ClusterOwnership implements Ownership {
     @Override
     public boolean isFollowing(Slot slot) {
         return states.of(slot).phase() == SlotState.Phase.IN_SYNC;
+    }
+
+    @Override
+    public boolean isReplaced() {
+        return table.get().member(self.id()) == null;
     }
 
     @Override

@@ -70,6 +70,8 @@ public final class ClusterService implements AutoCloseable {
     private final DirectMessages directMessages = new DirectMessages(() -> cluster.getNow(null));
     private final WriteAllowances allowances;
     private final Acceptance acceptance;
+    private final Watchdog watchdog;
+    private final Withdrawal withdrawal = new Withdrawal();
     private final ClusterTasks tasks = new ClusterTasks();
     private volatile SlotTable table = SlotTable.NONE;
     private SlotTable reported = SlotTable.NONE; // by reportPeers; confined to the thread of the tasks
@@ -111,8 +113,10 @@ public final class ClusterService implements AutoCloseable {
             EffectApplier applier,
             Replication.MessageSink messages,
             ReplicationSettings settings,
+            Watchdog watchdog,
             Consumer<String> refusal,
             Consumer<Slot> slotLeft) {
+        this.watchdog = watchdog;
         this.self = self;
         this.keyspace = keyspace;
         this.tombstoneBudget = tombstoneBudget;
@@ -138,7 +142,7 @@ public final class ClusterService implements AutoCloseable {
         this.heldSlots = new HeldSlots(replication, pauses);
         this.clientRouting = new ClientRouting(self, this::table, roles, System::nanoTime);
         this.dueSlots = new DueSlots(keyspace, self.id(), this::table, roles, clientRouting);
-        this.ownership = new ClusterOwnership(self, replication.states(), clientRouting, dueSlots, lease);
+        this.ownership = new ClusterOwnership(self, this::table, replication.states(), clientRouting, dueSlots, lease);
         this.copiesElsewhere = new CopiesElsewhere(self, this::table, () -> reachable, replication);
         this.allowances = new WriteAllowances(self, keyspace, directMessages::toAllowances, System::nanoTime);
         directMessages.whenToldByAllowances(allowances::received);
@@ -252,11 +256,29 @@ public final class ClusterService implements AutoCloseable {
 
     /**
      * Adds the threads that this node's part in the cluster depends on to the watchdog. Call this after {@link #join}.
+     *
+     * @return the listener for the watchdog's verdicts
      */
-    public void watch(Watchdog watchdog) {
+    public Consumer<Watchdog.Verdict> watchThreads() {
         watchdog.watch("membership", bus()::execute);
         watchdog.watch("slot-sync", replication::execute);
         tasks.watchBy(watchdog);
+        return this::announce;
+    }
+
+    /** Must need no lock of a slot and no other thread of this class, because any of them may be stuck. */
+    private void announce(Watchdog.Verdict verdict) {
+        boolean isStuck = verdict == Watchdog.Verdict.STUCK;
+        Set<NodeId> successors = isStuck ? bus().workingPeers() : Set.of();
+        boolean isReplaceable = authority == null
+                ? isStuck && Withdrawal.isReplaceable(self.id(), table, successors)
+                : authority.yieldTo(successors);
+        bus().announce(withdrawal.next(verdict, isReplaceable));
+    }
+
+    /** How often this node has given up its slots because it was stuck. */
+    long withdrawals() {
+        return withdrawal.count();
     }
 
     /** Forgets old deletions, unless this node may have been away without knowing it. */
@@ -547,7 +569,12 @@ public final class ClusterService implements AutoCloseable {
             if (Replication.hasChanges(buffer, offset)) {
                 awaitDisk.run();
             }
-            replication.received(from, fromIncarnation, buffer, offset, length);
+            watchdog.beginWork();
+            try {
+                replication.received(from, fromIncarnation, buffer, offset, length);
+            } finally {
+                watchdog.endWork();
+            }
         }
 
         @Override

@@ -59,7 +59,7 @@ final class ClusterTasks implements AutoCloseable {
     }
 
     void watchBy(Watchdog watchdog) {
-        watchdog.watch(THREAD, executor);
+        watchdog.watchBackground(THREAD, executor);
     }
 
     /**

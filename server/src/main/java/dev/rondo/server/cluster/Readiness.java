@@ -21,6 +21,9 @@ public final class Readiness {
         if (cluster.ownership().lease().isOver(System.nanoTime(), System.currentTimeMillis())) {
             return "The node asks the others whether they have replaced it.";
         }
+        if (cluster.ownership().isReplaced()) {
+            return "The other nodes have replaced this one, and it has not returned yet.";
+        }
         if (cluster.ownership().nextDue(0) >= 0) {
             return "The node is about to serve more slots.";
         }

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Decides who serves the slots, in place of the slot tables that the coordinator makes. It passes its own tables to
@@ -41,4 +42,12 @@ public interface SlotAuthority {
 
     /** A message from another node's authority has arrived. The buffer must not be kept. Called by any thread. */
     void received(NodeId from, byte[] buffer, int offset, int length);
+
+    /**
+     * Gives up the slots that some other nodes can serve without this one, until the next call. Must not block.
+     *
+     * @param successors the nodes that work while this one is stuck; empty if it is not stuck
+     * @return whether there are such slots
+     */
+    boolean yieldTo(Set<NodeId> successors);
 }

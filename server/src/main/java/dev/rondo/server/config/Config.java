@@ -262,6 +262,8 @@ public final class Config {
     public static final Directive<Integer> MIN_REPLICAS_TO_WRITE =
             add(live("min-replicas-to-write", 0, integer(0, MOST)).alias("min-slaves-to-write"));
     public static final Directive<String> LOST_SLOTS = add(ofCluster("lost-slots", "wait", choice("wait", "reset")));
+    /** After this time without progress of a thread, this node counts as stuck. */
+    public static final Directive<Long> NODE_TIMEOUT_MS = add(live("cluster-node-timeout", 15_000L, count(0)));
     /** The other name is that of Valkey. */
     public static final Directive<String> ZONE =
             add(atStart("zone", "", string()).alias("availability-zone"));

@@ -202,7 +202,6 @@ final class StockDirectives {
                         "Rondo announces one address; leave it out, and name it with cluster-announce-ip"),
                 withoutEffect("cluster-announce-human-nodename", "", string()),
                 withoutEffect("cluster-config-file", "nodes.conf", string()).with(Trait.IMMUTABLE),
-                withoutEffect("cluster-node-timeout", 15_000L, count(0)),
                 withoutEffect("cluster-ping-interval", 0L, count(0)).with(Trait.HIDDEN),
                 withoutEffect("cluster-replica-validity-factor", 10, integer(0, MOST))
                         .alias("cluster-slave-validity-factor"),

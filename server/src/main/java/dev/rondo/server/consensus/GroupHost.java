@@ -14,6 +14,7 @@ import dev.rondo.server.raft.node.Surroundings;
 import dev.rondo.server.raft.store.WriteAheadLog;
 import dev.rondo.server.stats.InfoText;
 import dev.rondo.server.stats.Metrics;
+import dev.rondo.server.stats.Watchdog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,6 +74,7 @@ final class GroupHost implements AutoCloseable {
     private final RaftNode node;
     private final RaftThread thread;
     private final ExecutorService writer;
+    private volatile boolean isStuck;
     private final Checkpointer checkpointer;
     private final ServedGroups served;
     private final ReplicatedSlots slots;
@@ -171,6 +173,16 @@ final class GroupHost implements AutoCloseable {
         }
     }
 
+    void watchBy(Watchdog watchdog) {
+        watchdog.watch("raft", node::later);
+        watchdog.watch("raft-log", writer);
+    }
+
+    /** Other leaders hand no group to this node while it is stuck. */
+    void isStuck(boolean yes) {
+        isStuck = yes;
+    }
+
     void receive(List<GroupMessage> messages) {
         node.receive(messages);
     }
@@ -235,7 +247,13 @@ final class GroupHost implements AutoCloseable {
             }
         }
         return new News(
-                cluster, store.self(), founders, isLeaving ? 0 : slots.loaded(), identities.departures(), led, seen);
+                cluster,
+                store.self(),
+                founders,
+                isLeaving || isStuck ? 0 : slots.loaded(),
+                identities.departures(),
+                led,
+                seen);
     }
 
     private List<Long> otherNodes(List<MemberId> some) {

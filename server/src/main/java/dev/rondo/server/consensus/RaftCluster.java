@@ -22,6 +22,7 @@ import dev.rondo.server.stats.Guard;
 import dev.rondo.server.stats.Info;
 import dev.rondo.server.stats.InfoSection;
 import dev.rondo.server.stats.Metrics;
+import dev.rondo.server.stats.Watchdog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -120,6 +121,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final AtomicBoolean isTickDue = new AtomicBoolean();
     private volatile boolean isKnown; // whether every group has a leader
     private volatile boolean isRetiring;
+    /** The groups in which this node is silent because it is stuck, a bit for each. They elect other leaders. */
+    private volatile long yieldedGroups;
 
     // All fields below belong to the timer thread.
     private long tableEpoch;
@@ -219,6 +222,15 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 new Checkpointer(checkpoints, copies, databases, loader, budget, served, System::nanoTime),
                 served,
                 System::nanoTime);
+    }
+
+    /** Adds the threads of the groups to the watchdog. Call this after {@link #start}. */
+    public void watchBy(Watchdog watchdog) {
+        watchdog.watch("raft-members", timer);
+        GroupHost running = host;
+        if (running != null) {
+            running.watchBy(watchdog);
+        }
     }
 
     /** Adds what INFO shows. */
@@ -515,10 +527,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Sends messages of Raft groups. */
     private void send(MemberId to, List<GroupMessage> messages) {
         NodeId node = roster.node(to);
-        if (node == null) {
+        List<GroupMessage> sent = withoutYielded(messages);
+        if (node == null || sent.isEmpty()) {
             return;
         }
-        for (Packet packet : Packet.of(messages)) {
+        for (Packet packet : Packet.of(sent)) {
             send(
                     node,
                     Lane.Kind.RAFT,
@@ -526,6 +539,15 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                     packet.isQueued(),
                     () -> PacketCodec.encode(packet.messages()));
         }
+    }
+
+    private List<GroupMessage> withoutYielded(List<GroupMessage> messages) {
+        long yielded = yieldedGroups;
+        return yielded == 0
+                ? messages
+                : messages.stream()
+                        .filter(each -> (yielded >>> each.group() & 1) == 0)
+                        .toList();
     }
 
     @Override
@@ -576,6 +598,16 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             met.put(member.id(), member);
         });
         agreed = List.copyOf(newMembers);
+    }
+
+    @Override
+    public boolean yieldTo(Set<NodeId> successors) {
+        GroupHost running = host;
+        if (running != null) {
+            running.isStuck(!successors.isEmpty());
+        }
+        yieldedGroups = successors.isEmpty() ? 0 : roster.groupsWithMajorityOf(successors);
+        return yieldedGroups != 0;
     }
 
     @Override

@@ -239,6 +239,22 @@ final class Roster {
                 });
     }
 
+    /** The groups in which some other nodes are a majority without this one, a bit for each. */
+    synchronized long groupsWithMajorityOf(Set<NodeId> some) {
+        Set<Long> numbers = some.stream().map(Roster::number).collect(Collectors.toSet());
+        long groups = 0;
+        for (int group = 0; group < leaders.length; group++) {
+            Leader last = leaders[group];
+            if (last != null) {
+                Set<Long> members = new HashSet<>(last.others);
+                members.add(last.node);
+                members.add(self); // a member that lags is not known
+                groups |= 2 * members.stream().filter(numbers::contains).count() > members.size() ? 1L << group : 0;
+            }
+        }
+        return groups;
+    }
+
     /** The newest message of a node; null if none came within the last {@code maxAgeNs} nanoseconds. */
     synchronized @Nullable News newsOf(NodeId node, long maxAgeNs) {
         Heard last = heard.get(node);

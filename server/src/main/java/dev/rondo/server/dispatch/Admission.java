@@ -282,6 +282,7 @@ final class Admission {
         return slot.role() == Slot.Role.REPLICA
                 && slot.isInSync()
                 && use.mayUseReplica(client)
+                && !ownership.isReplaced()
                 && (!client.isAtReplicaPort() || ownership.isFollowing(slot));
     }
 

@@ -41,6 +41,11 @@ public interface Ownership {
     /** The lease of this node, which may serve its slots only while the lease is valid. */
     ServingLease lease();
 
+    /** Whether the other nodes go on without this one. Its copies get no more changes then. */
+    default boolean isReplaced() {
+        return false;
+    }
+
     /** For a server without a cluster, which serves every slot. */
     Ownership ALL_SLOTS = new Ownership() {
         private final ServingLease endless = new ServingLease();

@@ -377,7 +377,9 @@ public final class NodeInfo {
                 .field("instantaneous_eventloop_duration_usec", Math.round(roundNs.mean() / 1000))
                 .field("eventloop_connections_moved", network.connectionsMoved.sum())
                 .field("stalled_threads", watchdog.stalled().size())
-                .field("total_thread_stalls", watchdog.stalls());
+                .field("total_thread_stalls", watchdog.stalls())
+                .field("stuck_threads", watchdog.stuck().size())
+                .field("total_times_stuck", watchdog.timesStuck());
         AccessLog refusals = node.get().access().log();
         text.field("acl_access_denied_auth", refusals.count(Denial.Reason.AUTH))
                 .field("acl_access_denied_cmd", refusals.count(Denial.Reason.COMMAND))

@@ -184,6 +184,10 @@ public final class NodeMetrics {
                         "rondo_threads_stalled",
                         "Threads that have not moved for 5 s",
                         watchdog.stalled().size())
-                .counter("rondo_thread_stalls", "Times that a thread did not move for 5 s", watchdog.stalls());
+                .counter("rondo_thread_stalls", "Times that a thread did not move for 5 s", watchdog.stalls())
+                .counter(
+                        "rondo_node_stuck",
+                        "Times that the node made no progress for cluster-node-timeout",
+                        watchdog.timesStuck());
     }
 }

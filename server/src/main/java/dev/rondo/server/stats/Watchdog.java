@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +19,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects threads that do not make progress. Every second, it hands an empty task to each thread that the node depends
  * on. If a thread has not run its task for five seconds, an error is logged: the thread's stack, the lock that it waits
- * for, and the stack of that lock's owner. The watchdog only reports, and never intervenes. Thread-safe.
+ * for, and the stack of that lock's owner.
+ *
+ * <p>If a <em>vital</em> thread makes no progress for the node's timeout, the node is stuck. A vital thread must never
+ * wait for another node. Time in which the whole process stood still does not count. The watchdog takes no lock of a
+ * slot. Thread-safe.
  */
 public final class Watchdog implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
@@ -26,20 +32,35 @@ public final class Watchdog implements AutoCloseable {
     /** A task that waits for this time is reported, and reported again each time its wait has doubled. */
     static final long STALLED_NS = 5 * PERIOD_NS;
 
+    /** A shorter timeout counts as this one. Nodes that stall together need this time to tell each other. */
+    private static final long MIN_TIMEOUT_NS = 3 * PERIOD_NS;
+
     private static final int MAX_FRAMES = 60;
     private static final int MAX_HOLDERS = 4;
+
+    /** The state of the vital threads. */
+    public enum Verdict {
+        WORKING,
+        /** A thread has made no progress for a third of the timeout. */
+        STALLED,
+        /** A thread has made no progress for the timeout. */
+        STUCK
+    }
 
     /** One thread and its latest task. */
     private static final class Watched {
         final String name;
-        final Executor executor;
+        final boolean isVital;
+        final @Nullable Executor executor; // null for a thread that calls beginWork and endWork
+        volatile boolean isAtWork; // between these calls
         volatile @Nullable Thread thread; // null until it has run a task
         volatile boolean waiting; // whether the task has not run yet
         long askedAtNs; // only the watchdog writes this field and those below
         long reportAfterNs = STALLED_NS;
         volatile boolean reported;
 
-        Watched(String name, Executor executor) {
+        Watched(String name, boolean isVital, @Nullable Executor executor) {
+            this.isVital = isVital;
             this.name = name;
             this.executor = executor;
         }
@@ -48,36 +69,91 @@ public final class Watchdog implements AutoCloseable {
             thread = Thread.currentThread();
             waiting = false;
         }
+
+        void ask() {
+            waiting = true;
+            if (executor != null) {
+                executor.execute(this::run);
+            } else if (!isAtWork) {
+                waiting = false;
+            }
+        }
+
+        boolean hasEnded() {
+            Thread own = thread;
+            return executor == null && own != null && !own.isAlive();
+        }
     }
 
     private final List<Watched> all = new CopyOnWriteArrayList<>();
     private final Consumer<String> alarm;
+    private final LongSupplier timeoutMs;
+    private final ThreadLocal<Watched> workers = ThreadLocal.withInitial(this::watchThisThread);
     private final LongAdder stalls = new LongAdder();
+    private final LongAdder timesStuck = new LongAdder();
+    private volatile List<String> stuck = List.of();
     private @Nullable Thread looker;
     private volatile boolean closed;
     private long lookedAtNs;
 
     /** Creates a watchdog that logs its reports. {@link #start} starts it. */
-    public Watchdog() {
-        this(log::error);
+    public Watchdog(LongSupplier timeoutMs) {
+        this(timeoutMs, log::error);
     }
 
     /** Creates a watchdog that reports to {@code alarm}. Unless it is started, it checks only in {@link #look}. */
-    Watchdog(Consumer<String> alarm) {
+    Watchdog(LongSupplier timeoutMs, Consumer<String> alarm) {
+        this.timeoutMs = timeoutMs;
         this.alarm = alarm;
     }
 
-    /** Starts to check the threads, from a thread of its own. */
-    public synchronized void start() {
-        Thread thread = new Thread(this::lookOn, "watchdog");
+    /** Starts to check the threads, from a thread of its own. The listener gets each result, and must not block. */
+    public synchronized void start(Consumer<Verdict> listener) {
+        Thread thread = new Thread(() -> lookOn(listener), "watchdog");
         thread.setDaemon(true);
         thread.start();
         looker = thread;
     }
 
-    /** Watches another thread. {@code executor} must run tasks on this thread and accept them without blocking. */
+    /** Watches a vital thread. {@code executor} must run tasks on this thread and accept them without blocking. */
     public void watch(String name, Executor executor) {
-        all.add(new Watched(name, executor));
+        all.add(new Watched(name, true, executor));
+    }
+
+    /** As {@link #watch}, for a thread that is not vital. Its stalls are only reported. */
+    public void watchBackground(String name, Executor executor) {
+        all.add(new Watched(name, false, executor));
+    }
+
+    /** Watches the current thread as a vital one until {@link #endWork}. For threads that take no tasks. */
+    public void beginWork() {
+        workers.get().isAtWork = true;
+    }
+
+    public void endWork() {
+        Watched own = workers.get();
+        own.isAtWork = false;
+        if (own.waiting) {
+            own.waiting = false;
+        }
+    }
+
+    private Watched watchThisThread() {
+        Watched own = new Watched(Thread.currentThread().getName(), true, null);
+        own.thread = Thread.currentThread();
+        all.removeIf(Watched::hasEnded);
+        all.add(own);
+        return own;
+    }
+
+    /** The names of the vital threads that have made no progress for the timeout. */
+    public List<String> stuck() {
+        return stuck;
+    }
+
+    /** How often the node has become stuck since the start. */
+    public long timesStuck() {
+        return timesStuck.sum();
     }
 
     /** The names of the threads that are stalled now. */
@@ -90,25 +166,52 @@ public final class Watchdog implements AutoCloseable {
         return stalls.sum();
     }
 
-    private void lookOn() {
+    private void lookOn(Consumer<Verdict> listener) {
         while (!closed) {
-            Guard.run(log, "The threads of this node could not be looked at", () -> look(System.nanoTime()));
+            Guard.run(
+                    log,
+                    "The threads of this node could not be looked at",
+                    () -> listener.accept(look(System.nanoTime())));
             LockSupport.parkNanos(PERIOD_NS);
         }
     }
 
-    void look(long nowNs) {
-        boolean stoodStill = lookedAtNs != 0 && nowNs - lookedAtNs > 2 * PERIOD_NS;
+    Verdict look(long nowNs) {
+        long passedNs = nowNs - lookedAtNs;
+        boolean stoodStill = lookedAtNs != 0 && passedNs > 2 * PERIOD_NS;
         lookedAtNs = nowNs;
         for (Watched each : all) {
             if (!each.waiting) {
                 moves(each, nowNs);
             } else if (stoodStill) {
-                each.askedAtNs = nowNs; // this thread could not run either, so the whole process was paused
+                each.askedAtNs += passedNs; // this thread could not run either, so the whole process was paused
             } else if (nowNs - each.askedAtNs >= each.reportAfterNs) {
                 report(each, nowNs);
             }
         }
+        return judge(nowNs);
+    }
+
+    private Verdict judge(long nowNs) {
+        long timeoutNs = Math.max(MIN_TIMEOUT_NS, TimeUnit.MILLISECONDS.toNanos(timeoutMs.getAsLong()));
+        boolean wasStuck = !stuck.isEmpty();
+        stuck = waitingFor(timeoutNs, nowNs);
+        if (stuck.isEmpty()) {
+            return waitingFor(timeoutNs / 3, nowNs).isEmpty() ? Verdict.WORKING : Verdict.STALLED;
+        }
+        if (!wasStuck) {
+            timesStuck.increment();
+            alarm.accept("This node is stuck and not ready. No progress for cluster-node-timeout: "
+                    + String.join(", ", stuck));
+        }
+        return Verdict.STUCK;
+    }
+
+    private List<String> waitingFor(long leastNs, long nowNs) {
+        return all.stream()
+                .filter(each -> each.isVital && each.waiting && nowNs - each.askedAtNs >= leastNs)
+                .map(each -> each.name)
+                .toList();
     }
 
     private static void moves(Watched each, long nowNs) {
@@ -118,9 +221,8 @@ public final class Watchdog implements AutoCloseable {
         each.reported = false;
         each.reportAfterNs = STALLED_NS;
         each.askedAtNs = nowNs;
-        each.waiting = true;
         try {
-            each.executor.execute(each::run);
+            each.ask();
         } catch (RejectedExecutionException e) {
             each.waiting = false; // the node is stopping
             log.trace("{} has ended", each.name, e);

@@ -46,4 +46,9 @@ final class SimulatedAuthority implements SlotAuthority {
 
     @Override
     public void received(NodeId from, byte[] buffer, int offset, int length) {}
+
+    @Override
+    public boolean yieldTo(Set<NodeId> successors) {
+        return false;
+    }
 }

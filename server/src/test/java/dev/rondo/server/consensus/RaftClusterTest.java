@@ -21,6 +21,7 @@ import dev.rondo.server.replication.EffectApplier;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationSettings;
 import dev.rondo.server.replication.SlotState;
+import dev.rondo.server.stats.Watchdog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -75,6 +76,7 @@ class RaftClusterTest {
                     public void publishedToShard(int slot, byte[] channel, byte[] message) {}
                 },
                 ReplicationSettings.DEFAULT,
+                new Watchdog(() -> 0),
                 failures::add,
                 slot -> {});
     }

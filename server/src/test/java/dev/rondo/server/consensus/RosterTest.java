@@ -341,4 +341,13 @@ class RosterTest {
         roster.heard(ONE, loaded);
         assertEquals(List.of(member(ONE)), roster.steady(0, MAX_AGE_NS));
     }
+
+    @Test
+    void aStuckNodeYieldsOnlyGroupsThatHaveAMajorityWithoutIt() {
+        roster.heard(SELF, news(SELF, led(0, 1, SELF, ONE, TWO), led(1, 1, SELF, ONE, THREE), led(2, 1, SELF, ONE)));
+        roster.heard(ONE, news(ONE, led(3, 1, ONE, SELF, TWO), led(4, 1, ONE)));
+
+        assertEquals(0b01001, roster.groupsWithMajorityOf(Set.of(ONE, TWO)));
+        assertEquals(0, roster.groupsWithMajorityOf(Set.of(ONE)));
+    }
 }

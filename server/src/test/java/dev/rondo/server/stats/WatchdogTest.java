@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.stats.Watchdog.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,8 @@ class WatchdogTest {
     private static final long SECOND_NS = Watchdog.PERIOD_NS;
 
     private final List<String> alarms = new ArrayList<>();
-    private final Watchdog watchdog = new Watchdog(alarms::add);
+    private long timeoutMs = 60_000;
+    private final Watchdog watchdog = new Watchdog(() -> timeoutMs, alarms::add);
     private final ExecutorService watched = Executors.newSingleThreadExecutor(task -> new Thread(task, "the watched"));
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicInteger passed = new AtomicInteger();
@@ -35,11 +37,13 @@ class WatchdogTest {
         watchdog.close();
     }
 
-    private void lookFor(int seconds) {
+    private Verdict lookFor(int seconds) {
+        Verdict verdict = Verdict.WORKING;
         for (int i = 0; i < seconds; i++) {
             nowNs += SECOND_NS;
-            watchdog.look(nowNs);
+            verdict = watchdog.look(nowNs);
         }
+        return verdict;
     }
 
     /** What was handed to the thread so far has run. */
@@ -126,5 +130,38 @@ class WatchdogTest {
         } finally {
             lock.unlock();
         }
+    }
+
+    @Test
+    void theNodeIsStuckAfterItsTimeoutAndPausesOfTheProcessDoNotCount() {
+        watched.shutdown();
+        timeoutMs = 15_000;
+        watchdog.beginWork();
+        assertEquals(Verdict.WORKING, lookFor(5));
+        assertEquals(Verdict.STALLED, lookFor(1));
+        nowNs += 60 * SECOND_NS;
+        assertEquals(Verdict.STALLED, lookFor(10));
+        assertEquals(Verdict.STUCK, lookFor(1));
+        nowNs += 60 * SECOND_NS;
+        assertEquals(Verdict.STUCK, lookFor(1), "a pause is no progress either");
+        assertEquals(List.of(Thread.currentThread().getName()), watchdog.stuck());
+
+        watchdog.endWork();
+
+        assertEquals(Verdict.WORKING, lookFor(1));
+        assertEquals(1, watchdog.timesStuck());
+    }
+
+    @Test
+    void busyIdleAndBackgroundThreadsDoNotMakeTheNodeStuck() {
+        watched.shutdown();
+        timeoutMs = 0;
+        watchdog.watchBackground("never runs a task", task -> {});
+        for (int i = 0; i < 20; i++) {
+            watchdog.beginWork();
+            assertEquals(Verdict.WORKING, lookFor(1));
+            watchdog.endWork();
+        }
+        assertEquals(Verdict.WORKING, lookFor(20));
     }
 }

@@ -387,7 +387,7 @@ public final class RaftNode {
     // ---- for the parts of the node ----
 
     /** Runs a task on the raft thread. Called on any thread. */
-    void later(Runnable task) {
+    public void later(Runnable task) {
         if (!isStopped) {
             mailbox.add(task);
         }

@@ -1,0 +1,54 @@
+package dev.rondo.server.cluster;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.bus.NodeCondition;
+import dev.rondo.server.stats.Watchdog.Verdict;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a stuck node lets the other nodes go on without it. It does so only if one of them works and can take
+ * over. Otherwise its remaining threads serve what they can. It returns when all its threads make progress again.
+ *
+ * <p>Confined to the watchdog's thread, except for {@link #count}.
+ */
+final class Withdrawal {
+    private static final Logger log = LoggerFactory.getLogger(Withdrawal.class);
+
+    private final LongAdder count = new LongAdder();
+    private NodeCondition condition = NodeCondition.WORKING;
+
+    /** Returns the condition that this node must announce now. */
+    NodeCondition next(Verdict verdict, boolean isReplaceable) {
+        boolean wasWithdrawn = condition == NodeCondition.WITHDRAWN;
+        condition = switch (verdict) {
+            case WORKING -> NodeCondition.WORKING;
+            case STALLED -> wasWithdrawn ? NodeCondition.WITHDRAWN : NodeCondition.STALLED;
+            case STUCK -> wasWithdrawn || isReplaceable ? NodeCondition.WITHDRAWN : NodeCondition.STUCK;
+        };
+        if (!wasWithdrawn && condition == NodeCondition.WITHDRAWN) {
+            count.increment();
+            log.error("This node is stuck, and gives up the slots that other nodes can serve");
+        } else if (wasWithdrawn && condition == NodeCondition.WORKING) {
+            log.warn("This node makes progress again, and returns to its cluster");
+        }
+        return condition;
+    }
+
+    /** Whether a working node shares a slot with this one, or would otherwise make it an owner of its first slots. */
+    static boolean isReplaceable(NodeId self, SlotTable table, Set<NodeId> working) {
+        if (!table.anyRun(slot -> table.isOwner(self, slot))) {
+            return !working.isEmpty();
+        }
+        return table.anyRun(
+                slot -> table.isOwner(self, slot) && working.stream().anyMatch(other -> table.isOwner(other, slot)));
+    }
+
+    /** How often this node has withdrawn since its start. */
+    long count() {
+        return count.sum();
+    }
+}

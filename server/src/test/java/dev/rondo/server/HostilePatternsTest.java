@@ -91,6 +91,7 @@ class HostilePatternsTest {
             })
     void aLongPartBetweenStarsIsRefused(String request) {
         assertTrue(call(request, ALMOST_MATCHING + "*").contains("pattern is too complex"));
+        assertTrue(call(request, "*" + "a".repeat(1025) + "*").contains("pattern is too complex"));
         assertEquals("PONG", client.call("PING"), "nothing is subscribed");
     }
 

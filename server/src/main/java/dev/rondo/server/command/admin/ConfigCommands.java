@@ -84,6 +84,7 @@ public final class ConfigCommands {
     /** As in Redis, an exact name is shown as the client wrote it, and patterns also match older names. */
     private void get(Call call) {
         List<byte[]> patterns = Arrays.asList(call.arguments()).subList(2, call.count());
+        patterns.forEach(Arguments::toGlob); // the thread of the reports can't refuse a request
         Node node = parts.node().get();
         CommandSpec set = Objects.requireNonNull(node.commands().named(CONFIG_SET));
         boolean maySet = node.access().mayRun(call.client().user(), set, CONFIG_SET);

@@ -35,6 +35,8 @@ public final class SortCommands {
     private static final int ELEMENTS_PER_EFFECT = 1024;
     /** Maximum number of results of one SORT: elements times GET patterns. */
     private static final int MAX_RESULTS = 1 << 27;
+    /** Maximum of elements times the length of the BY pattern, and the same for all GET patterns together. */
+    private static final long MAX_PATTERN_BYTES = 1L << 32;
 
     private SortCommands() {}
 
@@ -68,7 +70,11 @@ public final class SortCommands {
         if (options.unsorted() && repeatable && source instanceof SetValue) {
             options = options.byBytes(); // a set can have another order on replicas
         }
+        if (options.by() != null && !options.unsorted()) {
+            checkWork(size(source), List.of(options.by()));
+        }
         List<byte[]> elements = elements(source, options, call);
+        checkWork(elements.size(), options.gets());
         long results = (long) elements.size() * Math.max(1, options.gets().size());
         if (results > MAX_RESULTS) {
             throw new CommandException("ERR value is out of range");
@@ -78,6 +84,12 @@ public final class SortCommands {
             call.reply().integer(results);
         } else {
             answer(call, elements, options.gets(), (int) results);
+        }
+    }
+
+    private static void checkWork(int elements, List<SortPattern> patterns) {
+        if (elements * patterns.stream().mapToLong(SortPattern::copiedBytes).sum() > MAX_PATTERN_BYTES) {
+            throw new CommandException("ERR too much work: the patterns are too long for so many elements");
         }
     }
 

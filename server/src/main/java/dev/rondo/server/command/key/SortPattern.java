@@ -59,6 +59,11 @@ final class SortPattern {
         return star != NONE;
     }
 
+    /** The number of bytes of the pattern that {@link #find} copies. */
+    long copiedBytes() {
+        return namesKeys() ? pattern.length : 0;
+    }
+
     /** The value that belongs to an element; null if there is none. */
     byte @Nullable [] find(Call call, byte[] of) {
         if (element) {

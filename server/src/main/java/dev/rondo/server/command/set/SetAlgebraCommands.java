@@ -8,6 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.RepeatedKeys;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.type.SetAlgebra;
@@ -66,6 +67,7 @@ public final class SetAlgebraCommands {
 
     /** The sets of the keys {@code arguments[from..to)}, with null for a missing key. Equal keys get one object. */
     private static List<@Nullable SetValue> sets(Call call, int from, int to) {
+        RepeatedKeys.check(call, from, to);
         List<@Nullable SetValue> sets = new ArrayList<>();
         IdentityHashMap<Entry, SetValue> known = new IdentityHashMap<>(2);
         for (int i = from; i < to; i++) {

@@ -9,6 +9,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.RepeatedKeys;
 import dev.rondo.server.type.HashTable;
 import dev.rondo.server.type.ObjectSize;
 import dev.rondo.server.type.SortedSetValue;
@@ -103,6 +104,7 @@ public final class SortedSetAlgebraCommands {
             throw CommandException.syntax();
         }
         SortedSetInput[] inputs = new SortedSetInput[(int) keys];
+        RepeatedKeys.check(call, countAt + 1, countAt + 1 + inputs.length);
         for (int i = 0; i < inputs.length; i++) {
             inputs[i] = SortedSetInput.of(call.read(call.argument(countAt + 1 + i)));
         }

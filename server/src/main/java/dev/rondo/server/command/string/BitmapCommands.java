@@ -8,6 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.RepeatedKeys;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.type.Bitmap;
@@ -169,6 +170,7 @@ public final class BitmapCommands {
         if (operation == Operation.NOT && call.count() != 4) {
             throw new CommandException("ERR BITOP NOT must be called with a single source key.");
         }
+        RepeatedKeys.check(call, 3, call.count());
         byte[][] operands = new byte[call.count() - 3][];
         int[] lengths = new int[operands.length];
         for (int i = 0; i < operands.length; i++) {

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.RepeatedKeys;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
@@ -172,6 +173,7 @@ public final class HyperLogLogCommands {
      * is dense.
      */
     private static boolean mergeInto(byte[] registers, Call call, int from) {
+        RepeatedKeys.check(call, from, call.count());
         boolean dense = false;
         for (int i = from; i < call.count(); i++) {
             Entry entry = call.read(call.argument(i));

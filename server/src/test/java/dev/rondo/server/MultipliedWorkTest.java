@@ -1,0 +1,67 @@
+package dev.rondo.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests are refused if their work would be their own size times the size of a value. */
+class MultipliedWorkTest {
+    private static final int MANY = 50_000;
+
+    private static PlainNode node;
+    private static WireClient client;
+
+    @BeforeAll
+    static void start() {
+        node = new PlainNode();
+        client = node.connect();
+        String members = IntStream.range(0, MANY).mapToObj(i -> " " + i).collect(Collectors.joining());
+        call("SADD set" + members);
+        call("PFADD sketch" + members);
+        call("SETRANGE string 1000000 x");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static Object call(String request) {
+        return client.call(request.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SUNIONSTORE target, set",
+        "SDIFFSTORE target, set",
+        "ZUNIONSTORE target %d, set",
+        "ZINTERCARD %d, set",
+        "BITOP XOR target, string",
+        "PFCOUNT, sketch",
+        "PFMERGE target, sketch"
+    })
+    void aLargeKeyCanBeNamedSeveralTimesButNotWithoutEnd(String command, String key) {
+        assertRefused(command.formatted(MANY) + (" " + key).repeat(MANY));
+        assertFalse(call(command.formatted(12) + (" " + key).repeat(12)) instanceof WireClient.Err);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BY", "GET"})
+    void sortRefusesAHugePatternForManyElements(String option) {
+        assertRefused("SORT set STORE target " + option + " *" + "x".repeat(1_000_000));
+    }
+
+    private static void assertRefused(String request) {
+        call("DEL target");
+        assertTrue(String.valueOf(call(request)).contains("ERR too much work"));
+        assertEquals(0L, call("EXISTS target"));
+    }
+}

@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import dev.rondo.membership.SlotTable;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.process.FreePorts;
@@ -82,6 +83,18 @@ public final class PlainNode implements AutoCloseable {
 
     public int port() {
         return server.port();
+    }
+
+    /** Whether this node sees all slots at rest, with their replicas. */
+    boolean isWhole() {
+        SlotTable table = server.table();
+        return server.obstacle() == null && (table == null || !table.hasMoves());
+    }
+
+    /** Stops the node at once, without a handover. */
+    void crash() {
+        clients.forEach(WireClient::close);
+        server.crash(0);
     }
 
     /** Waits until the node has stopped and returns its exit code. */

@@ -68,8 +68,7 @@ public final class RondoCommands {
         return subcommand("rondo", name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
                 .runs(call -> {
-                    if (!config.allows(
-                            Config.ADMIN_COMMAND, call.client().connection().isFromThisHost())) {
+                    if (!config.allows(Config.ADMIN_COMMAND, call.client().isFromThisHost())) {
                         throw new CommandException(NOT_ALLOWED);
                     }
                     service();

@@ -68,6 +68,7 @@ public final class Client implements Receiver {
     private boolean isGone;
     private @Nullable Subscriber subscriber;
     private @Nullable Object guest; // what the gateway knows of the client; null for a client of this node
+    private @Nullable LinkHeaders headers;
     private boolean isGateway;
     private boolean isShared;
     private final SlotFence fence = new SlotFence(this);
@@ -441,6 +442,30 @@ public final class Client implements Receiver {
 
     public void guest(Object state) {
         guest = state;
+    }
+
+    /** What a gateway has said about the present request; null unless this is the link of a gateway. */
+    public @Nullable LinkHeaders headers() {
+        return headers;
+    }
+
+    void headers(LinkHeaders first) {
+        headers = first;
+    }
+
+    /** The address that the present request comes from. On a gateway's link, it is that of its client. */
+    public String originAddress() {
+        return headers == null ? connection.remoteAddress() : headers.address();
+    }
+
+    /** The name of the client at {@link #originAddress}. */
+    public String originName() {
+        return headers == null ? name : headers.name();
+    }
+
+    /** Whether the present request comes from this machine. A gateway here does not make its clients local. */
+    public boolean isFromThisHost() {
+        return connection.isFromThisHost() && (headers == null || headers.isLocal());
     }
 
     /** Whether the client is the gateway of a node, which sends the requests of its own clients. */

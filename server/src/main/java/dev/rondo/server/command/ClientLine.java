@@ -11,16 +11,25 @@ public final class ClientLine {
      * clients. As in Redis, {@code events} contains "r" even for a blocked client.
      */
     public static String of(Client client, long nowMs) {
+        return of(client, client.connection().remoteAddress(), client.name(), nowMs);
+    }
+
+    /** The line for a log of requests. On a gateway's link, it has the address and name of its client. */
+    public static String ofOrigin(Client client, long nowMs) {
+        return of(client, client.originAddress(), client.originName(), nowMs);
+    }
+
+    private static String of(Client client, String address, String name, long nowMs) {
         Connection connection = client.connection();
         Transaction transaction = client.transaction();
         CommandSpec last = client.lastCommand();
         long outputBytes = connection.pendingOutputBytes();
         long inputBytes = connection.pendingInputBytes();
         return "id=" + client.id()
-                + " addr=" + connection.remoteAddress()
+                + " addr=" + address
                 + " laddr=" + connection.localAddress()
                 + " fd=" + connection.fileDescriptor()
-                + " name=" + client.name()
+                + " name=" + name
                 + " age=" + seconds(nowMs - client.connectedAtMs())
                 + " idle=" + seconds(nowMs - client.lastRequestMs())
                 + " flags=" + flags(client)

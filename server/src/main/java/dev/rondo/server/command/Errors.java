@@ -10,6 +10,7 @@ public final class Errors {
     /** For writes without a key at the replica port. Writes with keys are redirected. */
     public static final String READ_ONLY_REPLICA = "READONLY You can't write against a read only replica.";
 
+    public static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
     public static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
     public static final String SLOT_NOT_SERVED = "CLUSTERDOWN Hash slot not served";
     public static final String LOADING = "LOADING Redis is loading the dataset in memory";

@@ -3,6 +3,7 @@ package dev.rondo.server.command;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Occupant;
 import dev.rondo.server.keyspace.Slot;
+import java.lang.invoke.VarHandle;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -24,6 +25,12 @@ public final class ServedSlots {
      * Visits each slot of the database that holds keys, and commits the changes. The slot is locked during the visit.
      */
     public void each(Keyspace of, Consumer<Slot> visitor) {
+        SlotScope scope = SlotScope.of(call);
+        if (scope != null) {
+            scope.restart();
+            cover(scope, of, slot -> visitIf(slot, Slot::mayHaveKeys, visitor));
+            return;
+        }
         call.seenAll(); // this node can stop serving slots before their visit
         for (Slot each = of.nextWithKeys(0); each != null; each = of.nextWithKeys(each.index() + 1)) {
             visitOne(each, visitor);
@@ -34,10 +41,16 @@ public final class ServedSlots {
     /** Changes each slot that matches {@code wanted} once. The predicate runs without the lock of the slot. */
     public void changeEach(Keyspace of, Predicate<Slot> wanted, Consumer<Slot> change) {
         KeyspacePass pass = pass();
+        Consumer<Slot> noted = pass == null ? change : change.andThen(pass::noteChanged);
+        SlotScope scope = SlotScope.of(call);
+        if (scope != null) {
+            cover(scope, of, slot -> visitIf(slot, wanted, noted));
+            return;
+        }
         call.seenAll();
         for (Slot each : of.slots()) {
             if (wanted.test(each) && (pass == null || !pass.hasChanged(each))) {
-                visitOne(each, pass == null ? change : change.andThen(pass::noteChanged));
+                visitOne(each, noted);
             }
         }
         call.seenAll();
@@ -45,10 +58,44 @@ public final class ServedSlots {
 
     /** The number of keys. A transaction or script sees its own changes, and a single command only finished ones. */
     public long countKeys(Keyspace of) {
+        SlotScope scope = SlotScope.of(call);
+        if (scope != null) {
+            return countKeys(of, scope);
+        }
         call.seenAll(); // this node can stop serving slots while it counts
         long keys = call.isInGroup() ? of.primaryKeys() : of.publishedKeys();
         call.seenAll();
         return keys;
+    }
+
+    private long countKeys(Keyspace of, SlotScope scope) {
+        long[] sum = {0};
+        scope.restart();
+        cover(scope, of, slot -> {
+            boolean wasPrimary = slot.isPrimary();
+            int keys = of.tally().publishedKeys(slot.index());
+            boolean counts = wasPrimary && isStillPrimary(slot);
+            sum[0] += counts ? keys : 0;
+            return counts;
+        });
+        return sum[0];
+    }
+
+    private void cover(SlotScope scope, Keyspace of, Predicate<Slot> visitor) {
+        call.seenAll();
+        scope.cover(of, visitor);
+        call.seenAll();
+    }
+
+    /** Visits a slot if it is wanted. Returns whether this node was its primary, whether it was wanted or not. */
+    private boolean visitIf(Slot slot, Predicate<Slot> wanted, Consumer<Slot> visitor) {
+        return slot.isPrimary() && !wanted.test(slot) ? isStillPrimary(slot) : visitOne(slot, visitor);
+    }
+
+    /** Confirms what was read of a slot without its lock: a slot that is given up is emptied only afterwards. */
+    private static boolean isStillPrimary(Slot slot) {
+        VarHandle.loadLoadFence();
+        return slot.isPrimary();
     }
 
     private @Nullable KeyspacePass pass() {
@@ -56,11 +103,13 @@ public final class ServedSlots {
         return client == null ? null : client.keyspacePass();
     }
 
-    private void visitOne(Slot each, Consumer<Slot> visitor) {
-        in(each, slot -> {
+    /** Returns false if this node does not serve the slot. */
+    private boolean visitOne(Slot each, Consumer<Slot> visitor) {
+        Slot visited = in(each, slot -> {
             visitor.accept(slot);
-            return null;
+            return slot;
         });
+        return visited != null;
     }
 
     /**

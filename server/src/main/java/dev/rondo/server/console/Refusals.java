@@ -3,6 +3,7 @@ package dev.rondo.server.console;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.LinkHeaders;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.Locale;
@@ -44,6 +45,9 @@ final class Refusals {
     /** Why the console does not send a request, as a sentence; null if it does. */
     @Nullable String refusal(byte[][] request) {
         CommandSpec spec = commands.named(request);
+        if (LinkHeaders.isHeader(request)) { // after a pass, a node would believe it
+            return "Only the gateway of a node may send this.";
+        }
         if (spec == null) {
             return null; // the node says so
         }

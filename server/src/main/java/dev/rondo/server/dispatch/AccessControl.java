@@ -75,7 +75,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
                     context(client),
                     call.argument(0),
                     Ascii.string(name),
-                    ClientLine.of(client, call.nowMs()),
+                    ClientLine.ofOrigin(client, call.nowMs()),
                     call.nowMs());
             throw new CommandException(WRONG_PASS);
         }
@@ -110,19 +110,28 @@ public final class AccessControl implements Invocation.KeyReadRule {
     }
 
     /** Returns the error if the client may not run its request, and logs the denial; null if the client may. */
-    @Nullable String refusal(Client client, CommandSpec spec, byte[][] arguments, long nowMs) {
+    public @Nullable String refusal(Client client, CommandSpec spec, byte[][] arguments, long nowMs) {
         if (client.isShared() && client.account().isDeleted()) {
             findAgain(client);
         }
         User user = client.user();
         boolean forbiddenAnyway = client.isInTransaction() && spec.is(Flag.NO_MULTI);
-        Denial denial = forbiddenAnyway ? null : denial(user, spec, arguments);
+        Denial denial = forbiddenAnyway || isOfGateway(client, spec) ? null : denial(user, spec, arguments);
         if (denial == null) {
             return null;
         }
         client.requested(spec, nowMs);
         note(client, user, denial, context(client), spec, arguments, nowMs);
         return "NOPERM " + denial.sentence(user, facts(spec));
+    }
+
+    /**
+     * Whether a gateway sends the command on its own behalf. It must not fail: without MULTI, the commands of a
+     * transaction would run one by one. The gateway has checked the MULTI or UNWATCH of its client.
+     */
+    private static boolean isOfGateway(Client client, CommandSpec spec) {
+        return client.headers() != null
+                && (spec.name().equals("multi") || spec.name().equals("unwatch"));
     }
 
     /** The shared connection of a gateway outlives a deleted user, and that user may have been created again. */
@@ -171,6 +180,6 @@ public final class AccessControl implements Invocation.KeyReadRule {
             long nowMs) {
         byte[] object =
                 denial.reason() == Denial.Reason.COMMAND ? Ascii.bytes(spec.fullName()) : arguments[denial.at()];
-        log.add(denial.reason(), context, object, user.name(), ClientLine.of(client, nowMs), nowMs);
+        log.add(denial.reason(), context, object, user.name(), ClientLine.ofOrigin(client, nowMs), nowMs);
     }
 }

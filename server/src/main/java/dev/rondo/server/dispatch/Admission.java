@@ -5,6 +5,7 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.LinkHeaders;
 import dev.rondo.server.command.SlotUse;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Effects;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Contended
 final class Admission {
-    static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
-
     /** Tells a gateway to send the request again over a connection on which it can wait. */
     private static final String TRY_AGAIN = "TRYAGAIN The slot is not free yet";
 
@@ -204,10 +203,10 @@ final class Admission {
         return admitOwned(client, spec, use, home, arguments, reply);
     }
 
-    /** Checks whether a request without a slot may run now. If it writes, the lease of this node must be valid. */
-    Verdict admitUnslotted(Client client, boolean writes, byte[][] arguments) {
+    /** Checks whether a request without a slot may run now. It needs the lease if it writes or covers slots. */
+    Verdict admitUnslotted(Client client, boolean needsLease, byte[][] arguments) {
         admittedAtNs = System.nanoTime();
-        return writes && isInDoubt(client, arguments) ? Verdict.SUSPENDED : Verdict.RUNS;
+        return needsLease && isInDoubt(client, arguments) ? Verdict.SUSPENDED : Verdict.RUNS;
     }
 
     // ---- single gates ----
@@ -243,6 +242,10 @@ final class Admission {
     Verdict admitVacant(Client client, CommandSpec spec, Slot slot, byte[][] arguments, ReplyWriter reply) {
         if (client.fence().isUp() && isFenced(client, slot, reply)) {
             return Verdict.ANSWERED;
+        }
+        LinkHeaders headers = client.headers();
+        if (headers != null && headers.isTurnOver()) {
+            return sendBack(reply);
         }
         Occupant occupant = slot.occupant();
         if (occupant == null) {
@@ -287,7 +290,7 @@ final class Admission {
     }
 
     /** Answers a request that can't wait here, because those of other clients are behind it. The gateway repeats it. */
-    private static Verdict sendBack(ReplyWriter reply) {
+    static Verdict sendBack(ReplyWriter reply) {
         reply.error(TRY_AGAIN);
         return Verdict.ANSWERED;
     }
@@ -366,7 +369,7 @@ final class Admission {
         int index = KeySlot.of(keys[0]);
         for (byte[] key : keys) {
             if (KeySlot.of(key) != index) {
-                return CROSS_SLOT;
+                return Errors.CROSS_SLOT;
             }
         }
         return isServed(client, spec.slotUse(), index) ? null : ownership.refusal(index, client);

@@ -91,7 +91,15 @@ final class CrossSlotRunner {
         return true;
     }
 
-    private static boolean isSuitable(CommandSpec spec) {
+    /** Whether all commands of a transaction can have keys in several slots. None of them waits there. */
+    static boolean isSuitable(Transaction transaction) {
+        return !transaction.isWholeKeyspace()
+                && transaction.queue().stream()
+                        .noneMatch(queued -> queued.spec().name().equals(MIGRATE));
+    }
+
+    /** Whether a command can have keys in several slots. */
+    static boolean isSuitable(CommandSpec spec) {
         boolean usesKeys =
                 spec.is(Flag.READONLY) || spec.is(Flag.WRITE) || spec.name().equals(WATCH);
         boolean isScript = spec.lane() != CommandSpec.Lane.EVENT_LOOP;
@@ -118,16 +126,13 @@ final class CrossSlotRunner {
         SlotTransactions forAnyKeys = node.commitMode().transactions();
         boolean isForWatches = runner.writesBesideWatchedKeys(transaction);
         SlotTransactions transactions = isForWatches ? node.commitMode().transactionsForWatches() : forAnyKeys;
-        if (transactions == null || transaction.isBroken() || transaction.isWholeKeyspace()) {
+        if (transactions == null || transaction.isBroken() || !isSuitable(transaction)) {
             return false;
         }
         List<byte[]> keys = new ArrayList<>();
         for (Transaction.Queued queued : transaction.queue()) {
             byte[][] some = queued.spec().hasKeys() ? queued.spec().keys(queued.arguments()) : null;
             keys.addAll(some == null ? List.of() : List.of(some));
-            if (queued.spec().name().equals(MIGRATE)) {
-                return false;
-            }
         }
         boolean isUsual = isForWatches
                 ? forAnyKeys == null && !isForOneSlot(client, keys, true) // it gets CROSSSLOT or MOVED

@@ -13,6 +13,7 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyspacePass;
+import dev.rondo.server.command.LinkHeaders;
 import dev.rondo.server.command.RequestSlots;
 import dev.rondo.server.command.SlotParkedException;
 import dev.rondo.server.command.Transaction;
@@ -34,6 +35,7 @@ import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.type.HashTable;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -118,9 +120,21 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         execution.countError(error);
     }
 
-    /** Whether a transaction can have keys of several slots. */
-    public boolean mayCrossSlots() {
-        return admission.mayCrossSlots();
+    /** Whether {@code cross-slot-transactions yes} lets this command have keys of several slots. */
+    public static boolean couldCrossSlots(CommandSpec spec) {
+        return CrossSlotRunner.isSuitable(spec);
+    }
+
+    /** Whether {@code cross-slot-transactions yes} lets this transaction have keys of several slots. */
+    public static boolean couldCrossSlots(Transaction transaction) {
+        return CrossSlotRunner.isSuitable(transaction);
+    }
+
+    /** Answers a request that a gate of the caller has refused. */
+    public void reject(Client client, CommandSpec spec, ReplyWriter reply, String error) {
+        int start = reply.size();
+        execution.reject(client, spec, reply, error);
+        answered(client, null, reply, start, held == null ? 0 : held.ledger().size());
     }
 
     /** Whether a reply that waits can still become a redirection, such as MOVED. */
@@ -251,6 +265,9 @@ public final class Dispatcher implements ClientHome, RequestHandler {
                 client.keyspacePass().returnCommits(held.ledger());
             }
             dispatch(client, arguments, reply);
+            if (reply.size() - start > LinkHeaders.MAX_SHARED_BYTES && client.isShared()) {
+                relieveSharedLink(client, reply, start, firstCommit);
+            }
         } catch (CommandException e) {
             reply.truncate(start);
             reply.error(e.getMessage());
@@ -265,6 +282,22 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         RequestSlots request = isSuspended || reply.errorAt(start) != null ? order.describe(arguments, queued) : null;
         client.swapSuspendedRequest(isSuspended ? request : null);
         answered(client, request, reply, start, firstCommit);
+    }
+
+    /**
+     * Handles a reply that would delay the other clients of a gateway. A read is sent back, and comes again over a link
+     * of its own. A write can't run twice, so only the requests of its client that follow it are sent back.
+     */
+    private void relieveSharedLink(Client link, ReplyWriter reply, int start, int firstCommit) {
+        if (Objects.requireNonNull(link.lastCommand()).is(Flag.READONLY)) {
+            reply.truncate(start);
+            if (held != null) {
+                held.ledger().truncate(firstCommit);
+            }
+            Admission.sendBack(reply);
+        } else {
+            Objects.requireNonNull(link.headers()).endTurn();
+        }
     }
 
     /**
@@ -365,7 +398,12 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             }
         }
         if (spec == null) {
-            execution.rejectUnknown(client, arguments, reply);
+            if (client.isGateway() && LinkHeaders.isHeader(arguments)) {
+                LinkHeaders.apply(client, arguments);
+                laps.otherWork();
+            } else {
+                execution.rejectUnknown(client, arguments, reply);
+            }
             return;
         }
         if (!spec.acceptsArity(arguments.length)) {
@@ -512,7 +550,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         transactions.addSlots(locks, call.keyspace(), keys, spec, arguments);
         if (ownership.isCluster() && locks.count() > 1) {
             if (!crossSlots.begin(client, spec, arguments, keys, reply)) {
-                execution.reject(client, spec, reply, Admission.CROSS_SLOT);
+                execution.reject(client, spec, reply, Errors.CROSS_SLOT);
             }
             return;
         }
@@ -535,9 +573,10 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         if (spec.isWholeKeyspace() && client.keyspacePass() == null) {
             client.keyspacePass(new KeyspacePass());
         }
+        boolean needsLease = spec.is(Flag.WRITE) || spec.isWholeKeyspace() && client.headers() != null;
         int start = reply.size();
         while (true) {
-            if (admission.admitUnslotted(client, spec.is(Flag.WRITE), arguments) != Verdict.RUNS
+            if (admission.admitUnslotted(client, needsLease, arguments) != Verdict.RUNS
                     || spec.isWholeKeyspace() && admission.awaitsSlot(client, arguments)) {
                 return;
             }

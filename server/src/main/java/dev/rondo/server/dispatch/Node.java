@@ -46,6 +46,11 @@ public record Node(
         ScriptLanes scripts,
         NetworkStats network,
         Storage storage) {
+    /** Whether {@code cross-slot-transactions yes} is in effect. */
+    public boolean allowsSeveralSlots() {
+        return commitMode.transactions() != null;
+    }
+
     /**
      * Whether this node may remove keys that no client deletes, by expiry or eviction. It may not while writes are
      * paused, or while another node may have replaced it without its knowledge.

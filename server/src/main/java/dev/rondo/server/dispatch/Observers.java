@@ -148,7 +148,7 @@ public final class Observers {
     void show(Call call, CommandSpec spec, byte[][] arguments, boolean inScript) {
         Client client = call.clientOrNull();
         if (monitors.isPresent() && client != null && !spec.is(Flag.ADMIN)) {
-            String origin = inScript ? "lua" : client.connection().remoteAddress();
+            String origin = inScript ? "lua" : client.originAddress();
             int database = inScript ? call.keyspace().database() : client.database();
             try {
                 monitors.show(clock.nowMicros(), database, origin, Redaction.of(spec, arguments));
@@ -177,8 +177,8 @@ public final class Observers {
                             clock.nowMs() / 1000,
                             cost,
                             Redaction.of(spec, arguments),
-                            client.connection().remoteAddress(),
-                            client.name());
+                            client.originAddress(),
+                            client.originName());
         }
     }
 }

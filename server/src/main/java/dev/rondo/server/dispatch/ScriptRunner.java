@@ -389,7 +389,7 @@ public final class ScriptRunner {
     private boolean runOne(ScriptRun run, ScriptRequest request) {
         CommandSpec spec = request.spec();
         if (!chooseSlots(request) && !request.isOnCopies()) {
-            execution.reject(request.client(), spec, reply, Admission.CROSS_SLOT);
+            execution.reject(request.client(), spec, reply, Errors.CROSS_SLOT);
             return true;
         }
         Verdict verdict = admit(run, request);

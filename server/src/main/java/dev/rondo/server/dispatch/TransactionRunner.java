@@ -4,6 +4,7 @@ import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotUse;
 import dev.rondo.server.command.Transaction;
@@ -238,7 +239,7 @@ final class TransactionRunner {
                 cluster && (keySlots > 1 || !transaction.watchedVersions().isEmpty());
         if (crossesSlots && !(transaction.isBroken() && admission.mayCrossSlots())) {
             execution.refused(exec);
-            call.reply().error(Admission.CROSS_SLOT);
+            call.reply().error(Errors.CROSS_SLOT);
             return -1;
         }
         if (transaction.isBroken()) {
@@ -262,7 +263,7 @@ final class TransactionRunner {
         }
         if (writesBesideWatchedKeys(transaction)) { // its slots could not be reserved
             execution.refused(exec);
-            call.reply().error(Admission.CROSS_SLOT);
+            call.reply().error(Errors.CROSS_SLOT);
             return Verdict.ANSWERED;
         }
         if (cluster && home != null) {

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A command that runs on all nodes, and has one reply. If a node leaves meanwhile, the command runs again on those that
- * are left, because they have taken over its slots. Confined to one event loop.
+ * A command about the state of nodes, such as CONFIG SET. It runs on each node that this one reaches, and has one
+ * reply. A node that leaves meanwhile does not count, like one that has left before. Confined to one event loop.
  */
 final class Everywhere {
-    private static final int MOST_ATTEMPTS = 5;
+    private static final byte[] LEFT =
+            Request.error("ERR This node is leaving the cluster: it may or may not have run the command");
 
     private final Guest guest;
     private final Peers peers;
     private final byte[][] arguments;
     private final Merge merge;
     private final Consumer<byte[]> answer;
-    private int attempts;
 
     Everywhere(Guest guest, Peers peers, byte[][] arguments, Merge merge, Consumer<byte[]> answer) {
         this.guest = guest;
@@ -29,7 +29,6 @@ final class Everywhere {
 
     /** Sends the command to each node. */
     void start() {
-        attempts++;
         List<Member> members = new ArrayList<>(peers.members());
         members.removeIf(peers::isSelf);
         members.add(0, peers.self());
@@ -41,12 +40,8 @@ final class Everywhere {
     }
 
     private void take(List<byte[]> all) {
-        if (all.stream().noneMatch(each -> each == Request.GONE)) {
-            answer.accept(merge.ofAll(all));
-        } else if (attempts < MOST_ATTEMPTS) {
-            start();
-        } else {
-            answer.accept(Request.error("TRYAGAIN Nodes left the cluster during the command"));
-        }
+        List<byte[]> present =
+                all.stream().filter(reply -> reply != Request.GONE).toList();
+        answer.accept(all.get(0) == Request.GONE ? LEFT : merge.ofAll(present));
     }
 }

@@ -36,7 +36,7 @@ final class FastRequest implements Link.Answer {
             asRequest().replied(bytes, from, to);
             return;
         }
-        guest.fastRequestFinished();
+        guest.fastRequestFinished(to - from);
         batch.fill(place, bytes, from, to);
         guest.goOn();
     }

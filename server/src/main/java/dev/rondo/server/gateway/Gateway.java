@@ -2,6 +2,7 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.net.RequestHandler;
@@ -46,7 +47,11 @@ public final class Gateway {
     /** Creates the handler of one event loop for the clients of the gateway. */
     public RequestHandler newHandler() {
         Node node = parts.node().get();
-        return new GatewayHandler(node, new Peers(node, topology, passes, figures), events);
+        return new GatewayHandler(
+                node,
+                new Peers(node, topology, passes, figures),
+                events,
+                new Advice(parts.config().get(Config.COMMIT_MODE)));
     }
 
     /** Adds the section of INFO. */

@@ -61,6 +61,7 @@ final class GatewayHandler implements RequestHandler {
     private final Peers peers;
     private final Transactions transactions;
     private final EventFeed events;
+    private final Advice advice;
     private final boolean redirectsLate;
     private final Batch.Pool batches = new Batch.Pool();
     private final UpcomingKeys upcoming = new UpcomingKeys();
@@ -68,13 +69,14 @@ final class GatewayHandler implements RequestHandler {
     private @Nullable Batch batch; // the replies since the last call of hold, if some are still to come
     private long nowMs;
 
-    GatewayHandler(Node node, Peers peers, EventFeed events) {
+    GatewayHandler(Node node, Peers peers, EventFeed events, Advice advice) {
         this.local = new Dispatcher(node);
         this.node = node;
         this.commands = new CommandFinder(node.commands());
         this.routes = node.commands().all().stream().map(Route::of).toArray(Route[]::new);
         this.peers = peers;
-        this.transactions = new Transactions(peers, local::mayCrossSlots);
+        this.transactions = new Transactions(peers, advice);
+        this.advice = advice;
         this.events = events;
         this.redirectsLate = local.redirectsLate();
         this.addLocalKeys = prefetcher -> upcoming.addLocalTo(prefetcher, peers);
@@ -199,12 +201,17 @@ final class GatewayHandler implements RequestHandler {
         Client client = (Client) connection.session();
         boolean isLetIn = client.isAuthenticated() || !node.access().users().isLoginNeeded();
         CommandSpec spec = isLetIn ? commands.named(arguments) : null;
-        Route route = spec == null ? Route.HERE : route(client, spec, arguments);
-        if (spec == null || route == Route.HERE && !needsOrder(spec)) {
+        if (spec == null) {
             local.request(connection, arguments, reply);
             return;
         }
         Guest guest = guest(client);
+        Route route = route(client, spec, arguments);
+        if (route != Route.HERE
+                && !node.access().mayRun(client.user(), spec, arguments)
+                && (!isFirst(guest, arguments) || isDenied(guest, spec, arguments, reply))) {
+            return;
+        }
         if (route == Route.BY_KEYS || route == Route.SPLIT) {
             byKeys(guest, spec, route, arguments, reply);
         } else if (isFirst(guest, arguments)) {
@@ -213,12 +220,21 @@ final class GatewayHandler implements RequestHandler {
         }
     }
 
-    /**
-     * Whether a command that runs here must wait for the earlier ones: it can show others what the client has done, or
-     * change the user and the protocol.
-     */
-    private static boolean needsOrder(CommandSpec spec) {
-        return spec.is(Flag.PUBSUB) || spec.is(Flag.NO_AUTH) || spec.lane() != CommandSpec.Lane.EVENT_LOOP;
+    /** Refuses a command that its user may not run. The nodes check this too, but each sees only its own part. */
+    private boolean isDenied(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        String denial = node.access().refusal(guest.client(), spec, arguments, nowMs);
+        if (denial != null) {
+            local.reject(guest.client(), spec, reply, denial);
+            unwatchIfExec(guest, spec);
+        }
+        return denial != null;
+    }
+
+    /** As in Redis, an EXEC that a gate refuses ends the watches. */
+    private void unwatchIfExec(Guest guest, CommandSpec spec) {
+        if (routes[spec.id()] == Route.EXEC) {
+            transactions.unwatch(guest);
+        }
     }
 
     private Route route(Client client, CommandSpec spec, byte[][] arguments) {
@@ -259,11 +275,12 @@ final class GatewayHandler implements RequestHandler {
         boolean isHere = slot >= 0 && peers.isHere(slot);
         if (!guest.mayPipeline()) {
             await(guest, arguments);
-        } else if (slot == SEVERAL_SLOTS && route == Route.SPLIT) {
+        } else if (slot == SEVERAL_SLOTS && route == Route.SPLIT && !peers.mayCrossSlots()) {
             guest.client().requested(spec, nowMs);
             split(guest, spec, arguments, reply);
         } else if (slot == SEVERAL_SLOTS) {
             if (isFirst(guest, arguments)) {
+                guest.client().requested(spec, nowMs);
                 alone(guest, spec, arguments, reply);
             }
         } else if (isHere && mayRunHere(guest)) {
@@ -338,7 +355,9 @@ final class GatewayHandler implements RequestHandler {
             case EVERYWHERE ->
                 new Everywhere(guest, peers, arguments, Route.MERGES.get(spec.fullName()), place(client, reply))
                         .start();
-            case SCAN -> scan(guest, arguments, reply);
+            case ALL_SLOTS ->
+                new AllSlots(guest, peers, arguments, Route.MERGES.get(spec.fullName()), place(client, reply)).start();
+            case SCAN -> scan(guest, spec, arguments, reply);
             case SUBSCRIBE -> subscribe(client, spec, arguments, reply);
             case WATCH -> transactions.watch(guest, arguments, place(client, reply));
             case UNWATCH, EXEC -> {
@@ -348,10 +367,15 @@ final class GatewayHandler implements RequestHandler {
                     if (endsWatch(client, spec)) {
                         transactions.unwatch(guest);
                     }
+                    guest.mayChange();
                     local.request(client.connection(), arguments, reply);
                 }
             }
-            case HERE, BY_KEYS, SPLIT -> local.request(client.connection(), arguments, reply);
+            case HERE, BY_KEYS, SPLIT -> {
+                unwatchIfExec(guest, spec);
+                guest.mayChange();
+                local.request(client.connection(), arguments, reply);
+            }
         }
     }
 
@@ -364,22 +388,19 @@ final class GatewayHandler implements RequestHandler {
         };
     }
 
-    private static void refuse(Client client, CommandSpec spec, ReplyWriter reply) {
-        reply.resp3(client.protocol() == 3);
-        if (client.isInTransaction()) {
-            client.transaction().markBroken();
-            reply.error("ERR " + spec.fullName() + " can't be part of a transaction through the gateway");
-        } else {
-            reply.error(Route.refusal(spec));
-        }
+    private void refuse(Client client, CommandSpec spec, ReplyWriter reply) {
+        String error = client.isInTransaction()
+                ? "ERR " + spec.fullName() + " can't be part of a transaction through the gateway"
+                : advice.refusal(spec);
+        local.reject(client, spec, reply, error);
     }
 
-    private void scan(Guest guest, byte[][] arguments, ReplyWriter reply) {
+    private void scan(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         long cursor;
         try {
             cursor = ScanOptions.cursor(arguments[1]);
         } catch (CommandException e) {
-            reply.error(e.getMessage());
+            local.reject(guest.client(), spec, reply, e.getMessage());
             return;
         }
         new KeyScan(guest, arguments, place(guest.client(), reply)).start(cursor);
@@ -393,7 +414,7 @@ final class GatewayHandler implements RequestHandler {
             local.request(client.connection(), arguments, reply);
             return;
         }
-        Consumer<byte[]> place = place(client, reply);
+        Consumer<byte[]> place = advice.onCrossSlot(Dispatcher.couldCrossSlots(spec), place(client, reply));
         boolean blocks = spec.is(Flag.BLOCKING);
         Request request = new Request(guest, arguments, KeySlot.of(keys[0]), spec.is(Flag.READONLY), late -> {
                     if (blocks) {

@@ -2,6 +2,7 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.Client;
+import dev.rondo.server.command.LinkHeaders;
 import dev.rondo.server.resp.BufferReservation;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -12,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests of one client that are under way to other nodes. They are sent at once and in order. If one can't be
  * sent, or comes back because its slot has moved, all later ones wait for it. So the writes to a key keep their order.
- * Confined to the client's event loop.
+ *
+ * <p>Large requests and replies would delay the other clients of a shared link. They travel over links of their own,
+ * one after the other.
+ *
+ * <p>Confined to the client's event loop.
  */
 final class Guest {
     /** Maximum time for which a request looks for a node that serves its slot. A failover takes 1 to 3 seconds. */
@@ -23,6 +28,9 @@ final class Guest {
     private static final int MOST_UNDER_WAY = 1024;
     /** Maximum for the replies that are probably under way to one client. */
     private static final int MOST_REPLY_BYTES = 4 * 1024 * 1024;
+
+    /** After a large reply, a client needs so many small ones before it uses the shared links again. */
+    private static final int SMALL_REPLIES_TO_SHARE = 8;
 
     /** A client is closed if its replies take more memory than this. */
     static final long MOST_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
@@ -45,7 +53,9 @@ final class Guest {
     private long heldBytes;
     private @Nullable Runnable whenIdle;
     private @Nullable Link watching;
-    private int watchedSlot;
+    private byte[] watchedKey = {};
+    private int smallRepliesDue;
+    private byte @Nullable [] header; // names the client and its turn; null if a new one is due
 
     Guest(Client client, Peers peers) {
         this.client = client;
@@ -131,9 +141,14 @@ final class Guest {
         return watching;
     }
 
-    /** A slot of the watched keys. */
-    int watchedSlot() {
-        return watchedSlot;
+    /** A watched key of the node at {@link #watching}. */
+    byte[] watchedKey() {
+        return watchedKey;
+    }
+
+    /** Must be called before a command that can change the name or the flags of the client. */
+    void mayChange() {
+        header = null;
     }
 
     void watchesNothing() {
@@ -158,8 +173,7 @@ final class Guest {
     /** Sends a request as soon as possible. */
     void submit(Request request) {
         request.number(beginRequest());
-        isAlone |= request.letsNobodyPass();
-        if (!waiting.isEmpty() || !isSent(request)) {
+        if (!waiting.isEmpty() || !mayFollow(request) || !isSent(request)) {
             waiting.add(request);
             goOn();
         }
@@ -167,7 +181,8 @@ final class Guest {
 
     /** Sends a single command as soon as possible. Its reply goes to a place in a batch. */
     void submit(byte[][] arguments, int slot, boolean isRepeatable, Batch batch, int place) {
-        Link link = peers.usualLink(slot);
+        boolean mayShare = smallRepliesDue == 0 && !Request.isLarge(Request.sizeBytes(arguments));
+        Link link = mayShare ? peers.usualLink(slot) : null;
         if (link != null && waiting.isEmpty() && mayUse(link) && !client.fence().isUp()) {
             long number = beginRequest();
             beginSending(link);
@@ -187,12 +202,15 @@ final class Guest {
     }
 
     private boolean isSent(Request request) {
+        if (smallRepliesDue > 0) {
+            request.alone();
+        }
         Link link =
                 request.isAbandoned() || request.isOutOfPatience() ? null : peers.linkFor(request, client.connection());
         if (link == null || !mayUse(link)) {
             return false;
         }
-        isAlone |= request.letsNobodyPass(); // it can have become so since it was submitted
+        isAlone |= request.letsNobodyPass();
         beginSending(link);
         request.send(link);
         return true;
@@ -210,7 +228,10 @@ final class Guest {
             hasSentToThisNode = false;
         }
         hasSentToThisNode |= link.isToThisNode;
-        link.speakFor(client);
+        if (header == null) {
+            header = LinkHeaders.from(client, peers.nextTurn());
+        }
+        link.speakFor(client, header);
         peers.countForwarded();
     }
 
@@ -223,6 +244,7 @@ final class Guest {
     void delayed(Request request, String problem) {
         request.failed(problem, System.nanoTime());
         peers.figures().repeated.increment();
+        header = null; // the node may have ended the turn
         leave(request);
         if (request.keepsLink() && watching != null) { // WATCH begins again
             watching.close("its keys have moved");
@@ -234,14 +256,25 @@ final class Guest {
     }
 
     /** Called when a request has its reply. {@link #goOn} must follow. */
-    void finished(Request request) {
+    void finished(Request request, int replyBytes) {
+        noteSize(replyBytes);
         attempts = 0; // a reply shows progress, so waiting requests start again with the shortest delay
         leave(request);
     }
 
     /** Called when a {@link FastRequest} has its reply. {@link #goOn} must follow. */
-    void fastRequestFinished() {
+    void fastRequestFinished(int replyBytes) {
+        noteSize(replyBytes);
         underWay--;
+    }
+
+    private void noteSize(int replyBytes) {
+        if (Request.isLarge(replyBytes)) {
+            smallRepliesDue = SMALL_REPLIES_TO_SHARE;
+            header = null;
+        } else if (smallRepliesDue > 0) {
+            smallRepliesDue--;
+        }
     }
 
     private void leave(Request request) {
@@ -249,7 +282,7 @@ final class Guest {
         Link own = request.ownLink();
         if (request.keepsLink()) {
             watching = own;
-            watchedSlot = request.slot;
+            watchedKey = request.arguments[1];
             if (client.isGone()) {
                 close();
             }
@@ -269,7 +302,7 @@ final class Guest {
         if (!waiting.isEmpty()) {
             if (!isScheduled) {
                 isScheduled = true;
-                long delayMs = 1L << Math.min(LONGEST_DELAY_EXPONENT, attempts++);
+                long delayMs = (1L << Math.min(LONGEST_DELAY_EXPONENT, attempts++)) - 1;
                 client.connection().loop().schedule(this::sendWaiting, delayMs, TimeUnit.MILLISECONDS);
             }
             return;
@@ -302,7 +335,8 @@ final class Guest {
      * Whether a request may be sent before those under way are answered. Over other connections, it could pass them.
      */
     private boolean mayFollow(Request request) {
-        return underWay == 0 || !isAlone && !request.letsNobodyPass();
+        boolean mayShare = !isAlone && !request.letsNobodyPass() && smallRepliesDue == 0;
+        return underWay == 0 || request.isBroadcast() || mayShare && underWay < MOST_UNDER_WAY;
     }
 
     /** Sends a request that waits, or answers it if waiting makes no sense. Returns false if it still waits. */

@@ -2,6 +2,7 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.Client;
+import dev.rondo.server.command.LinkHeaders;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.net.Upstream;
@@ -9,6 +10,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.Guard;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection of the gateway to one node. It logs in with a pass, and then speaks for any client: before a request, it
- * names the client's user and protocol, if they differ from those of the request before. Confined to one event loop.
+ * names the client, its user and its protocol, if they differ from those of the request before. Confined to one event
+ * loop.
  */
 final class Link implements Upstream.Events {
     /** Receives replies. */
@@ -73,6 +76,7 @@ final class Link implements Upstream.Events {
     private Upstream upstream;
     private String user = "";
     private int protocol;
+    private byte @Nullable [] origin; // the header that was sent last
     private String reason = ""; // why it has ended
     private boolean isReplaced;
     private boolean isGivenUp; // by this node
@@ -135,8 +139,15 @@ final class Link implements Upstream.Events {
 
     // ---- requests ----
 
-    /** Names the client for which the next requests are sent. */
-    void speakFor(Client client) {
+    /**
+     * Names the client for which the next requests are sent. The header ends all watches of the link, so a link of one
+     * client gets it only once.
+     */
+    void speakFor(Client client, byte[] header) {
+        if (origin == null || isCommon && origin != header) {
+            origin = header;
+            upstream.prefix(header);
+        }
         String name = client.account().name();
         if (protocol != client.protocol() || !user.equals(name)) {
             user = name;
@@ -158,6 +169,11 @@ final class Link implements Upstream.Events {
 
         @Override
         public void lost(String why, boolean wasSent) {}
+    }
+
+    /** Limits the next command on all keys to some slots. Only for a link of one client. */
+    void limitTo(BitSet slots) {
+        upstream.prefix(LinkHeaders.slots(slots));
     }
 
     /** Sends a request. The link must be ready. */
@@ -183,7 +199,9 @@ final class Link implements Upstream.Events {
         pushes = receiver;
     }
 
-    void used(long nowNs) {
+    /** Called when the link's client gives it back. The next client finds nothing of this one. */
+    void released(long nowNs) {
+        origin = null;
         usedAtNs = nowNs;
     }
 

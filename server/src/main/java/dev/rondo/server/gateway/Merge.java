@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.resp.Ascii;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,9 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes one reply of the replies of all nodes. The reply of this node is the first one. Pure functions. */
+/** Makes one reply of the replies to the parts of a command. Pure functions. */
 enum Merge {
-    /** All nodes do the same: the reply of this node. */
+    /** All parts make the same change: the first reply. */
     FIRST {
         @Override
         byte[] of(List<byte[]> replies) {
@@ -23,6 +24,28 @@ enum Merge {
         @Override
         byte[] of(List<byte[]> replies) {
             return Replies.integer(replies.stream().mapToLong(Replies::number).sum());
+        }
+    },
+    /** As {@link #SUM}, for the numbers of keys that the parts have removed. */
+    REMOVED {
+        @Override
+        byte[] of(List<byte[]> replies) {
+            return SUM.of(replies);
+        }
+    },
+    /** SCRIPT KILL: only the nodes count that run a script. */
+    KILLED {
+        @Override
+        byte[] of(List<byte[]> replies) {
+            return replies.get(0);
+        }
+
+        @Override
+        byte[] ofAll(List<byte[]> replies) {
+            List<byte[]> busy = replies.stream()
+                    .filter(reply -> !Ascii.string(reply).startsWith("-NOTBUSY "))
+                    .toList();
+            return super.ofAll(busy.isEmpty() ? replies : busy);
         }
     },
     /** Arrays of the same length with 0 and 1: 1 where all nodes say so. */
@@ -72,7 +95,7 @@ enum Merge {
                     : present.get(ThreadLocalRandom.current().nextInt(present.size()));
         }
     },
-    /** The text of this node as if it were a plain server, with the keys of all nodes. */
+    /** The first text as if its node were a plain server, with the keys of all nodes. */
     INFO {
         @Override
         byte[] of(List<byte[]> replies) {
@@ -87,15 +110,40 @@ enum Merge {
         }
     };
 
+    private static final String PARTIAL = "PARTIAL A part of the command has taken effect, and another has failed: ";
     private static final String KEYSPACE = "# Keyspace\r\n";
     private static final Pattern KEYS = Pattern.compile("db0:keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)([^\r]*)\r\n");
 
     /** Merges replies of which none is an error. */
     abstract byte[] of(List<byte[]> replies);
 
-    /** Merges replies. An error of any node is an error of the whole. */
+    /** Whether the parts change something. */
+    boolean isOfChanges() {
+        return this == FIRST || this == REMOVED || this == KILLED;
+    }
+
+    /**
+     * Merges replies. An error of any part is an error of the whole. It looks like a refusal only if no part has
+     * changed anything.
+     */
     byte[] ofAll(List<byte[]> replies) {
-        return replies.stream().filter(Replies::isError).findFirst().orElseGet(() -> of(replies));
+        List<String> errors =
+                replies.stream().filter(Replies::isError).map(Request::text).toList();
+        if (errors.isEmpty()) {
+            return of(replies);
+        }
+        String error = errors.stream().filter(Merge::admitsChanges).findFirst().orElse(errors.get(0));
+        boolean isPartial = isOfChanges() && replies.stream().anyMatch(this::showsChange);
+        return Request.error(isPartial ? PARTIAL + error.replace(CommitMode.NOTHING_CHANGED, "") : error);
+    }
+
+    private boolean showsChange(byte[] reply) {
+        return !Replies.isError(reply) && (this != REMOVED || Replies.number(reply) > 0);
+    }
+
+    /** Whether the error of a node says that its part may have taken effect. */
+    private static boolean admitsChanges(String error) {
+        return error.contains("it may or may not") || error.startsWith("ERR Only some slots");
     }
 
     private static String allKeys(Stream<String> texts) {

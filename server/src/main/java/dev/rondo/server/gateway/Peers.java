@@ -11,6 +11,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.net.Connection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,6 +66,7 @@ final class Peers {
     private final Map<NodeId, Owner> ownersById = new HashMap<>();
     private final Map<Integer, Long> lostSinceNs = new HashMap<>();
     private long routes;
+    private long turns;
     private boolean ticks;
 
     Peers(Node node, Topology topology, Passes passes, GatewayFigures figures) {
@@ -82,6 +84,16 @@ final class Peers {
 
     void countForwarded() {
         forwarded.setOpaque(forwarded.getPlain() + 1); // only this loop writes, so it needs no costly memory fence
+    }
+
+    /** A number that no other turn on these links has; see {@link dev.rondo.server.command.LinkHeaders}. */
+    long nextTurn() {
+        return turns++;
+    }
+
+    /** Whether a request can have keys of several slots. It does not matter whether this node could run it. */
+    boolean mayCrossSlots() {
+        return node.allowsSeveralSlots();
     }
 
     Member self() {
@@ -144,6 +156,21 @@ final class Peers {
             found += owner == null ? 0 : owner.selfCount;
         }
         return found;
+    }
+
+    /**
+     * Groups slots by their nodes. If some have no node, returns only those. So FLUSHALL does not begin while it can't
+     * finish.
+     */
+    List<BitSet> shares(BitSet slots) {
+        Map<NodeId, BitSet> shares = new HashMap<>();
+        BitSet unserved = new BitSet();
+        slots.stream().forEach(slot -> {
+            Member owner = topology.ownerOf(slot);
+            BitSet share = owner == null ? unserved : shares.computeIfAbsent(owner.id(), id -> new BitSet());
+            share.set(slot);
+        });
+        return unserved.isEmpty() ? List.copyOf(shares.values()) : List.of(unserved);
     }
 
     private @Nullable Member elsewhere(int index) {
@@ -295,7 +322,7 @@ final class Peers {
 
     /** Takes back a connection that only one request has used. */
     void giveBack(Link link) {
-        link.used(System.nanoTime());
+        link.released(System.nanoTime());
         if (!link.isClosed()) {
             spare.computeIfAbsent(link.member.id(), id -> new ArrayDeque<>()).add(link);
         }

@@ -4,10 +4,12 @@ import dev.rondo.membership.Member;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.LinkHeaders;
 import dev.rondo.server.dispatch.Refusals;
 import dev.rondo.server.resp.Ascii;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -22,11 +24,12 @@ final class Request implements Link.Answer {
     /** Instead of a reply: the node that was asked is gone, or the client. */
     static final byte[] GONE = {};
 
+    /** The least that RESP puts around an argument. */
+    private static final int FRAME_BYTES = 6;
+
     private static final byte[] NULL_ARRAY = Ascii.bytes("*-1\r\n");
     private static final byte[] NULL_RESP3 = Ascii.bytes("_\r\n");
     private static final byte[] CROSS_SLOT = Ascii.bytes("-CROSSSLOT");
-    static final String CROSS_SLOT_ADVICE = "CROSSSLOT Keys in request don't hash to the same slot. Give keys"
-            + " that belong together the same hash tag, as in {user1}:name, or set cross-slot-transactions yes";
     private static final byte[] TRY_AGAIN = Ascii.bytes("-TRYAGAIN ");
     private static final byte[] BEHIND_ANOTHER = Ascii.bytes("-" + Errors.BEHIND_ANOTHER);
 
@@ -43,6 +46,7 @@ final class Request implements Link.Answer {
 
     private @Nullable Gathered whole; // null unless this is a part of a command
     private @Nullable Member node;
+    private @Nullable BitSet scope;
     private boolean needsOwnLink;
     private boolean isScript;
     private boolean blocks;
@@ -67,6 +71,7 @@ final class Request implements Link.Answer {
         this.slot = slot;
         this.isRepeatable = isRepeatable;
         this.answer = answer;
+        this.needsOwnLink = isLarge(sizeBytes(arguments));
     }
 
     /** Creates a request to a certain node. The reply is {@link #GONE} if the node is gone. */
@@ -85,7 +90,33 @@ final class Request implements Link.Answer {
     /** Adds commands that run directly before this one. */
     Request behind(List<byte[][]> commands) {
         before = commands;
+        needsOwnLink |= isLarge(commands.stream().mapToLong(Request::sizeBytes).sum());
         return this;
+    }
+
+    /** About the size of a command on a link. */
+    static long sizeBytes(byte[][] command) {
+        long bytes = 0;
+        for (byte[] argument : command) {
+            bytes += FRAME_BYTES + argument.length;
+        }
+        return bytes;
+    }
+
+    /** Whether a request or reply of this size must stay off the shared links. */
+    static boolean isLarge(long bytes) {
+        return bytes > LinkHeaders.MAX_SHARED_BYTES;
+    }
+
+    /** Limits a command on all keys to some slots. */
+    Request limitedTo(BitSet slots) {
+        scope = slots;
+        return alone();
+    }
+
+    /** Whether this is a part of a command for all nodes or all slots. The order of such parts does not matter. */
+    boolean isBroadcast() {
+        return node != null || scope != null;
     }
 
     /** Gives the request a connection of its own, because its reply can take long, or because of its state. */
@@ -155,6 +186,9 @@ final class Request implements Link.Answer {
     /** Sends the request. */
     void send(Link by) {
         markSent(by);
+        if (scope != null) {
+            by.limitTo(scope);
+        }
         for (byte[][] command : before) {
             by.send(this, command);
         }
@@ -182,10 +216,8 @@ final class Request implements Link.Answer {
         }
         boolean hasFailed = isError || keepsLink && firstError != null; // WATCH needs all of its keys
         byte[] reply = hasFailed && firstError != null ? firstError : Arrays.copyOfRange(bytes, from, to);
-        if (!hasFailed) {
+        if (!hasFailed || startsWith(reply, CROSS_SLOT)) {
             finish(reply);
-        } else if (startsWith(reply, CROSS_SLOT)) {
-            finish(error(CROSS_SLOT_ADVICE));
         } else if (!(isScript ? Refusals.isOfNode(text(reply), slot) : Refusals.isRefusal(text(reply)))) {
             finish(firstError == null || keepsLink ? reply : error(Errors.execAborted(text(reply))));
         } else if (isBound) {
@@ -233,7 +265,7 @@ final class Request implements Link.Answer {
     }
 
     private void finish(byte[] reply) {
-        guest.finished(this);
+        guest.finished(this, reply.length);
         answer.accept(reply);
         guest.goOn();
     }
@@ -326,7 +358,7 @@ final class Request implements Link.Answer {
         return Ascii.bytes("-" + text.replace('\r', ' ').replace('\n', ' ') + "\r\n");
     }
 
-    private static String text(byte[] error) {
+    static String text(byte[] error) {
         return new String(error, 1, error.length - 3, StandardCharsets.ISO_8859_1);
     }
 

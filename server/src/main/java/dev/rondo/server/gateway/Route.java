@@ -13,10 +13,12 @@ enum Route {
     BY_KEYS,
     /** As {@link #BY_KEYS}, on a connection of its own: it can take long, or depends on the connection. */
     ALONE,
-    /** On the nodes of its keys, one command for each slot. */
+    /** On the nodes of its keys, one command for each slot, unless a command can cross slots. */
     SPLIT,
     /** On all nodes. */
     EVERYWHERE,
+    /** On the nodes of all slots. */
+    ALL_SLOTS,
     SCAN,
     WATCH,
     UNWATCH,
@@ -36,20 +38,22 @@ enum Route {
             Map.entry("dbsize", Merge.SUM),
             Map.entry("flushall", Merge.FIRST),
             Map.entry("flushdb", Merge.FIRST),
+            Map.entry("function|kill", Merge.KILLED),
             Map.entry("info", Merge.INFO),
             Map.entry("keys", Merge.ALL_ELEMENTS),
             Map.entry("randomkey", Merge.ANY),
             Map.entry("script|exists", Merge.EACH_MINIMUM),
             Map.entry("script|flush", Merge.FIRST),
+            Map.entry("script|kill", Merge.KILLED),
             Map.entry("script|load", Merge.FIRST));
 
     static final Map<String, Split.Kind> SPLITS = Map.of(
-            "del", Split.Kind.COUNT,
+            "del", Split.Kind.REMOVAL,
             "exists", Split.Kind.COUNT,
             "mget", Split.Kind.VALUES,
             "mset", Split.Kind.PAIRS,
             "touch", Split.Kind.COUNT,
-            "unlink", Split.Kind.COUNT);
+            "unlink", Split.Kind.REMOVAL);
 
     private static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
     private static final Map<String, String> REFUSALS = Map.of(
@@ -58,7 +62,7 @@ enum Route {
             "readwrite", NO_CLUSTER,
             "client|tracking", "ERR Client-side caching does not work through the gateway",
             "ssubscribe", "ERR Shard channels do not work through the gateway; use SUBSCRIBE and PUBLISH",
-            "wait", "ERR WAIT does not work through the gateway; commit-mode replica makes every write wait",
+            "wait", "ERR WAIT does not work through the gateway",
             "waitaof", "ERR WAITAOF does not work through the gateway");
 
     /** Commands without keys that another node can run in a transaction. None of them changes its connection. */
@@ -84,7 +88,7 @@ enum Route {
         } else if (SPLITS.containsKey(name)) {
             return SPLIT;
         } else if (MERGES.containsKey(name)) {
-            return EVERYWHERE;
+            return spec.isWholeKeyspace() ? ALL_SLOTS : EVERYWHERE;
         } else if (!spec.hasKeys()) {
             return HERE;
         }

@@ -21,7 +21,9 @@ record Split(List<Part> parts, int[] partOfKey, Kind kind) {
         VALUES(1),
         /** MSET: keys and values; OK. */
         PAIRS(2),
-        /** DEL, EXISTS...: keys; their number. */
+        /** DEL, UNLINK: keys; the number of removed ones. */
+        REMOVAL(1),
+        /** EXISTS, TOUCH: keys; their number. */
         COUNT(1);
 
         final int step;
@@ -71,17 +73,13 @@ record Split(List<Part> parts, int[] partOfKey, Kind kind) {
         return new Split(parts, partOfKey, kind);
     }
 
-    /** The reply to the whole command. An error of any part is the reply. */
+    /** The reply to the whole command. */
     byte[] merge(List<byte[]> replies) {
-        for (byte[] reply : replies) {
-            if (Replies.isError(reply)) {
-                return reply;
-            }
-        }
         return switch (kind) {
-            case VALUES -> values(replies);
-            case PAIRS -> Merge.FIRST.of(replies);
-            case COUNT -> Merge.SUM.of(replies);
+            case VALUES -> replies.stream().filter(Replies::isError).findFirst().orElseGet(() -> values(replies));
+            case PAIRS -> Merge.FIRST.ofAll(replies);
+            case REMOVAL -> Merge.REMOVED.ofAll(replies);
+            case COUNT -> Merge.SUM.ofAll(replies);
         };
     }
 

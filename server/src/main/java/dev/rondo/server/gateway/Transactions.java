@@ -3,12 +3,13 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Transaction;
+import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -24,11 +25,11 @@ final class Transactions {
     private static final byte[] UNWATCH = Ascii.bytes("UNWATCH");
 
     private final Peers peers;
-    private final BooleanSupplier mayCrossSlots;
+    private final Advice advice;
 
-    Transactions(Peers peers, BooleanSupplier mayCrossSlots) {
+    Transactions(Peers peers, Advice advice) {
         this.peers = peers;
-        this.mayCrossSlots = mayCrossSlots;
+        this.advice = advice;
     }
 
     // ---- WATCH ----
@@ -36,28 +37,50 @@ final class Transactions {
     /** Runs WATCH, on the connection that watches keys already if there is one. */
     void watch(Guest guest, byte[][] arguments, Consumer<byte[]> answer) {
         Link present = guest.watching();
-        Member owner = present == null ? peers.ownerOf(KeySlot.of(arguments[1])) : present.member;
+        List<byte[][]> commands =
+                peers.mayCrossSlots() ? List.<byte[][]>of(acrossSlots(guest, arguments)) : onOneNode(guest, arguments);
+        if (commands.isEmpty()) {
+            answer.accept(advice.crossSlot(true));
+            return;
+        }
+        byte[][] last = commands.get(commands.size() - 1);
+        Consumer<byte[]> watched = reply -> {
+            Link link = guest.watching();
+            boolean hasMoved = Replies.isNull(reply);
+            if (hasMoved && link != null) {
+                link.close("the watched keys have moved"); // so EXEC will be told that they have changed
+            } else if (present == null && Replies.isError(reply)) {
+                unwatch(guest);
+            }
+            answer.accept(hasMoved ? OK : reply);
+        };
+        Request request = new Request(guest, last, KeySlot.of(last[1]), true, advice.onCrossSlot(true, watched))
+                .behind(commands.subList(0, commands.size() - 1))
+                .keepingLink();
+        guest.submit(present == null ? request.alone() : request.on(present));
+    }
+
+    /** A node watches any keys if it serves the first one. So a further WATCH begins with a key that it has already. */
+    private static byte[][] acrossSlots(Guest guest, byte[][] arguments) {
+        List<byte[]> words = new ArrayList<>(List.of(arguments));
+        if (guest.watching() != null) {
+            words.add(1, guest.watchedKey());
+        }
+        return words.toArray(byte[][]::new);
+    }
+
+    /** One command for each key, since keys on one node can have different slots. Empty if they have several nodes. */
+    private List<byte[][]> onOneNode(Guest guest, byte[][] arguments) {
+        Member owner = peers.ownerOf(KeySlot.of(guest.watching() == null ? arguments[1] : guest.watchedKey()));
         List<byte[][]> commands = new ArrayList<>();
         for (int i = 1; i < arguments.length; i++) {
             Member other = peers.ownerOf(KeySlot.of(arguments[i]));
             if (owner != null && other != null && !owner.id().equals(other.id())) {
-                answer.accept(Request.error(Request.CROSS_SLOT_ADVICE));
-                return;
+                return List.of();
             }
-            commands.add(new byte[][] {WATCH, arguments[i]}); // keys on one node can have different slots
+            commands.add(new byte[][] {WATCH, arguments[i]});
         }
-        byte[][] last = commands.remove(commands.size() - 1);
-        Request request = new Request(guest, last, KeySlot.of(last[1]), true, reply -> {
-                    Link link = guest.watching();
-                    boolean hasMoved = Replies.isNull(reply);
-                    if (hasMoved && link != null) {
-                        link.close("the watched keys have moved"); // so EXEC will be told that they have changed
-                    }
-                    answer.accept(hasMoved ? OK : reply);
-                })
-                .behind(commands)
-                .keepingLink();
-        guest.submit(present == null ? request.alone() : request.on(present));
+        return commands;
     }
 
     /** Ends the watches of a client. */
@@ -92,9 +115,10 @@ final class Transactions {
     }
 
     /** Sends a transaction to the node of its first key. This ends it for the client. */
-    void exec(Guest guest, byte[][] arguments, Consumer<byte[]> answer) {
+    void exec(Guest guest, byte[][] arguments, Consumer<byte[]> place) {
         Client client = guest.client();
         Transaction transaction = client.transaction();
+        Consumer<byte[]> answer = advice.onCrossSlot(Dispatcher.couldCrossSlots(transaction), place);
         List<Integer> slots = slots(transaction);
         int slot = slots.isEmpty() ? NONE : slots.get(0);
         boolean crossesSlots = slots.stream().distinct().count() > 1;
@@ -104,9 +128,9 @@ final class Transactions {
         transaction.queue().forEach(queued -> commands.add(queued.arguments()));
         Request request = new Request(guest, arguments, slot, !transaction.writes(), answer).behind(commands);
         transaction.close();
-        if (crossesSlots && !mayCrossSlots.getAsBoolean()) {
+        if (crossesSlots && !peers.mayCrossSlots()) {
             unwatch(guest);
-            answer.accept(Request.error(Request.CROSS_SLOT_ADVICE));
+            answer.accept(Request.error(Errors.CROSS_SLOT));
             return;
         }
         Link watching = guest.watching();
@@ -119,13 +143,13 @@ final class Transactions {
     }
 
     private void execWatched(Guest guest, Request request, Link watching, int slot, Consumer<byte[]> answer) {
-        if (!watching.isClosed() && (slot == NONE || isServedBy(watching.member, slot))) {
+        if (!watching.isClosed() && (slot == NONE || peers.mayCrossSlots() || isServedBy(watching.member, slot))) {
             guest.submit(request.on(watching));
             return;
         }
-        boolean hasMoved = watching.isClosed() || !isServedBy(watching.member, guest.watchedSlot());
+        boolean hasMoved = watching.isClosed() || !isServedBy(watching.member, KeySlot.of(guest.watchedKey()));
         watching.close("the transaction runs on another node");
-        answer.accept(hasMoved ? request.nothing() : Request.error(Request.CROSS_SLOT_ADVICE));
+        answer.accept(hasMoved ? request.nothing() : Request.error(Errors.CROSS_SLOT));
     }
 
     private boolean isServedBy(Member member, int slot) {

@@ -50,7 +50,8 @@ public final class SlotTally {
         publishedKeys[slot.index()] = slot.size();
     }
 
-    int publishedKeys(int slot) {
+    /** The number of keys of a slot, without the changes of unfinished requests. */
+    public int publishedKeys(int slot) {
         return publishedKeys[slot];
     }
 

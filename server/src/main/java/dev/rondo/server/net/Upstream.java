@@ -211,6 +211,11 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Puts encoded bytes before the next request, which must follow at once. The server must not answer them. */
+    public void prefix(byte[] header) {
+        requests.raw(header);
+    }
+
     /** Whether the server takes requests fast enough. Otherwise no more should be sent for now. */
     public boolean isWritable() {
         return hasRoom && requests.size() < WATER_MARK.high();

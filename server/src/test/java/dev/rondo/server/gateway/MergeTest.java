@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,7 +22,20 @@ class MergeTest {
                 "*3\r\n+a\r\n+b\r\n+c\r\n", merge(Merge.ALL_ELEMENTS, "*1\r\n+a\r\n", "*0\r\n", "*2\r\n+b\r\n+c\r\n"));
         assertEquals("*2\r\n:1\r\n:0\r\n", merge(Merge.EACH_MINIMUM, "*2\r\n:1\r\n:1\r\n", "*2\r\n:1\r\n:0\r\n"));
         assertEquals("$1\r\nx\r\n", merge(Merge.ANY, "$-1\r\n", "$1\r\nx\r\n", "_\r\n"));
-        assertEquals("-ERR no\r\n", merge(Merge.FIRST, "+OK\r\n", "-ERR no\r\n"));
+        assertEquals("-ERR no\r\n", merge(Merge.SUM, ":1\r\n", "-ERR no\r\n"));
+    }
+
+    @Test
+    void anErrorLooksLikeARefusalOnlyIfNothingWasChanged() {
+        String refusal = "-" + CommitMode.LOG_FULL + "\r\n";
+        String uncertain = "-" + CommitMode.NOT_REPLICATED + "\r\n";
+        assertEquals(refusal, merge(Merge.FIRST, refusal, refusal));
+        assertEquals(refusal, merge(Merge.REMOVED, ":0\r\n", refusal));
+        assertEquals(uncertain, merge(Merge.FIRST, refusal, uncertain));
+        for (String partial :
+                List.of(merge(Merge.FIRST, "+OK\r\n", refusal), merge(Merge.REMOVED, refusal, ":1\r\n"))) {
+            assertTrue(partial.startsWith("-PARTIAL ") && !partial.contains(CommitMode.NOTHING_CHANGED), partial);
+        }
     }
 
     @Test

@@ -73,7 +73,7 @@ class SplitTest {
 
     @Test
     void numbersAddUpAndAnErrorCounts() {
-        Split split = Split.of(Split.Kind.COUNT, words("DEL a b"));
+        Split split = Split.of(Split.Kind.COUNT, words("EXISTS a b"));
         assertEquals(":3\r\n", Ascii.string(split.merge(List.of(Ascii.bytes(":1\r\n"), Ascii.bytes(":2\r\n")))));
         assertEquals(
                 "-OOM no\r\n", Ascii.string(split.merge(List.of(Ascii.bytes(":1\r\n"), Ascii.bytes("-OOM no\r\n")))));

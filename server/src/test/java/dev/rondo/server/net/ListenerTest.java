@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.command.Client;
+import dev.rondo.server.command.LinkHeaders;
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.security.Account;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
@@ -72,6 +76,32 @@ class ListenerTest {
         EmbeddedChannel local = connectFrom("127.0.0.1");
         assertNull(received(local));
         assertTrue(local.isOpen());
+    }
+
+    @Test
+    void aGatewayOnThisMachineDoesNotMakeItsClientsLocal() {
+        byte[][] remote = headerFor("10.1.2.3");
+        byte[][] local = headerFor("127.0.0.1");
+        Client link = clientOn(connectFrom("127.0.0.1"));
+        LinkHeaders.apply(link, remote);
+        assertFalse(link.isFromThisHost());
+        LinkHeaders.apply(link, local);
+        assertTrue(link.isFromThisHost());
+    }
+
+    private byte[][] headerFor(String address) {
+        EmbeddedChannel channel = connectFrom(address);
+        String header = Ascii.string(LinkHeaders.from(clientOn(channel), 1));
+        channel.close();
+        return header.lines()
+                .filter(line -> !line.matches("[*$].*"))
+                .map(Ascii::bytes)
+                .toArray(byte[][]::new);
+    }
+
+    private static Client clientOn(EmbeddedChannel channel) {
+        channel.pipeline().fireChannelActive();
+        return new Client(1, channel.pipeline().get(Connection.class), 0, Account.ofNobody("nobody"), true);
     }
 
     @Test

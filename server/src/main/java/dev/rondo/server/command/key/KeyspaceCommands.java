@@ -8,6 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.SlotScope;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -29,9 +30,9 @@ public final class KeyspaceCommands {
                         .acl(Category.KEYSPACE)
                         .tips("request_policy:all_shards", "response_policy:agg_sum")
                         .wholeKeyspace()
-                        .runs(KeyspaceCommands::dbSize),
-                flush("flushdb").runs(KeyspaceCommands::flushDb),
-                flush("flushall").runs(KeyspaceCommands::flushAll),
+                        .runs(SlotScope.reporting(KeyspaceCommands::dbSize)),
+                flush("flushdb").runs(SlotScope.reporting(KeyspaceCommands::flushDb)),
+                flush("flushall").runs(SlotScope.reporting(KeyspaceCommands::flushAll)),
                 command("swapdb", 3)
                         .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.KEYSPACE, Category.DANGEROUS)

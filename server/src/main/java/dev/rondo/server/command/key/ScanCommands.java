@@ -8,10 +8,12 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Scan;
 import dev.rondo.server.command.ScanCursor;
 import dev.rondo.server.command.ScanOptions;
+import dev.rondo.server.command.SlotScope;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
@@ -40,7 +42,7 @@ public final class ScanCommands {
                         .acl(Category.KEYSPACE, Category.DANGEROUS)
                         .tips("request_policy:all_shards", "nondeterministic_output_order")
                         .wholeKeyspace()
-                        .runs(ScanCommands::keys),
+                        .runs(SlotScope.reporting(ScanCommands::keys)),
                 command("scan", -2)
                         .flags(Flag.READONLY)
                         .acl(Category.KEYSPACE)
@@ -52,7 +54,7 @@ public final class ScanCommands {
                         .acl(Category.KEYSPACE)
                         .tips("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
                         .wholeKeyspace()
-                        .runs(ScanCommands::randomKey));
+                        .runs(SlotScope.reporting(ScanCommands::randomKey)));
     }
 
     private static void keys(Call call) {
@@ -75,12 +77,9 @@ public final class ScanCommands {
     }
 
     private static void randomKey(Call call) {
-        while (true) {
+        while (call.servedSlots().countKeys(call.keyspace()) > 0) {
             Slot slot = call.keyspace().randomSlot(call.random());
-            if (slot == null && call.servedSlots().countKeys(call.keyspace()) == 0) {
-                call.reply().nullBulk();
-                return;
-            } else if (slot == null) { // an unfinished request has removed the last keys
+            if (slot == null) { // an unfinished request has removed the last keys
                 call.servedSlots().each(call.keyspace(), call.servedSlots()::checkVacant);
                 continue;
             }
@@ -90,6 +89,7 @@ public final class ScanCommands {
                 return;
             }
         }
+        call.reply().nullBulk();
     }
 
     /** Chooses a random key. If the key has expired, removes it and returns null. */
@@ -126,7 +126,19 @@ public final class ScanCommands {
         };
         ScanCursor next = scan(call, from, scan, visitor, expired);
         call.seenRange(from.slot(), next == null ? KeySlot.SLOTS - 1 : next.slot());
+        if (from.isGuided()) {
+            checkStillServed(call.keyspace(), from.slot(), next == null ? KeySlot.SLOTS : next.slot());
+        }
         scan.answer(call.reply(), next == null ? 0 : next.number());
+    }
+
+    /** A majority confirms only the slots that this node still serves. The others may have seemed empty by mistake. */
+    private static void checkStillServed(Keyspace keyspace, int first, int end) {
+        for (int i = first; i < end; i++) {
+            if (!keyspace.slot(i).isServed()) {
+                throw new CommandException(Errors.SLOT_NOT_SERVED);
+            }
+        }
     }
 
     private static boolean isOfType(Entry entry, @Nullable String type) {
@@ -176,14 +188,14 @@ public final class ScanCommands {
         }
     }
 
-    /** The next slot with keys. A guided scan also stops at slots of other nodes. Null if there is none. */
+    /** The next slot with keys. A guided scan also stops at parked slots and those of others. Null at the end. */
     private static @Nullable Slot next(Keyspace keyspace, int from, boolean isGuided) {
         if (!isGuided) {
             return keyspace.nextWithKeys(from);
         }
         for (int i = from; i < KeySlot.SLOTS; i++) {
             Slot slot = keyspace.slot(i);
-            if (slot.mayHaveKeys() || !slot.isServed()) { // in this order: a slot that is given up is emptied later
+            if (slot.mayHaveKeys() || !slot.isPrimary()) { // in this order: a slot that is given up is emptied later
                 return slot;
             }
         }

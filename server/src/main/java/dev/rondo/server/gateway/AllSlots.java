@@ -1,0 +1,61 @@
+package dev.rondo.server.gateway;
+
+import dev.rondo.server.keyspace.KeySlot;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A command on all keys, such as KEYS or FLUSHALL. It covers each slot exactly once, or fails. Each node is asked for
+ * the slots that it seems to serve, and tells which of them it has covered: see {@link
+ * dev.rondo.server.command.SlotScope}. The next round asks for the rest. A node that covers nothing refuses, so each
+ * round makes progress or ends the command. Confined to one event loop.
+ */
+final class AllSlots {
+    private final Guest guest;
+    private final Peers peers;
+    private final byte[][] arguments;
+    private final Merge merge;
+    private final Consumer<byte[]> answer;
+    private final BitSet missing = new BitSet();
+    private final List<byte[]> replies = new ArrayList<>();
+
+    AllSlots(Guest guest, Peers peers, byte[][] arguments, Merge merge, Consumer<byte[]> answer) {
+        this.guest = guest;
+        this.peers = peers;
+        this.arguments = arguments;
+        this.merge = merge;
+        this.answer = answer;
+        missing.set(0, KeySlot.SLOTS);
+    }
+
+    /** Asks for the slots that are not covered yet. */
+    void start() {
+        List<BitSet> shares = peers.shares(missing);
+        Gathered round = new Gathered(guest, shares.size(), this::take);
+        for (int i = 0; i < shares.size(); i++) {
+            BitSet share = shares.get(i);
+            guest.submit(new Request(guest, arguments, share.nextSetBit(0), !merge.isOfChanges(), round.answerOf(i))
+                    .limitedTo(share)
+                    .partOf(round));
+        }
+    }
+
+    private void take(List<byte[]> round) {
+        for (byte[] reply : round) {
+            if (Replies.isError(reply)) {
+                replies.add(reply);
+            } else {
+                List<byte[]> halves = Replies.elements(reply);
+                replies.add(halves.get(0));
+                missing.andNot(BitSet.valueOf(Replies.text(halves.get(1))));
+            }
+        }
+        if (missing.isEmpty() || round.stream().anyMatch(Replies::isError)) {
+            answer.accept(merge.ofAll(replies));
+        } else {
+            start();
+        }
+    }
+}

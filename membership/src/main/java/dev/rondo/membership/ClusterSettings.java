@@ -87,6 +87,11 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         return text(COMMIT_MODE, "").equals(RAFT);
     }
 
+    /** Whether the commit mode is {@code replica}. */
+    public boolean waitsForReplicas() {
+        return text(COMMIT_MODE, "").equals("replica");
+    }
+
     /** A copy with changes made at {@code nowMs}. Values that stay the same keep their versions. */
     public ClusterSettings changed(Map<String, String> texts, long nowMs) {
         SortedMap<String, Value> next = new TreeMap<>(values);

@@ -41,6 +41,7 @@ public final class Holdings {
     private final @Nullable Map<Identity, BitSet> followers;
     private final RestoredCopies restored;
     private final Positions positions;
+    private final boolean onlyAcknowledged;
 
     private Holdings(BitSet primary, BitSet inSync, BitSet outdated, BitSet unmerged, Positions positions) {
         this.primary = (BitSet) primary.clone();
@@ -50,6 +51,7 @@ public final class Holdings {
         this.stale = new BitSet();
         this.followers = null;
         this.restored = RestoredCopies.NONE;
+        this.onlyAcknowledged = false;
         this.positions = positions;
     }
 
@@ -58,7 +60,8 @@ public final class Holdings {
             BitSet stale,
             @Nullable Map<Identity, BitSet> followers,
             RestoredCopies restored,
-            Positions positions) {
+            Positions positions,
+            boolean onlyAcknowledged) {
         this.primary = held.primary;
         this.inSync = held.inSync;
         this.outdated = held.outdated;
@@ -66,6 +69,7 @@ public final class Holdings {
         this.stale = stale;
         this.followers = followers;
         this.restored = restored;
+        this.onlyAcknowledged = onlyAcknowledged;
         this.positions = positions;
     }
 
@@ -117,24 +121,43 @@ public final class Holdings {
 
     /** The same with stale copies of these slots. Held slots are ignored, unless their copy is outdated. */
     public Holdings withStale(BitSet copies) {
-        return new Holdings(this, without(copies, primary, inSync, unmerged), followers, restored, positions);
+        return new Holdings(
+                this, without(copies, primary, inSync, unmerged), followers, restored, positions, onlyAcknowledged);
     }
 
     /** The same with followers: for each member, the served slots of which it has a complete copy. */
     public Holdings withFollowers(Map<Identity, BitSet> slotsOf) {
         Map<Identity, BitSet> copy = new HashMap<>();
         slotsOf.forEach((member, slots) -> copy.put(member, (BitSet) slots.clone()));
-        return new Holdings(this, stale, copy, restored, positions);
+        return new Holdings(this, stale, copy, restored, positions, onlyAcknowledged);
     }
 
     /** The same with copies from the node's disk, which may also be stale or outdated copies. */
     public Holdings withRestored(RestoredCopies copies) {
-        return new Holdings(this, stale, followers, copies, positions);
+        return new Holdings(this, stale, followers, copies, positions, onlyAcknowledged);
     }
 
     /** The same with the {@linkplain #term terms} of the copies. */
     public Holdings withTerms(SlotMap<Long> terms) {
-        return new Holdings(this, stale, followers, restored, positions.withTerms(terms));
+        return new Holdings(this, stale, followers, restored, positions.withTerms(terms), onlyAcknowledged);
+    }
+
+    /** The same with an answer for {@link #countsOnlyAcknowledged}. */
+    public Holdings withOnlyAcknowledged(boolean yes) {
+        return new Holdings(this, stale, followers, restored, positions, yes);
+    }
+
+    /** Whether writes need a replica's confirmation, and all positions end at the last write that may have one. */
+    boolean countsOnlyAcknowledged() {
+        return onlyAcknowledged;
+    }
+
+    /**
+     * For a slot that the node serves alone, without having acknowledged a write: the primary that its data comes from.
+     * Otherwise null. Only meaningful if {@link #countsOnlyAcknowledged}.
+     */
+    @Nullable Identity inheritedFrom(int slot) {
+        return primary.get(slot) ? positions.origin(slot) : null;
     }
 
     /** The copies from the node's disk that nobody has compared with others yet. */
@@ -234,6 +257,7 @@ public final class Holdings {
      *   <li>the sets as run lengths;
      *   <li>the {@link Positions} of the held slots;
      *   <li>the copies from the disk;
+     *   <li>whether only acknowledged writes count;
      *   <li>the number of followers plus 1, and the followers; or 0 if they are unknown.
      * </ul>
      */
@@ -245,6 +269,7 @@ public final class Holdings {
         Wire.writeBits(out, stale, SlotTable.SLOTS);
         positions.write(out);
         restored.write(out);
+        out.writeBoolean(onlyAcknowledged);
         writeFollowers(out);
     }
 
@@ -274,7 +299,8 @@ public final class Holdings {
         Positions positions = Positions.read(in, union(primary, inSync, outdated, unmerged));
         Holdings holdings = new Holdings(primary, inSync, outdated, unmerged, positions)
                 .withStale(stale)
-                .withRestored(RestoredCopies.read(in));
+                .withRestored(RestoredCopies.read(in))
+                .withOnlyAcknowledged(in.readBoolean());
         int members = Wire.readBounded(in, SlotTableCodec.MAX_MEMBERS + 1, "followers") - 1;
         if (members < 0) {
             return holdings;

@@ -71,7 +71,7 @@ final class Positions {
         return held.get(slot) ? sequences[heldBefore(slot)] : -1;
     }
 
-    /** Only meaningful for a copy. */
+    /** See {@link Holdings#origin} and {@link Holdings#inheritedFrom}. */
     @Nullable Identity origin(int slot) {
         return origins.get(slot);
     }

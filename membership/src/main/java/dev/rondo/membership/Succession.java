@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <table>
  *   <caption>Who is the primary</caption>
  *   <tr><td>1</td><td>The member that serves the slot. After a split or during a handover, several can. Then:</td></tr>
- *   <tr><td>1a</td><td>of two sides of a split, the one with more followers on its own side;</td></tr>
+ *   <tr><td>1a</td><td>of two sides of a split, the one with more followers on its own side; then, if writes need a
+ *       confirmation, the one with {@linkplain #byAcknowledgedWrites more acknowledged writes};</td></tr>
  *   <tr><td>1b</td><td>the one that the newest table hands the slot over to, if it has seen that table;</td></tr>
  *   <tr><td>1c</td><td>the one that is the primary in the newest table;</td></tr>
  *   <tr><td>1d</td><td>the one with the highest sequence number;</td></tr>
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>9</td><td>Nobody. The slot starts empty if no member knows any table, or if {@link LostSlots#RESET} gives
  *       it up. Otherwise it waits without a primary until a member with its data returns.</td></tr>
  * </table>
+ *
+ * <p>Rule 1 has one more exception if writes need a confirmation: a member that has made the newest table alone yields
+ * to {@linkplain #overtakesLoneServer a copy from the other side}.
  *
  * <p>Rules 5 to 8 wait until all members have reported, unless the copy is in sync. If members write an append-only
  * log, a slot without a copy in sync also waits for its last owners, but not forever. One of them may have newer data
@@ -86,8 +90,8 @@ public final class Succession {
     }
 
     /** Rules 1a to 1d. */
-    private final List<Rule> betweenServers =
-            List.of(this::byFollowersOfItsSide, this::byHandover, this::byTable, this::bySequence);
+    private final List<Rule> betweenServers = List.of(
+            this::byFollowersOfItsSide, this::byAcknowledgedWrites, this::byHandover, this::byTable, this::bySequence);
 
     private static final int[] NONE = {};
 
@@ -213,11 +217,14 @@ public final class Succession {
             servers += each.isPrimary(slot) ? 1 : 0;
         }
         int claims = 0;
-        int claimants = server(slot) == NOBODY ? holdings.length : 0; // claims are costly, and only count then
+        int server = server(slot);
+        int claimants = server == NOBODY ? holdings.length : 0; // claims are costly, and only count then
         for (int i = 0; i < claimants; i++) {
             claims += claim(i, slot) == Claim.NONE ? 0 : 1;
         }
-        return servers > 1 || claims > 1;
+        return servers > 1
+                || claims > 1
+                || IntStream.range(0, holdings.length).anyMatch(i -> rivalsLoneServer(i, server, slot));
     }
 
     /**
@@ -227,7 +234,13 @@ public final class Succession {
     public int[] primaries(int slot) {
         int server = server(slot);
         if (server != NOBODY) {
-            return alone[server];
+            int chosen = server;
+            for (int i = 0; i < holdings.length; i++) {
+                if (overtakesLoneServer(i, server, slot) && (chosen == server || bySequence(i, chosen, slot) > 0)) {
+                    chosen = i;
+                }
+            }
+            return alone[chosen];
         }
         int[] best = NONE;
         for (int i = 0; i < reports.size(); i++) {
@@ -418,6 +431,45 @@ public final class Succession {
     /** If the newest table contains only one of the two members, they come from two sides of a split. */
     private int byFollowersOfItsSide(int i, int other, int slot) {
         return isKnown[i] == isKnown[other] ? 0 : followers(i, slot) - followers(other, slot);
+    }
+
+    /**
+     * If only one side of a split could acknowledge writes, that side must win, so that the other can discard its own.
+     * A member that has only inherited its writes loses to their author. On a tie, a member that was alone loses,
+     * because the other one may acknowledge a write at any moment.
+     */
+    private int byAcknowledgedWrites(int i, int other, int slot) {
+        if (isKnown[i] == isKnown[other]
+                || !holdings[i].countsOnlyAcknowledged()
+                || !holdings[other].countsOnlyAcknowledged()) {
+            return 0;
+        }
+        int order = Boolean.compare(
+                incarnations[i].equals(holdings[other].inheritedFrom(slot)),
+                incarnations[other].equals(holdings[i].inheritedFrom(slot)));
+        order = order == 0 ? bySequence(i, other, slot) : order;
+        return order == 0 ? Boolean.compare(wasAlone(other), wasAlone(i)) : order;
+    }
+
+    /** Whether the newest table has only this member. */
+    private boolean wasAlone(int i) {
+        return isKnown[i] && newest.members().size() == 1;
+    }
+
+    /**
+     * Whether a member's copy goes before a server that was alone, because it has all acknowledged writes of that
+     * server, and perhaps more. The primary of the copy is dead or silent.
+     */
+    private boolean overtakesLoneServer(int i, int server, int slot) {
+        return rivalsLoneServer(i, server, slot) && bySequence(i, server, slot) >= (holdings[i].isInSync(slot) ? 0 : 1);
+    }
+
+    private boolean rivalsLoneServer(int i, int server, int slot) {
+        return server != NOBODY
+                && wasAlone(server)
+                && holdings[server].countsOnlyAcknowledged()
+                && wasComplete(i, slot)
+                && !incarnations[server].equals(holdings[i].origin(slot));
     }
 
     /** The report of a member that has not seen the newest table may come from the other side of a split. */

@@ -42,7 +42,7 @@ final class Coordinator {
     private static final long BIRTH_QUIET_NS = 300_000_000;
     /** The same while other nodes are known to be starting and have not joined yet. */
     private static final long BIRTH_PATIENCE_NS = 5_000_000_000L;
-    /** Number of report timeouts that a new cluster waits for silent members before it plans without them. */
+    /** Number of report timeouts that a new cluster, or one of a single node, waits for silent members. */
     private static final int SILENT_ROUNDS = 5;
 
     private static final long NS_PER_MS = 1_000_000;
@@ -247,8 +247,8 @@ final class Coordinator {
                 ? SlotTable.builder(0, admitted.stream().map(SlotReport::member).toList())
                         .build()
                 : TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient, withdrawn));
-        SlotTable next = plan.numbered(
-                        ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epochs.next(viewId, plan))
+        long epoch = epochs.next(viewId, plan, settings.waitsForReplicas() && answered.size() <= 1);
+        SlotTable next = plan.numbered(ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epoch)
                 .with(settings);
         noteAwaiting(isPatient, next);
         boolean someBehind = !planned && admitted.stream().anyMatch(r -> r.epoch() != newest.epoch());
@@ -318,7 +318,9 @@ final class Coordinator {
         boolean complete = answered.size() == view.size();
         boolean unborn = newest.epoch() == 0 || isRevival();
         if (!complete) {
-            long patienceNs = unborn ? SILENT_ROUNDS * reportTimeoutNs : reportTimeoutNs;
+            // By the table of a node that was alone, that node would win the slots of all silent members.
+            long patienceNs =
+                    unborn || newest.members().size() == 1 ? SILENT_ROUNDS * reportTimeoutNs : reportTimeoutNs;
             long nextAskNs = lastAskNs + reportTimeoutNs - nowNs;
             if (inViewNs < patienceNs) {
                 return Math.max(1, Math.min(patienceNs - inViewNs, nextAskNs));

@@ -12,6 +12,9 @@ final class Epochs {
     /** What the epoch grows by at least, unless all slots wait. */
     private static final int SERVING_STEP = 64 * MAX_RANDOM_STEP;
 
+    /** The same for a table that is planned from one report in commit mode {@code replica}. */
+    private static final int LONE_STEP = 8 * MAX_RANDOM_STEP;
+
     private final RandomGenerator random;
     private long highest;
 
@@ -27,11 +30,17 @@ final class Epochs {
     /**
      * The epoch for a planned table. A table in which all slots wait takes a much smaller step. A node makes such
      * tables after a restart. They must not overtake the tables that other nodes have made since this node's crash.
+     *
+     * @param confirmsNothing whether this node has planned alone in commit mode {@code replica}. Then the step is small
+     *     too. So after a split, the next plan starts from the table of the side that could acknowledge writes
      */
-    long next(long viewId, SlotTable plan) {
+    long next(long viewId, SlotTable plan, boolean confirmsNothing) {
         boolean allWait = !plan.lost().isEmpty()
                 && plan.ranges().stream().allMatch(range -> range.owners().isEmpty());
-        long base = allWait ? highest : Math.max(viewId << SlotTable.COUNTER_BITS, highest + SERVING_STEP);
+        long serving = confirmsNothing
+                ? highest + LONE_STEP
+                : Math.max(viewId << SlotTable.COUNTER_BITS, highest + SERVING_STEP);
+        long base = allWait ? highest : serving;
         return base + 1 + random.nextInt(MAX_RANDOM_STEP);
     }
 }

@@ -82,6 +82,35 @@ class CoordinatorTest extends CoordinatorFixture {
     }
 
     @Test
+    void inModeReplicaTheTablesOfALoneNodeDoNotOvertakeThoseOfTheOthers() {
+        BusConfig config = alone().withOthers(Map.of("commit-mode", "replica"));
+        SlotTable before = halves().with(ClusterSettings.agreed(ClusterSettings.NONE, List.of(config.settings())));
+        Coordinator lone = coordinator(config, before);
+        lone.lead(20, List.of(Identity.of(a)), 0);
+        answer(lone, a, before, 0);
+        Coordinator others = coordinator(config, before);
+        others.lead(10, List.of(Identity.of(b), Identity.of(c)), 0);
+        answer(others, b, before, 0);
+        answer(others, c, before, 0);
+
+        assertTrue(published(lone.step(0)).epoch() < published(others.step(0)).epoch());
+    }
+
+    @Test
+    void aNodeThatWasAloneWaitsLongerForSilentMembers() {
+        SlotTable own =
+                SlotTable.builder(500, List.of(a)).owners(0, List.of(a.id())).build();
+        Coordinator coordinator = coordinator(alone(), own);
+        coordinator.lead(9, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 0);
+        answer(coordinator, a, own, 0);
+        answer(coordinator, b, SlotTable.NONE, 0);
+        long patienceNs = 5L * alone().reportTimeoutMs() * MS;
+
+        assertNull(coordinator.step(patienceNs - 1).publish());
+        published(coordinator.step(patienceNs));
+    }
+
+    @Test
     void whoStoodStillTakesNobodyForSilentMeanwhile() {
         BusConfig config = alone().withReplicas(0);
         Coordinator coordinator = coordinator(config, halves());

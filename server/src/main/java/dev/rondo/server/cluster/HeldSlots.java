@@ -55,6 +55,8 @@ final class HeldSlots {
         private final SlotMap.Builder<Long> terms = new SlotMap.Builder<>(0L);
         private final SlotMap.Builder<@Nullable Identity> origins = new SlotMap.Builder<>(null);
         private final Followers followers = replication.followers();
+        private final boolean onlyAcknowledged = replication.requiresConfirmation();
+        private final boolean isAlone = replication.isAlone();
         private long lastTerm;
 
         void add(SlotState state) {
@@ -75,14 +77,17 @@ final class HeldSlots {
                         boolean isReplaced = state.isPostponed() && state.takenEpoch() == 0;
                         hold(isReplaced ? unmerged : primary, state);
                         followers.add(slot);
+                        if (onlyAcknowledged) {
+                            origins.from(i, isAlone && !state.hasAcknowledgedOwnWrite() ? state.origin() : null);
+                        }
                     }
                     case HANDING_OVER, IN_SYNC, ORPHANED -> holdCopy(inSync, state); // the new primary may serve it
                     case LOST, MERGING -> hold(unmerged, state);
                     case MISSING, COPYING -> addIncomplete(state);
                     case ABSENT -> {}
                 }
-                sequences[i] = slot.sequence();
-                versions[i] = slot.lastVersion();
+                sequences[i] = onlyAcknowledged ? slot.acknowledgedSequence() : slot.sequence();
+                versions[i] = onlyAcknowledged ? slot.acknowledgedVersion() : slot.lastVersion();
             } finally {
                 slot.unlock();
             }
@@ -118,6 +123,7 @@ final class HeldSlots {
         Holdings result() {
             return Holdings.of(primary, inSync, outdated, unmerged, slot -> sequences[slot], origins.build())
                     .withTerms(terms.build())
+                    .withOnlyAcknowledged(onlyAcknowledged)
                     .withStale(stale)
                     .withRestored(RestoredCopies.of(restored, slot -> versions[slot], slot -> sequences[slot]))
                     .withFollowers(incarnations(followers.byOwner()));

@@ -18,6 +18,11 @@ public interface CommitRules {
         return true;
     }
 
+    /** Whether a write is acknowledged only if a replica has confirmed it. */
+    default boolean requiresConfirmation() {
+        return waitsForReplicas() && withoutReplicas() == WithoutReplicas.REFUSE;
+    }
+
     /** Maximum time that a reply waits for replicas. */
     long timeoutMs();
 

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +49,10 @@ public final class Slot extends ObservableKeys {
     private static final Logger log = LoggerFactory.getLogger(Slot.class);
     private static final Entry[] NO_ENTRIES = {};
     private static final Image[] NO_IMAGES = {};
+    private static final AtomicLongFieldUpdater<Slot> ACKNOWLEDGED_SEQUENCE =
+            AtomicLongFieldUpdater.newUpdater(Slot.class, "acknowledgedSequence");
+    private static final AtomicLongFieldUpdater<Slot> ACKNOWLEDGED_VERSION =
+            AtomicLongFieldUpdater.newUpdater(Slot.class, "acknowledgedVersion");
     /** Size of the counter in the lower bits of a version. The upper bits are milliseconds. */
     static final int VERSION_COUNTER_BITS = 16;
 
@@ -59,6 +64,8 @@ public final class Slot extends ObservableKeys {
     private final ExpirySearch expiry = new ExpirySearch();
     private long sequence;
     private long lastVersion;
+    private volatile long acknowledgedSequence;
+    private volatile long acknowledgedVersion;
     private volatile Role role = Role.ABSENT;
     private boolean inSync;
     private boolean whole;
@@ -327,6 +334,7 @@ public final class Slot extends ObservableKeys {
         assert isLockedByMe();
         sequence = number;
         lastVersion = Math.max(lastVersion, version);
+        acknowledgeAll();
     }
 
     /** Restarts from the numbers of a copy, or from 0 if there is no copy. */
@@ -335,6 +343,7 @@ public final class Slot extends ObservableKeys {
         sequence = number;
         lastVersion = version;
         notes = Map.of();
+        acknowledgeAll();
     }
 
     public long lastVersion() {
@@ -349,6 +358,39 @@ public final class Slot extends ObservableKeys {
         assert isLockedByMe();
         lastVersion = Math.max(lastVersion + 1, nowMs << VERSION_COUNTER_BITS);
         return lastVersion;
+    }
+
+    // ---- acknowledged writes ----
+
+    /**
+     * The sequence number of the last write that a client may have had acknowledged. Every change from another node
+     * counts, because this node can't know what that node has answered. Unused in commit mode {@code raft}.
+     */
+    public long acknowledgedSequence() {
+        return Math.min(acknowledgedSequence, sequence);
+    }
+
+    /** The version of the same write. */
+    public long acknowledgedVersion() {
+        return Math.min(acknowledgedVersion, lastVersion);
+    }
+
+    /** Notes that a write, and so each earlier one, counts as acknowledged. Requires no lock. */
+    public void acknowledge(long number, long version) {
+        ACKNOWLEDGED_VERSION.accumulateAndGet(this, version, Math::max);
+        ACKNOWLEDGED_SEQUENCE.accumulateAndGet(this, number, Math::max);
+    }
+
+    /** Notes that all writes up to now count as acknowledged. */
+    public void acknowledgeAll() {
+        acknowledgeOnly(sequence, lastVersion);
+    }
+
+    /** Notes that this is the last write that counts as acknowledged. */
+    public void acknowledgeOnly(long number, long version) {
+        assert isLockedByMe();
+        ACKNOWLEDGED_VERSION.lazySet(this, version); // the lock publishes both
+        ACKNOWLEDGED_SEQUENCE.lazySet(this, number);
     }
 
     // ---- notes ----

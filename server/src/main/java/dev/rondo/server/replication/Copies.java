@@ -283,8 +283,7 @@ final class Copies {
             return true; // nothing to copy, or the feed or the stream has ended meanwhile
         }
         if (copy.tombstone < copy.lastTombstone) {
-            copy.tombstone =
-                    sendDeletions(slot, copy.stream, copy.tombstone, copy.lastTombstone, RecordKind.SYNC_ENTRIES);
+            copy.tombstone = sendDeletions(slot, copy.stream, copy.tombstone, copy.lastTombstone, Copies::beginEntries);
             return false;
         }
         LargeValues large = Objects.requireNonNull(copy.feed.large);
@@ -315,7 +314,6 @@ final class Copies {
         boolean areBothEmpty = request.form() == SyncRequest.Form.EMPTY && slot.size() == 0;
         boolean equal = numbersEqual && areBothEmpty && !slot.hasDeletions(); // else send the deletions
         SlotState state = states.of(slot);
-        long epoch = Objects.requireNonNull(state.term()).epoch();
         if (request.term() != null) {
             equal = request.term().equals(state.term()) && request.sequence() == slot.sequence();
             if (!equal) {
@@ -345,7 +343,7 @@ final class Copies {
         } else {
             record.begin(RecordKind.SYNC_DIFFERENCES).number(slot.index()).number(request.number());
         }
-        record.number(epoch).number(slot.sequence()).number(slot.lastVersion());
+        writePosition(state);
         if (!equal && copy.buckets != null) {
             record.bytes(copy.buckets.toByteArray());
         } else if (!equal) {
@@ -375,12 +373,8 @@ final class Copies {
         if (changes != null
                 && changes.beganAt(Objects.requireNonNull(request.term()), request.sequence())
                 && changes.keys().stream().noneMatch(key -> isLarge(slot.find(key.bytes())))) {
-            record.begin(RecordKind.SYNC_CHANGES)
-                    .number(slot.index())
-                    .number(request.number())
-                    .number(Objects.requireNonNull(state.term()).epoch())
-                    .number(slot.sequence())
-                    .number(slot.lastVersion());
+            record.begin(RecordKind.SYNC_CHANGES).number(slot.index()).number(request.number());
+            writePosition(state);
             for (Key key : changes.keys()) {
                 KeyState.writeAsIn(slot, key.bytes(), record);
                 if (record.size() > settings.chunkBytes()) {
@@ -401,6 +395,12 @@ final class Copies {
                 record.begin(RecordKind.SYNC_COMPARE).number(slot.index()).number(request.number()));
     }
 
+    private void writePosition(SlotState state) {
+        record.number(Objects.requireNonNull(state.term()).epoch());
+        state.lineage().write(record);
+        record.number(state.slot().sequence()).number(state.slot().lastVersion());
+    }
+
     private boolean isLarge(@Nullable Entry entry) {
         return entry != null && pieces.isLarge(entry);
     }
@@ -409,7 +409,7 @@ final class Copies {
     private long sendChunk(Copy copy, LargeValues large) {
         BitSet buckets = copy.buckets;
         if (buckets == null) {
-            return sendChunk(copy.slot, copy.stream, copy.cursor, RecordKind.SYNC_ENTRIES, large::postponeFound);
+            return sendChunk(copy.slot, copy.stream, copy.cursor, Copies::beginEntries, large::postponeFound);
         }
         return buckets.isEmpty() ? 0 : sendDifferences(copy, buckets, large);
     }
@@ -417,7 +417,7 @@ final class Copies {
     /** Sends the next entries of the buckets that differ. Returns the next cursor, 0 at the end. */
     private long sendDifferences(Copy copy, BitSet buckets, LargeValues large) {
         Comparison comparison = Objects.requireNonNull(copy.comparison);
-        record.begin(RecordKind.SYNC_ENTRIES).number(copy.slot.index());
+        beginEntries(record, copy.slot);
         int empty = record.size();
         Chunk chunk = new Chunk(settings.chunkBytes());
         long cursor = chunk.scan(copy.slot, copy.cursor, entry -> {
@@ -432,6 +432,10 @@ final class Copies {
             bytesCopied.add(record.size());
         }
         return cursor;
+    }
+
+    private static void beginEntries(RecordWriter record, Slot slot) {
+        record.begin(RecordKind.SYNC_ENTRIES).number(slot.index());
     }
 
     /** Completes the record and returns the stream's offset after it. */
@@ -452,8 +456,8 @@ final class Copies {
     /**
      * Sends tombstones, starting at number {@code from}. Returns the number to continue with. The slot must be locked.
      */
-    long sendDeletions(Slot slot, PeerStream stream, long from, long to, RecordKind kind) {
-        record.begin(kind).number(slot.index());
+    long sendDeletions(Slot slot, PeerStream stream, long from, long to, BiConsumer<RecordWriter, Slot> begin) {
+        begin.accept(record, slot);
         if (slot.flushedAt() != 0) {
             KeyState.writeFlush(record, slot.flushedAt());
         }
@@ -471,8 +475,9 @@ final class Copies {
      *
      * @param postpone returns true for an entry that is sent later
      */
-    long sendChunk(Slot slot, PeerStream stream, long from, RecordKind kind, Predicate<Entry> postpone) {
-        record.begin(kind).number(slot.index());
+    long sendChunk(
+            Slot slot, PeerStream stream, long from, BiConsumer<RecordWriter, Slot> begin, Predicate<Entry> postpone) {
+        begin.accept(record, slot);
         long cursor = from;
         int steps = 0;
         Consumer<Entry> write = entry -> {

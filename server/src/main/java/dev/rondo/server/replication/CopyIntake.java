@@ -182,7 +182,7 @@ final class CopyIntake {
             }
             case SYNC_BEGIN -> {
                 slot.clear();
-                beginCopy(from, state, term(from, record.number()), record.number(), record.number());
+                beginCopy(from, state, position(from, record));
                 journal.cleared(slot);
                 slot.expect(record.number());
             }
@@ -252,10 +252,18 @@ final class CopyIntake {
         }
     }
 
-    /** The term of a primary; null if the primary is already gone. */
-    private @Nullable Term term(NodeId primary, long epoch) {
+    /** Where a primary stands in the slot's history. The term is null if the primary is already gone. */
+    private record Position(@Nullable Term term, Lineage lineage, long sequence, long version) {
+        void applyTo(SlotState state) {
+            state.position(term, lineage, sequence, version);
+        }
+    }
+
+    private Position position(NodeId primary, RecordReader record) {
+        long epoch = record.number();
         Identity life = streams.life(primary);
-        return life == null ? null : new Term(epoch, life);
+        Term term = life == null ? null : new Term(epoch, life);
+        return new Position(term, Lineage.read(record), record.number(), record.number());
     }
 
     /** Applies the states in the rest of a record. The journal is still to be told. */
@@ -270,10 +278,10 @@ final class CopyIntake {
         return replaced;
     }
 
-    private void beginCopy(NodeId from, SlotState state, @Nullable Term term, long sequence, long version) {
+    private void beginCopy(NodeId from, SlotState state, Position position) {
         requests.end(state);
         doubtful.clear(state.slot());
-        state.position(term, sequence, version);
+        position.applyTo(state);
         state.follow(Phase.COPYING, from, streams.life(from));
         copied(from, state);
     }
@@ -290,16 +298,14 @@ final class CopyIntake {
     private boolean differences(NodeId from, SlotState state, RecordReader record) {
         Slot slot = state.slot();
         long number = record.number();
-        Term term = term(from, record.number());
-        long sequence = record.number();
-        long version = record.number();
+        Position position = position(from, record);
         BitSet buckets = BitSet.valueOf(record.bytes());
         if (!isAnswer(from, state, number)) {
             return false;
         }
         List<byte[]> discarded = SelectiveRemoval.discard(slot, key -> buckets.get(requests.bucketOf(state, key)));
         slot.forgetAllDeletions(); // the primary's deletions follow
-        beginCopy(from, state, term, sequence, version);
+        beginCopy(from, state, position);
         journal.replaced(slot, 0, discarded);
         return true;
     }
@@ -307,16 +313,14 @@ final class CopyIntake {
     /** Applies new states of a few keys, which make the copy equal to the primary's. */
     private boolean changes(NodeId from, SlotState state, RecordReader record) {
         long number = record.number();
-        Term term = term(from, record.number());
-        long sequence = record.number();
-        long version = record.number();
+        Position position = position(from, record);
         if (!isAnswer(from, state, number)) {
             return false;
         }
         requests.end(state);
         requests.heard(from);
         ReplacedKeys replaced = takeStates(record, key -> key.applyTo(state.slot()));
-        state.position(term, sequence, version);
+        position.applyTo(state);
         replaced.tell(journal, state.slot());
         synced(from, state);
         return true;
@@ -326,12 +330,13 @@ final class CopyIntake {
     private boolean goesOn(NodeId from, SlotState state, RecordReader record) {
         Slot slot = state.slot();
         long number = record.number();
-        Term term = term(from, record.number());
-        long sequence = record.number();
-        long version = record.number();
+        Position position = position(from, record);
         if (number == 0) {
             boolean isPart = state.phase() == Phase.COPYING;
-            if (isPart || slot.size() > 0 || slot.sequence() != sequence || slot.lastVersion() != version) {
+            if (isPart
+                    || slot.size() > 0
+                    || slot.sequence() != position.sequence
+                    || slot.lastVersion() != position.version) {
                 voidCopy(state); // the copy has changed since the request
                 return false;
             }
@@ -340,7 +345,7 @@ final class CopyIntake {
         }
         requests.end(state);
         requests.heard(from);
-        state.position(term, sequence, version);
+        position.applyTo(state);
         synced(from, state);
         return true;
     }

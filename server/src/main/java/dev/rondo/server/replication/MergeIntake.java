@@ -2,7 +2,6 @@ package dev.rondo.server.replication;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.commit.Journal;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.replication.stream.Messages;
@@ -15,29 +14,36 @@ import java.util.concurrent.ConcurrentHashMap;
  * write wins. This node accepts them only while it is the slot's primary and no script occupies the slot. After the
  * last entry, the sender learns whether it must send them again. Called on the bus's threads, one message at a time for
  * each sender.
+ *
+ * <p>If writes need a confirmation, and this node has all acknowledged writes of the sender, it takes nothing. So the
+ * sender's other changes are discarded together, whatever their versions are.
  */
 final class MergeIntake {
     /** A node that merges a slot into this node's. */
     private record Sender(NodeId node, int slot) {}
 
-    private final Keyspace keyspace;
+    private final SlotStates states;
     private final Bus bus;
     private final Journal journal;
     private final Set<Sender> refused = ConcurrentHashMap.newKeySet();
 
-    MergeIntake(Keyspace keyspace, Bus bus, Journal journal) {
-        this.keyspace = keyspace;
+    MergeIntake(SlotStates states, Bus bus, Journal journal) {
+        this.states = states;
         this.bus = bus;
         this.journal = journal;
     }
 
     /** Handles a MERGE_ENTRIES record. */
     void entries(NodeId from, RecordReader record) {
-        Slot slot = keyspace.slot(record.slot());
+        SlotState state = states.of(record.slot());
+        Slot slot = state.slot();
         slot.lock();
         try {
             if (slot.isPrimary() && !slot.isOccupied()) {
-                takeOrCompare(slot, record);
+                boolean isSuperseded = record.next() != 0 && state.includes(record.fixed(), record.number());
+                if (!isSuperseded) {
+                    takeOrCompare(slot, record);
+                }
             } else {
                 refused.add(new Sender(from, slot.index()));
             }

@@ -9,6 +9,7 @@ import dev.rondo.server.replication.stream.Streams;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,14 +57,23 @@ final class Merges {
     private final ReplicationSettings settings;
     private final Streams streams;
     private final Copies copies;
+    private final SlotStates states;
+    private final BooleanSupplier requiresConfirmation;
     private final RecordWriter end = new RecordWriter();
     private long lastNumber;
     private final Queue<Merge> queue = new ArrayDeque<>();
 
-    Merges(ReplicationSettings settings, Streams streams, Copies copies) {
+    Merges(
+            ReplicationSettings settings,
+            Streams streams,
+            Copies copies,
+            SlotStates states,
+            BooleanSupplier requiresConfirmation) {
         this.settings = settings;
         this.streams = streams;
         this.copies = copies;
+        this.states = states;
+        this.requiresConfirmation = requiresConfirmation;
     }
 
     boolean isEmpty() {
@@ -134,6 +144,19 @@ final class Merges {
         }
     }
 
+    /** Each record names the last acknowledged write, because two merges of one slot can overlap. */
+    private void beginEntries(RecordWriter record, Slot slot) {
+        record.begin(RecordKind.MERGE_ENTRIES).number(slot.index());
+        if (requiresConfirmation.getAsBoolean()) {
+            long sequence = slot.acknowledgedSequence();
+            record.put((byte) 1)
+                    .fixed(states.of(slot).lineage().branchOf(sequence))
+                    .number(sequence);
+        } else {
+            record.put((byte) 0);
+        }
+    }
+
     private boolean sendNext(Merge merge, PeerStream stream) {
         if (stream.roomBelow(settings.backlogBytes()) <= 0) {
             return false;
@@ -144,9 +167,9 @@ final class Merges {
             long lastTombstone = Copies.deletions(slot); // nothing is deleted here any more
             if (merge.tombstone < lastTombstone) {
                 merge.tombstone =
-                        copies.sendDeletions(slot, stream, merge.tombstone, lastTombstone, RecordKind.MERGE_ENTRIES);
+                        copies.sendDeletions(slot, stream, merge.tombstone, lastTombstone, this::beginEntries);
             } else {
-                merge.cursor = copies.sendChunk(slot, stream, merge.cursor, RecordKind.MERGE_ENTRIES, entry -> false);
+                merge.cursor = copies.sendChunk(slot, stream, merge.cursor, this::beginEntries, entry -> false);
                 if (merge.cursor == 0) {
                     end.begin(RecordKind.MERGE_END).number(slot.index()).number(merge.number);
                     end.end();

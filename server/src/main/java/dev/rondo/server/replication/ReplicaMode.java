@@ -80,84 +80,96 @@ final class ReplicaMode implements CommitMode {
         }
     }
 
-    /** Commits that move from one ledger to another. */
+    /** Commits in their order. Arrays instead of objects, so that a write makes no garbage. */
     private static final class Noted implements CommitLedger.Parcel {
-        final Slot[] slots;
-        final Feeds.Feed[][] followers;
-        final int[] writeGenerations;
+        Slot[] slots = {};
+        Feeds.Feed[][] followers = {};
+        long[] sequences = {};
+        long[] versions = {};
+        int[] writeGenerations = {};
+        int size;
 
-        Noted(Slot[] slots, Feeds.Feed[][] followers, int[] writeGenerations) {
-            this.slots = slots;
-            this.followers = followers;
-            this.writeGenerations = writeGenerations;
+        Noted(int capacity) {
+            resize(capacity);
+        }
+
+        private void resize(int capacity) {
+            slots = Arrays.copyOf(slots, capacity);
+            followers = Arrays.copyOf(followers, capacity);
+            sequences = Arrays.copyOf(sequences, capacity);
+            versions = Arrays.copyOf(versions, capacity);
+            writeGenerations = Arrays.copyOf(writeGenerations, capacity); // last, in case the memory runs out
+        }
+
+        void add(Slot slot, Feeds.Feed[] followedBy, long sequence, long version, int writeGeneration) {
+            if (size == writeGenerations.length) {
+                resize(2 * size);
+            }
+            slots[size] = slot;
+            followers[size] = followedBy;
+            sequences[size] = sequence;
+            versions[size] = version;
+            writeGenerations[size++] = writeGeneration;
+        }
+
+        void addAll(Noted other, int from) {
+            for (int i = from; i < other.size; i++) {
+                add(
+                        other.slots[i],
+                        other.followers[i],
+                        other.sequences[i],
+                        other.versions[i],
+                        other.writeGenerations[i]);
+            }
         }
     }
 
     private final class Ledger implements CommitLedger {
-        private Slot[] slots = new Slot[64];
-        private Feeds.Feed[][] followers = new Feeds.Feed[64][];
-        private int[] writeGenerations = new int[64];
-        private int size;
+        private final Noted noted = new Noted(64);
 
         @Override
         public void commit(Effects effects, long nowMs) {
-            if (!rules.waitsForReplicas()) {
-                async.commit(effects, nowMs);
-                return;
-            }
             Slot slot = effects.slot();
-            Feeds.Feed[] followedBy = feeds.confirming(slot.index());
-            async.commit(effects, nowMs);
-            add(slot, followedBy, feeds.writeGeneration(slot.index()));
+            if (rules.waitsForReplicas()) {
+                Feeds.Feed[] followedBy = feeds.confirming(slot.index());
+                async.commit(effects, nowMs);
+                noted.add(slot, followedBy, slot.sequence(), slot.lastVersion(), feeds.writeGeneration(slot.index()));
+            } else {
+                async.commit(effects, nowMs);
+            }
+            if (!rules.requiresConfirmation()) {
+                slot.acknowledgeAll();
+            }
         }
 
         @Override
         public int size() {
-            return size;
+            return noted.size;
         }
 
         @Override
         public void truncate(int newSize) {
-            Arrays.fill(slots, newSize, size, null);
-            Arrays.fill(followers, newSize, size, null);
-            size = newSize;
+            Arrays.fill(noted.slots, newSize, noted.size, null);
+            Arrays.fill(noted.followers, newSize, noted.size, null);
+            noted.size = newSize;
         }
 
         @Override
-        public Parcel handOver(int kept) {
-            Noted noted = new Noted(
-                    Arrays.copyOfRange(slots, kept, size),
-                    Arrays.copyOfRange(followers, kept, size),
-                    Arrays.copyOfRange(writeGenerations, kept, size));
+        public Noted handOver(int kept) {
+            Noted rest = new Noted(noted.size - kept);
+            rest.addAll(noted, kept);
             truncate(kept);
-            return noted;
+            return rest;
         }
 
         @Override
         public void adopt(Parcel commits) {
-            Noted noted = (Noted) commits;
-            for (int i = 0; i < noted.slots.length; i++) {
-                add(noted.slots[i], noted.followers[i], noted.writeGenerations[i]);
-            }
-        }
-
-        private void add(Slot slot, Feeds.Feed[] followedBy, int writeGeneration) {
-            if (size == writeGenerations.length) { // grows last, in case the memory runs out
-                slots = Arrays.copyOf(slots, 2 * size);
-                followers = Arrays.copyOf(followers, 2 * size);
-                writeGenerations = Arrays.copyOf(writeGenerations, 2 * size);
-            }
-            slots[size] = slot;
-            followers[size] = followedBy;
-            writeGenerations[size++] = writeGeneration;
+            noted.addAll((Noted) commits, 0);
         }
 
         @Override
         public ReplicaCondition take() {
-            Batch batch = new Batch(
-                    Arrays.copyOf(slots, size), Arrays.copyOf(followers, size), Arrays.copyOf(writeGenerations, size));
-            truncate(0);
-            return batch;
+            return new Batch(handOver(0));
         }
     }
 
@@ -169,16 +181,16 @@ final class ReplicaMode implements CommitMode {
     private final class Batch implements ReplicaCondition {
         private final Slot[] slots;
         private final Feeds.Feed[][] followers;
-        private final int[] writeGenerations;
+        private final Noted commits;
         private final State[] states;
         private PeerStream[] streams = new PeerStream[2];
         private long[] ends = new long[2];
         private int streamCount;
 
-        Batch(Slot[] slots, Feeds.Feed[][] followers, int[] writeGenerations) {
-            this.slots = slots;
-            this.followers = followers;
-            this.writeGenerations = writeGenerations;
+        Batch(Noted commits) {
+            this.commits = commits;
+            this.slots = commits.slots;
+            this.followers = commits.followers;
             states = new State[slots.length];
             Arrays.fill(states, State.WAITING);
             for (Feeds.Feed[] each : followers) {
@@ -275,9 +287,23 @@ final class ReplicaMode implements CommitMode {
                 }
             }
             if (some && !over) {
-                return waits ? State.WAITING : State.CONFIRMED;
+                return waits ? State.WAITING : confirm(commit);
             }
             return anew ? decideAnew(commit) : State.WAITING;
+        }
+
+        /**
+         * Tells the slot before the client, because a merge discards writes that are not acknowledged. The feeds end
+         * before a merge reads the slot. So if they still run afterwards, the merge knows of this write.
+         */
+        private State confirm(int commit) {
+            slots[commit].acknowledge(commits.sequences[commit], commits.versions[commit]);
+            for (Feeds.Feed feed : followers[commit]) {
+                if (!feed.copying && feed.isOver()) {
+                    return State.WAITING;
+                }
+            }
+            return State.CONFIRMED;
         }
 
         /**
@@ -290,7 +316,7 @@ final class ReplicaMode implements CommitMode {
             slot.lock();
             try {
                 followers[i] = NOBODY;
-                if (feeds.writeGeneration(slot.index()) != writeGenerations[i]) {
+                if (feeds.writeGeneration(slot.index()) != commits.writeGenerations[i]) {
                     return State.LOST;
                 }
                 if (slot.role() == Slot.Role.PARKED) {
@@ -315,6 +341,7 @@ final class ReplicaMode implements CommitMode {
                     return State.WAITING;
                 }
                 if (!awaitsCopies) {
+                    slot.acknowledgeAll();
                     return State.UNREPLICATED;
                 }
                 copyAwaited.accept(slot);

@@ -72,6 +72,8 @@ public final class Replication implements SlotHistory, AutoCloseable {
     private final MinReplicas replicasOfAll;
     private final List<Runnable> acknowledged = new CopyOnWriteArrayList<>();
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
+    private final Supplier<SlotTable> table;
+    private volatile @Nullable CommitRules commitRules; // null until there is a commit mode
 
     /**
      * Starts without peers.
@@ -123,6 +125,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         this.self = new Identity(self, firstStreamId);
         this.keyspace = keyspace;
         this.listener = listener;
+        this.table = table;
         this.states = new SlotStates(keyspace);
         this.feeds = new Feeds(states, table, this::life, listener::holdingsChanged);
         this.journal = Journal.both(new Replicator(feeds, keysOf), settings.journal());
@@ -143,8 +146,18 @@ public final class Replication implements SlotHistory, AutoCloseable {
         this.requests = new Requests(settings, states, streams, firstStreamId);
         Takeovers takeovers =
                 new Takeovers(settings.nanoTime(), this.self, states, bus, streams, feeds, listener, table);
-        this.sync =
-                new SlotSync(settings, keyspace, self, feeds, streams, states, takeovers, requests, listener, table);
+        this.sync = new SlotSync(
+                settings,
+                keyspace,
+                self,
+                feeds,
+                streams,
+                states,
+                takeovers,
+                requests,
+                listener,
+                table,
+                this::requiresConfirmation);
         this.copies = new CopyIntake(
                 settings.nanoTime(),
                 keysOf,
@@ -160,7 +173,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 states,
                 bus,
                 copies,
-                new MergeIntake(keyspace, bus, journal),
+                new MergeIntake(states, bus, journal),
                 takeovers,
                 sync,
                 listener,
@@ -179,9 +192,22 @@ public final class Replication implements SlotHistory, AutoCloseable {
      * writes.
      */
     public CommitMode replicaMode(CommitRules rules) {
+        commitRules = rules;
         ReplicaMode mode = new ReplicaMode(commitPath, feeds, rules, sync::copyAwaited);
         whenAcknowledged(mode::progress);
         return mode;
+    }
+
+    /** See {@link CommitRules#requiresConfirmation}. */
+    public boolean requiresConfirmation() {
+        CommitRules rules = commitRules;
+        return rules != null && rules.requiresConfirmation();
+    }
+
+    /** Whether the newest table has no other member, so that nobody can confirm a write. */
+    public boolean isAlone() {
+        SlotTable now = table.get();
+        return now.members().size() == 1 && now.member(self.id()) != null;
     }
 
     // ---- bus ----
@@ -372,13 +398,17 @@ public final class Replication implements SlotHistory, AutoCloseable {
     /** Ends the feeds of the (locked) slot to all nodes except {@code owners}. */
     public void retainFollowers(Slot slot, List<Member> owners) {
         feeds.retain(slot.index(), owners);
+        if (requiresConfirmation() && !slot.isOccupied()) {
+            journal.completed(slot); // termOf changes when this node becomes alone, and when that ends
+        }
     }
 
     /**
      * Makes this node the primary of the (locked) slot with its current contents, as the table of {@code epoch} says.
      */
     public void promote(Slot slot, long epoch) {
-        states.of(slot).serve(new Term(epoch, self), settings.nanoTime().getAsLong());
+        states.of(slot)
+                .serveNewBranch(new Term(epoch, self), settings.nanoTime().getAsLong());
         journal.completed(slot);
     }
 
@@ -403,14 +433,19 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return sync.copies.refillLastsNs();
     }
 
+    /** While no write can be confirmed here, the text also says where the acknowledged writes end. */
     @Override
     public @Nullable String termOf(Slot slot) {
-        return states.termText(slot);
+        String text = states.termText(slot);
+        boolean hasUnconfirmable = requiresConfirmation()
+                && slot.acknowledgedSequence() < slot.sequence()
+                && (!slot.isServed() || isAlone());
+        return text != null && hasUnconfirmable ? HistoryText.withAcknowledged(text, slot) : text;
     }
 
     @Override
     public void restore(Slot slot, String term) {
-        states.of(slot).restore(Term.parse(term));
+        HistoryText.restore(states.of(slot), term);
     }
 
     // ---- progress ----

@@ -115,6 +115,8 @@ public final class SlotState {
 
     // The position of the slot's contents in its history: the term, and the slot's sequence number.
     private @Nullable Term term;
+    private Lineage lineage = Lineage.NONE;
+    private long inheritedSequence; // where the slot stood when this node became its primary
     private boolean isRestored; // the copy is from the disk, and was not compared with any other
     private @Nullable Term nextTerm; // the new primary's term, during a handover
     private volatile @Nullable RecentChanges changes; // null unless this node serves the slot
@@ -250,7 +252,8 @@ public final class SlotState {
     }
 
     /** Takes over a copy from disk, which was complete at its present sequence number in this term. */
-    void restore(Term of) {
+    void restore(Term of, Lineage descent) {
+        lineage = descent;
         become(Phase.MISSING);
         slot.markConsistent();
         begin(of);
@@ -277,7 +280,8 @@ public final class SlotState {
      * Sets the position of the contents in the slot's history. During a copy, this is the position that the complete
      * copy will have.
      */
-    void position(@Nullable Term of, long sequence, long version) {
+    void position(@Nullable Term of, Lineage descent, long sequence, long version) {
+        lineage = descent;
         begin(of);
         isRestored = false;
         slot.reset(sequence, version);
@@ -285,11 +289,35 @@ public final class SlotState {
 
     /** Forgets the position, because the slot never had exactly these contents. */
     public void forgetPosition() {
-        position(null, 0, 0);
+        position(null, Lineage.NONE, 0, 0);
+    }
+
+    Lineage lineage() {
+        return lineage;
+    }
+
+    /** Whether the contents include the change that this branch has made with this number, and all changes before. */
+    boolean includes(long branch, long sequence) {
+        return sequence == 0
+                || branch != Lineage.UNKNOWN && sequence <= slot.sequence() && lineage.branchOf(sequence) == branch;
+    }
+
+    /** Whether a write was acknowledged since this node became the primary. */
+    public boolean hasAcknowledgedOwnWrite() {
+        return slot.acknowledgedSequence() > inheritedSequence;
+    }
+
+    /** As {@link #serve}, without the consent of the old primary, which may go on writing. */
+    void serveNewBranch(Term own, long nowNs) {
+        lineage = lineage.fork(own.branch(), slot.sequence());
+        serve(own, nowNs);
     }
 
     /** Makes this node the primary, with its present contents. */
     void serve(Term own, long nowNs) {
+        if (phase != Phase.HANDING_OVER) { // otherwise this node only takes its slot back
+            inheritedSequence = slot.sequence();
+        }
         servedSinceNs = nowNs;
         Term before = term;
         endChanges();

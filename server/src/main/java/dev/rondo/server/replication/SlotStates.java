@@ -93,14 +93,14 @@ public final class SlotStates {
         return states[slot];
     }
 
-    /** The term of a locked slot as a text; null if the slot never had exactly these contents. */
+    /** The {@link HistoryText} of a locked slot; null if the slot never had exactly these contents. */
     @Nullable String termText(Slot slot) {
         if (!slot.wasComplete()) {
             return null;
         }
         if (termTexts[slot.index()] == null) {
             Term term = of(slot).term();
-            termTexts[slot.index()] = term == null ? null : term.text();
+            termTexts[slot.index()] = term == null ? null : HistoryText.of(term, of(slot).lineage());
         }
         return termTexts[slot.index()];
     }

@@ -77,7 +77,8 @@ final class SlotSync implements AutoCloseable {
             Takeovers takeovers,
             Requests requests,
             ReplicationListener listener,
-            Supplier<SlotTable> table) {
+            Supplier<SlotTable> table,
+            BooleanSupplier requiresConfirmation) {
         this.settings = settings;
         this.keyspace = keyspace;
         this.self = self;
@@ -88,7 +89,7 @@ final class SlotSync implements AutoCloseable {
         this.states = states;
         this.handovers = new Handovers(settings, feeds, streams, states, takeovers, listener, self, table);
         this.copies = new Copies(settings, feeds, states, this::followed, this::lacksReplicas, handovers::isWaitedFor);
-        this.merges = new Merges(settings, streams, copies);
+        this.merges = new Merges(settings, streams, copies, states, requiresConfirmation);
         this.reopenedAtNs = settings.nanoTime().getAsLong();
     }
 

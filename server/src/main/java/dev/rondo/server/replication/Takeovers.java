@@ -79,6 +79,7 @@ final class Takeovers {
      */
     void handedOver(SlotState state, NodeId newOwner) {
         feeds.requireNobody(state.slot().index());
+        state.slot().acknowledgeAll(); // the new primary has all writes
         if (state.isFrom(newOwner)) {
             state.followNext(newOwner, streams.life(newOwner));
         } else {

@@ -15,8 +15,16 @@ import dev.rondo.server.resp.Ascii;
  * @param primary the node and its incarnation; needed because two sides of a split can have tables of the same epoch
  */
 record Term(long epoch, Identity primary) {
+    private static final long ODD_FACTOR = 0x9E3779B97F4A7C15L;
+
     void write(RecordWriter record) {
         record.number(epoch).bytes(Ascii.bytes(primary.id().hex())).number(primary.incarnation());
+    }
+
+    /** The id of a {@linkplain Lineage branch} that begins with this term. */
+    long branch() {
+        long node = Long.parseUnsignedLong(primary.id().hex(), 24, 40, 16);
+        return ((node * ODD_FACTOR + primary.incarnation()) * ODD_FACTOR + epoch) * ODD_FACTOR;
     }
 
     /** Returns a text without spaces, which {@link #parse} reads. */

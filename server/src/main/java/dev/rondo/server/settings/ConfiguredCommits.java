@@ -12,6 +12,7 @@ public final class ConfiguredCommits implements CommitRules {
     private final Config config;
     // Every command reads these, and finding a directive takes longer than a field.
     private volatile boolean waits;
+    private volatile boolean continues;
     private volatile int minReplicas;
     private volatile boolean crossesSlots;
 
@@ -23,6 +24,7 @@ public final class ConfiguredCommits implements CommitRules {
 
     private void refresh() {
         waits = config.get(Config.COMMIT_MODE).equals(REPLICA);
+        continues = config.get(Config.COMMIT_WITHOUT_REPLICAS).equals("continue");
         minReplicas = config.get(Config.MIN_REPLICAS_TO_WRITE);
         crossesSlots = config.get(Config.CROSS_SLOT_TRANSACTIONS);
     }
@@ -83,9 +85,7 @@ public final class ConfiguredCommits implements CommitRules {
 
     @Override
     public WithoutReplicas withoutReplicas() {
-        return config.get(Config.COMMIT_WITHOUT_REPLICAS).equals("continue")
-                ? WithoutReplicas.CONTINUE
-                : WithoutReplicas.REFUSE;
+        return continues ? WithoutReplicas.CONTINUE : WithoutReplicas.REFUSE;
     }
 
     @Override

@@ -14,18 +14,22 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a few nodes in commit mode {@code replica} in one thread, with all events between them in random order. The
  * simulation finds every confirmed write that is lost and every deleted key that returns, because each write sets a new
- * key or deletes one.
+ * key or deletes one. Each write also appends its name to one shared key, in the same transaction. That key shows
+ * whether a merge has let an unconfirmed write win, or has left half of a transaction. The clocks differ by seconds.
  *
  * <p>Only one node at a time has a fault: it crashes, hangs, or is excluded while it still serves clients and knows
  * nothing of the exclusion. An excluded node may also make slot tables for itself. The next fault comes only after all
@@ -36,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class CommitSimulation {
     private static final int[] SLOTS = {0, 77, 16383};
     private static final long NOW_MS = 1_700_000_000_000L;
+    private static final byte[] SHARED = Ascii.bytes("shared");
 
     /** Fault of the node {@link #odd}. */
     private enum Trouble {
@@ -64,6 +69,13 @@ final class CommitSimulation {
     private boolean staysAway;
     /** Whether confirmed writes may be only on nodes that must still merge them. */
     private boolean awaitsMerges;
+
+    /**
+     * Slots that were planned from the table of a lone node, although that node did not report or did not serve them.
+     * The wrong copy may win then, and the keys are merged one by one. The real coordinator avoids both cases: it waits
+     * for the report, and gives such tables low epochs.
+     */
+    private final Set<Integer> plannedBlindly = new HashSet<>();
 
     private long nowNs = 1;
     private int writes;
@@ -194,8 +206,10 @@ final class CommitSimulation {
     private void write(SimulatedNode node, Slot slot, String key, boolean deletion, byte[]... command) {
         trace.event(Ascii.string(command[0]) + " " + key + " of slot " + slot.index() + " on "
                 + SimulatedMembers.number(node));
-        long nowMs = NOW_MS + nowNs / 1_000_000;
-        ReplicaCondition commit = SimulatedCommands.commit(ledgers.get(node.id()), slot, nowMs, command);
+        long nowMs = NOW_MS + nowNs / 1_000_000 + 3000L * SimulatedMembers.number(node);
+        byte[][] append = {Ascii.bytes("APPEND"), SHARED, Ascii.bytes((deletion ? "-" : "") + key + ",")};
+        ReplicaCondition commit =
+                SimulatedCommands.commit(ledgers.get(node.id()), slot, nowMs, List.of(command, append));
         pending.add(new Pending(node, slot.index(), key, deletion, commit));
     }
 
@@ -234,10 +248,17 @@ final class CommitSimulation {
         }
         for (SimulatedNode node : members()) {
             if (node.getsNoTables && random.nextInt(4) == 0) {
+                noteBlindPlan(slot -> true);
                 return cluster.planWithout(node, members());
             }
         }
         return cluster.plan(move, members());
+    }
+
+    private void noteBlindPlan(IntPredicate slots) {
+        if (cluster.newest.members().size() == 1) {
+            IntStream.of(SLOTS).filter(slots).forEach(plannedBlindly::add);
+        }
     }
 
     private void viewChanged() {
@@ -387,6 +408,7 @@ final class CommitSimulation {
 
     private void takeBack() {
         cluster.adoptTableOf(odd);
+        noteBlindPlan(slot -> cluster.newest.primary(slot) == null);
         cluster.note(SimulatedMembers.number(odd) + " is taken back");
         odd.getsNoTables = random.nextBoolean();
         trouble = Trouble.NONE;
@@ -442,11 +464,31 @@ final class CommitSimulation {
                     for (String key : deleted.get(index)) {
                         assertNull(slot.find(Ascii.bytes(key)), () -> key + " was deleted and is back," + where);
                     }
+                    if (!plannedBlindly.contains(index)) {
+                        checkTransactions(slot, where);
+                    }
                 } finally {
                     slot.unlock();
                 }
             }
         }
+    }
+
+    /** The other keys of the slot must be exactly those that the shared key tells of. */
+    private static void checkTransactions(Slot slot, String where) {
+        Map<String, String> contents = SimulatedCommands.contents(slot);
+        String shared = contents.remove(Ascii.string(SHARED));
+        Set<String> keys = new TreeSet<>();
+        for (String name : shared == null
+                ? new String[0]
+                : shared.substring(0, shared.indexOf(' ')).split(",")) {
+            if (name.startsWith("-")) {
+                keys.remove(name.substring(1));
+            } else {
+                keys.add(name);
+            }
+        }
+        assertEquals(keys, contents.keySet(), () -> "half of a transaction" + where);
     }
 
     private void settle() {

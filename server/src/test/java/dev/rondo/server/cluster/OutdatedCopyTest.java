@@ -9,6 +9,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitRules.WithoutReplicas;
 import dev.rondo.server.commit.ReplicaCondition;
 import dev.rondo.server.commit.ReplicaCondition.State;
 import dev.rondo.server.resp.Ascii;
@@ -36,6 +37,7 @@ class OutdatedCopyTest {
     private final SimulatedNode second = node(1);
     private final SimulatedNode third = node(2);
     private final SimulatedNode[] all = {first, second, third};
+    private final SimulatedRules rules = new SimulatedRules();
     private final CommitLedger firstLedger = ledger(first);
 
     @BeforeEach
@@ -107,7 +109,7 @@ class OutdatedCopyTest {
         settle();
         assertFalse(first.holdings().isPrimary(SLOT));
         assertTrue(second.holds(SLOT, "during"));
-        assertTrue(second.holds(SLOT, "alone"));
+        assertFalse(second.holds(SLOT, "alone"), "nobody has confirmed it");
     }
 
     @Test
@@ -223,6 +225,7 @@ class OutdatedCopyTest {
 
     /** Both sides make tables, and the first node makes the newest. The others set one key and delete another. */
     private void cutOffFirst() {
+        rules.withoutReplicas = WithoutReplicas.CONTINUE; // otherwise the first node would not win the slot
         view(second, third);
         view(first);
         plan(2, second.table, second, third);
@@ -245,6 +248,7 @@ class OutdatedCopyTest {
 
     /** The second node takes over, while the third one hears nothing. */
     private void replaceFirstAndForgetADeletion(SlotTable next) {
+        rules.withoutReplicas = WithoutReplicas.CONTINUE; // so the deletion is acknowledged
         bus.disconnect(first.id());
         view(second);
         view(third);
@@ -268,8 +272,8 @@ class OutdatedCopyTest {
         return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
     }
 
-    private static CommitLedger ledger(SimulatedNode node) {
-        return node.replication.replicaMode(new SimulatedRules()).newLedger(() -> {});
+    private CommitLedger ledger(SimulatedNode node) {
+        return node.replication.replicaMode(rules).newLedger(() -> {});
     }
 
     private static List<Member> members(SimulatedNode... nodes) {

@@ -264,7 +264,7 @@ class ReplicaModeTest {
         table(3, List.of(second), List.of(second), first);
         settle();
         assertEquals(State.LOST, outcome(commit));
-        assertTrue(second.holds(SLOT, "a"), "but merged");
+        assertFalse(second.holds(SLOT, "a"), "and discarded");
     }
 
     @Test
@@ -308,6 +308,7 @@ class ReplicaModeTest {
 
     @Test
     void aSlotThatAnotherPrimaryHasWonIsWaitedForUntilItIsMerged() {
+        rules.withoutReplicas = CommitRules.WithoutReplicas.CONTINUE;
         firstWithFollowers(second);
         second.nextView = Set.of(second.member, third.member); // the first node does not know this view yet
         second.hear();

@@ -55,12 +55,20 @@ final class SimulatedCommands {
 
     /** Runs a command and commits it. The effect is the command itself. */
     static ReplicaCondition commit(CommitLedger ledger, Slot slot, long nowMs, byte[]... command) {
+        return commit(ledger, slot, nowMs, List.<byte[][]>of(command));
+    }
+
+    /** The same for a transaction. */
+    static ReplicaCondition commit(CommitLedger ledger, Slot slot, long nowMs, List<byte[][]> commands) {
         slot.lock();
         try {
-            run(slot, slot.nextVersion(nowMs), command);
+            long version = slot.nextVersion(nowMs);
             Effects effects = new Effects();
             effects.begin(slot);
-            effects.add(command);
+            for (byte[][] command : commands) {
+                run(slot, version, command);
+                effects.add(command);
+            }
             ledger.commit(effects, nowMs);
             return (ReplicaCondition) ledger.take();
         } finally {

@@ -60,6 +60,7 @@ class MergesTest {
 
         private void noteEntries(RecordReader record) {
             StringBuilder text = new StringBuilder("entries of " + record.slot() + ":");
+            assertEquals(0, record.next(), "writes need no confirmation");
             while (record.hasMore()) {
                 KeyState state = KeyState.read(record);
                 text.append(' ').append(state.version());
@@ -100,7 +101,7 @@ class MergesTest {
     private final Feeds feeds = new Feeds(states, () -> SlotTable.NONE, peer -> null, () -> {});
     private final Copies copies =
             new Copies(settings, feeds, states, (slot, stream) -> {}, copy -> false, stream -> false);
-    private final Merges merges = new Merges(settings, streams, copies);
+    private final Merges merges = new Merges(settings, streams, copies, states, () -> false);
     /** What was told of each merge when it was over. */
     private final List<Boolean> outcomes = new ArrayList<>();
 

@@ -14,8 +14,8 @@ public enum RecordKind {
     /** Slots, each with a description of the replica's copy. Asks the primary for the rest. See {@code SyncRequest}. */
     SYNC_REQUEST(3),
     /**
-     * Slot, epoch of the term, sequence, version, number of keys. A whole copy follows, and the replica drops its old
-     * entries.
+     * Slot, position, number of keys. A whole copy follows, and the replica drops its old entries. A position is
+     * the epoch of the term, the lineage, the sequence and the version.
      */
     SYNC_BEGIN(4),
     /** Slot, states of keys. This is a part of the copy. */
@@ -28,19 +28,19 @@ public enum RecordKind {
     /** Slot. The copy is complete. */
     SYNC_END(6),
     /**
-     * Slot, number of the request (0 if the request described no entries), epoch of the term, sequence, version. The
+     * Slot, number of the request (0 if the request described no entries), position. The
      * replica's copy at the time of the request is equal to the primary's. Effects follow from here.
      */
     CONTINUE(7),
 
     /**
-     * Slot, number of the request, epoch of the term, sequence, version, set of buckets. The replica drops its entries
+     * Slot, number of the request, position, set of buckets. The replica drops its entries
      * in these buckets, and gets all entries of them. Its other entries at the time of the request are equal to the
      * primary's.
      */
     SYNC_DIFFERENCES(15),
     /**
-     * Slot, number of the request, epoch of the term, sequence, version, states of keys. With these states, the
+     * Slot, number of the request, position, states of keys. With these states, the
      * replica's copy at the time of the request becomes equal to the primary's. Effects follow from here.
      */
     SYNC_CHANGES(19),
@@ -55,7 +55,10 @@ public enum RecordKind {
     UNFOLLOW(12),
     /** No fields. This is the first record of a stream, so that the peer learns of the stream at once. */
     HELLO(13),
-    /** Slot, states of keys. They come from a primary that lost the slot in a merge. The later write wins. */
+    /**
+     * Slot, whether writes need a confirmation, if so branch and sequence of the last acknowledged write, states of
+     * keys. They come from a node that lost the slot in a merge.
+     */
     MERGE_ENTRIES(9),
     /**
      * Slot, number of the merge. All entries of the slot were sent. The receiver answers with a message whether it took

@@ -89,7 +89,8 @@ final class PeriodicTasks {
         if (raft != null) {
             housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes
         }
-        Expirer expirer = new Expirer(node.databases(), clock::nowMs, new ExpiredKeys(node));
+        Expirer expirer = new Expirer(
+                node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));
         housekeeping.every(this::expiryPeriodMs, () -> expire(expirer));
         housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
     }

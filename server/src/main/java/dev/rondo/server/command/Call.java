@@ -449,13 +449,13 @@ public final class Call extends Invocation {
         if (entry == null || isApplying()) {
             return entry;
         }
-        if (entry.isExpired(nowMs())) {
+        if (entry.isExpired(expiryTimeMs())) {
             if (home.isPrimary()) {
                 maintenance.remove(home, entry);
             }
             return null;
         }
-        if (entry.earliestPartExpiryMs() < nowMs() && home.isPrimary()) {
+        if (entry.earliestPartExpiryMs() < expiryTimeMs() && home.isPrimary()) {
             return maintenance.removeFields(home, entry) ? entry : null;
         }
         return entry;

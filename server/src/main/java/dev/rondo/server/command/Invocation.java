@@ -27,6 +27,7 @@ public abstract sealed class Invocation permits Call {
     private ReplyWriter reply;
     private Keyspace keyspace;
     private long nowMs;
+    private long expiryTimeMs;
     private long micros; // 0 until first used
     private boolean applying;
     private @Nullable CommandGroup group; // the script or transaction that the commands belong to
@@ -64,6 +65,7 @@ public abstract sealed class Invocation permits Call {
         keyspace = newKeyspace;
         reply = newReply;
         nowMs = newNowMs;
+        expiryTimeMs = isReplay ? newNowMs : databases.expiryTimeMs(newNowMs);
         micros = 0;
         applying = isReplay;
         group = null;
@@ -142,8 +144,32 @@ public abstract sealed class Invocation permits Call {
         return nowMs;
     }
 
+    /** The time to compare with expiries. See {@link Databases#expiryTimeMs}. */
+    public long expiryTimeMs() {
+        return expiryTimeMs;
+    }
+
+    /**
+     * The time from which to compute a deadline or a time to live.
+     *
+     * @throws CommandException if the cluster has not agreed on the time
+     */
+    public long agreedNowMs() {
+        requireAgreedTime();
+        return nowMs;
+    }
+
+    /** Refuses the command if the cluster has not agreed on the time. */
+    public void requireAgreedTime() {
+        if (expiryTimeMs != nowMs) {
+            throw new CommandException(
+                    "ERR The nodes do not agree on the time yet. Correct their clocks, or start the missing nodes");
+        }
+    }
+
     /** Unix time in microseconds, the same for all commands of a transaction or script. */
     public long nowMicros(Clock clock) {
+        requireAgreedTime(); // scripts compute deadlines from it
         if (micros == 0) {
             micros = clock.nowMicros();
         }
@@ -155,7 +181,7 @@ public abstract sealed class Invocation permits Call {
      * decides what expires.
      */
     public long fieldTimeMs() {
-        return applying ? Long.MIN_VALUE : nowMs;
+        return applying ? Long.MIN_VALUE : expiryTimeMs;
     }
 
     /**
@@ -163,7 +189,7 @@ public abstract sealed class Invocation permits Call {
      * expires.
      */
     public boolean isPast(long expireAtMs) {
-        return !applying && expireAtMs <= nowMs;
+        return !applying && expireAtMs <= expiryTimeMs;
     }
 
     public RandomGenerator random() {

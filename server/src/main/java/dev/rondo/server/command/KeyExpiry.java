@@ -45,7 +45,7 @@ public final class KeyExpiry {
             throw invalidTime(call);
         }
         long atMs = seconds ? value * MS_PER_SECOND : value;
-        atMs = absolute ? atMs : atMs + call.nowMs();
+        atMs = absolute ? atMs : atMs + call.agreedNowMs();
         if (atMs <= 0) {
             throw invalidTime(call);
         }

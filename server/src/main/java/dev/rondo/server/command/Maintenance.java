@@ -34,9 +34,9 @@ public final class Maintenance {
      * must be the primary of the slot.
      */
     public void removeAny(Slot home, Entry entry) {
-        if (entry.isExpired(call.nowMs())) {
+        if (entry.isExpired(call.expiryTimeMs())) {
             remove(home, entry);
-        } else if (entry.earliestPartExpiryMs() < call.nowMs()) {
+        } else if (entry.earliestPartExpiryMs() < call.expiryTimeMs()) {
             removeFields(home, entry);
         }
     }
@@ -84,7 +84,7 @@ public final class Maintenance {
         call.changing(home);
         home.changing(entry);
         HashValue hash = (HashValue) entry.value();
-        return removed(home, entry, hash, hash.removeExpired(call.nowMs(), MAX_FIELDS));
+        return removed(home, entry, hash, hash.removeExpired(call.expiryTimeMs(), MAX_FIELDS));
     }
 
     /**
@@ -97,7 +97,7 @@ public final class Maintenance {
      * @return whether the key still exists
      */
     public boolean removeNamedFields(Entry entry, int from, int to, int step) {
-        if (call.isApplying() || entry.earliestPartExpiryMs() >= call.nowMs()) {
+        if (call.isApplying() || entry.earliestPartExpiryMs() >= call.expiryTimeMs()) {
             return true;
         }
         call.slotOf(entry).changing(entry);
@@ -105,7 +105,7 @@ public final class Maintenance {
         List<byte[]> expired = new ArrayList<>();
         for (int i = from; i < to; i += step) {
             byte[] field = call.argument(i);
-            if (hash.isExpired(field, call.nowMs()) && hash.remove(field)) {
+            if (hash.isExpired(field, call.expiryTimeMs()) && hash.remove(field)) {
                 expired.add(field);
             }
         }

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>most clocks agree with its own</td><td>its own</td></tr>
  *   <tr><td>most clocks agree with another one</td><td>that one</td></tr>
  *   <tr><td>there is no majority</td><td>counts on from the last majority that any node has known</td></tr>
+ *   <tr><td>there has never been one</td><td>its own, but it is not {@linkplain #isAgreed agreed}</td></tr>
  * </table>
  *
  * <p>All times are kept as offsets: Unix time minus the monotonic time of this JVM, in milliseconds.
@@ -37,6 +38,7 @@ public final class ClusterClock implements Clock {
     private static final Logger log = LoggerFactory.getLogger(ClusterClock.class);
     private static final long FRESH_MS = 1000;
     private static final long UNCONFIRMED = 0;
+    private static final long NEVER = Long.MAX_VALUE;
 
     /**
      * What another node has said.
@@ -50,6 +52,11 @@ public final class ClusterClock implements Clock {
     private final LongSupplier nanoTime;
     private volatile long offsetMs; // changed under the monitor of this, which also guards the next fields
     private final Map<NodeId, Reading> readings = new HashMap<>();
+    private volatile long agreedSinceMs = NEVER; // Unix time
+    private volatile boolean wasSetBack;
+    private volatile boolean hasHeardAnyone;
+    private boolean hasLed;
+    private boolean hasWarnedOfDispute;
     private boolean isConfirmed;
     private boolean isWrong;
     private int disputedTicks; // in a row, in which most clocks have contradicted this node's time
@@ -70,6 +77,27 @@ public final class ClusterClock implements Clock {
     public long nowMicros() {
         long micros = machine.nowMicros();
         return corrected(micros / 1000) * 1000 + micros % 1000;
+    }
+
+    /**
+     * Whether keys may expire by a time that {@link #nowMs} has returned. A caller may have read it just before the
+     * majority corrected this clock. Such a time is older than the agreement, or lies in the future.
+     */
+    public boolean isAgreed(long readMs) {
+        return readMs >= agreedSinceMs && (!wasSetBack || readMs <= nowMs() + TOLERANCE_MS);
+    }
+
+    /** Whether this node has compared its clock with another one. Until then, it must not count votes of others. */
+    boolean hasHeardAnyone() {
+        return hasHeardAnyone;
+    }
+
+    /** Called before this node serves a group. If it has needed no vote for that, it is a majority by itself. */
+    synchronized void leads() {
+        if (!hasLed) {
+            hasLed = true;
+            tick();
+        }
     }
 
     /** Also catches a clock that has jumped since the last tick. */
@@ -100,6 +128,10 @@ public final class ClusterClock implements Clock {
         long usedMs = message.getLong();
         OptionalLong confirmed = usedMs == UNCONFIRMED ? OptionalLong.empty() : OptionalLong.of(usedMs - atMs);
         readings.put(from, new Reading(machineMs - atMs, confirmed, atMs));
+        if (!isConfirmed) {
+            tick(); // at once, because this node may win an election before the next tick
+        }
+        hasHeardAnyone = true;
     }
 
     /** Compares the clocks. Must be called several times a second. */
@@ -107,6 +139,7 @@ public final class ClusterClock implements Clock {
         long atMs = monotonicMs();
         long own = machine.nowMs() - atMs;
         readings.values().removeIf(each -> atMs - each.heardAtMs > FRESH_MS);
+        long before = offsetMs;
         OptionalLong found = trusted(own);
         disputedTicks = found.isEmpty() || agree(found.getAsLong(), offsetMs) ? 0 : disputedTicks + 1;
         if (found.isPresent()) {
@@ -117,6 +150,9 @@ public final class ClusterClock implements Clock {
         } else if (!isConfirmed) {
             offsetMs = own;
         }
+        wasSetBack |= before - offsetMs > TOLERANCE_MS;
+        boolean isOnlyMember = hasLed && !hasHeardAnyone && readings.isEmpty();
+        agreedSinceMs = isConfirmed || isOnlyMember ? Math.min(agreedSinceMs, atMs + offsetMs - TOLERANCE_MS) : NEVER;
         report(own);
     }
 
@@ -141,6 +177,10 @@ public final class ClusterClock implements Clock {
     }
 
     private void report(long own) {
+        if (!isConfirmed && !readings.isEmpty() && !hasWarnedOfDispute) {
+            hasWarnedOfDispute = true;
+            log.warn("The clocks of the nodes differ by more than 2 s. No key expires until most of them agree");
+        }
         boolean wasWrong = isWrong;
         isWrong = !agree(own, offsetMs);
         if (isWrong && !wasWrong) {

@@ -15,6 +15,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.raft.GroupMessage;
 import dev.rondo.server.raft.MemberId;
+import dev.rondo.server.raft.Message;
 import dev.rondo.server.raft.store.PacketCodec;
 import dev.rondo.server.replication.EffectApplier;
 import dev.rondo.server.replication.SlotChanges;
@@ -166,6 +167,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.libraries = new LibraryCopies(
                 service.self().id(), new LibraryFile(raft.resolve("libraries")), roster, this::send, libraryThread);
         this.clock = clock;
+        databases.expireOnlyAt(clock::isAgreed);
         this.copies =
                 new CheckpointCopies(checkpoints, this::send, roster::node, System::nanoTime, files, this::isSound);
         EffectApplier effects = new NotedEffects(applier);
@@ -260,6 +262,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         long withoutLeader = groups.stream().filter(List::isEmpty).count();
         if (withoutLeader > 0) {
             return withoutLeader + " of " + groups.size() + " Raft groups have no leader.";
+        }
+        if (!clock.isAgreed(clock.nowMs())) {
+            return "The clocks of the nodes do not agree on the time.";
         }
         long behind = IntStream.range(0, groups.size())
                 .filter(group -> roster.ready(group, SILENT_NS).size()
@@ -574,7 +579,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                     GroupHost running = host;
                     if (running != null) {
                         roster.sentRaftMessage(from);
-                        running.receive(PacketCodec.decode(buffer, offset + HEAD_BYTES, length - HEAD_BYTES));
+                        running.receive(usable(PacketCodec.decode(buffer, offset + HEAD_BYTES, length - HEAD_BYTES)));
                     }
                 }
                 case CHECKPOINT_REQUEST -> copies.requested(from, body.get());
@@ -587,6 +592,15 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         } catch (IOException | RuntimeException e) {
             log.warn("A message of {} about the Raft groups can't be used", from.hex(), e);
         }
+    }
+
+    /** Drops votes until clocks were compared. So with correct clocks, a leader never serves without an agreed time. */
+    private List<GroupMessage> usable(List<GroupMessage> messages) {
+        return clock.hasHeardAnyone()
+                ? messages
+                : messages.stream()
+                        .filter(each -> !(each.message() instanceof Message.VoteAnswer))
+                        .toList();
     }
 
     // ---- events ----
@@ -689,6 +703,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
         @Override
         public void serves(Slot slot) {
+            clock.leads();
             transactions.serves(slot);
         }
 

@@ -355,7 +355,7 @@ final class CrossSlotRunner {
     private long version(Request request, Keyspace copies, Key key) {
         Entry entry = copies.slotOf(key.bytes()).find(key.bytes());
         long version = request.versions.get(key);
-        return entry != null && entry.isExpired(execution.nowMs()) ? -version : version;
+        return entry != null && entry.isExpired(node.databases().expiryTimeMs(execution.nowMs())) ? -version : version;
     }
 
     /** Whether a watched key has changed, or may have changed on another node. All watched slots are reserved. */
@@ -365,7 +365,8 @@ final class CrossSlotRunner {
         transaction.watchedSlots().forEach(locks::add);
         locks.lock();
         try {
-            if (!locks.all().stream().allMatch(Slot::isServed) || transaction.isTouched(execution.nowMs())) {
+            if (!locks.all().stream().allMatch(Slot::isServed)
+                    || transaction.isTouched(node.databases().expiryTimeMs(execution.nowMs()))) {
                 return true;
             }
         } finally {

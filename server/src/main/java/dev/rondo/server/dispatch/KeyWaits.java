@@ -239,9 +239,9 @@ final class KeyWaits {
         return complete;
     }
 
-    private static @Nullable Entry present(Slot slot, byte[] key, long nowMs) {
+    private @Nullable Entry present(Slot slot, byte[] key, long nowMs) {
         Entry entry = slot.find(key);
-        return entry != null && entry.isExpired(nowMs) ? null : entry;
+        return entry != null && entry.isExpired(node.databases().expiryTimeMs(nowMs)) ? null : entry;
     }
 
     private static boolean isTargetLocked(BlockedClient blocked, Slot slot, List<Slot> borrowed) {

@@ -195,7 +195,7 @@ final class TransactionRunner {
             return true;
         }
         watched.forEach(call::seen);
-        return transaction.isTouched(execution.nowMs());
+        return transaction.isTouched(databases.expiryTimeMs(execution.nowMs()));
     }
 
     private void runQueued(ScriptRun run, ReplyWriter reply) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ public final class Databases {
     private final AtomicInteger flushes = new AtomicInteger();
     private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
+    private volatile @Nullable LongPredicate isAgreed; // null if the clock of this node decides alone
 
     /**
      * Creates database 0.
@@ -34,6 +36,17 @@ public final class Databases {
         Keyspace first = create(0);
         this.existing = List.of(first);
         keyspaces.set(0, first);
+    }
+
+    /** Lets keys and hash fields expire only at times that the cluster agrees on. */
+    public void expireOnlyAt(LongPredicate agreedTimes) {
+        isAgreed = agreedTimes;
+    }
+
+    /** The time to compare with expiries: {@code nowMs}, or 0 if it may be wrong, so that nothing has expired. */
+    public long expiryTimeMs(long nowMs) {
+        LongPredicate rule = isAgreed;
+        return rule == null || rule.test(nowMs) ? nowMs : 0;
     }
 
     private Keyspace create(int number) {

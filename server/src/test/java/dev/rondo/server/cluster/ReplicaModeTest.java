@@ -143,6 +143,19 @@ class ReplicaModeTest {
     }
 
     @Test
+    void theLagGrowsWhileAReplicaDoesNotAnswer() {
+        firstWithFollowers(second);
+        bus.stop(second.id());
+        write("a");
+        nowNs += 3_000_000_000L;
+        assertTrue(first.replication.lagSeconds(second.id()) >= 3);
+
+        bus.resume(second.id());
+        settle();
+        assertEquals(0, first.replication.lagSeconds(second.id()));
+    }
+
+    @Test
     void everyReplicaThatFollowsMustHaveIt() {
         ReplicaCondition commit = writtenWhileTheThirdStandsStill();
         assertEquals(State.WAITING, outcome(commit));

@@ -1,6 +1,8 @@
 package dev.rondo.server.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
 import java.util.List;
@@ -64,6 +66,32 @@ class ClusterClockTest {
         Node wrong = new Node("3", errorMs);
         meet(one, wrong);
         assertEquals(List.of(0L, 0L), List.of(one.errorMs(), wrong.errorMs()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {HOUR_MS, -HOUR_MS})
+    void twoClocksThatDifferAgreeOnNothingUntilAThirdComes(long errorMs) {
+        Node wrong = new Node("3", errorMs);
+        meet(one, wrong);
+        wrong.clock.leads();
+        long readEarlierMs = wrong.clock.nowMs();
+        assertFalse(wrong.clock.isAgreed(readEarlierMs));
+        assertFalse(one.clock.isAgreed(trueMs));
+
+        meet(one, two, wrong);
+
+        assertTrue(wrong.clock.isAgreed(wrong.clock.nowMs()));
+        assertFalse(wrong.clock.isAgreed(readEarlierMs));
+    }
+
+    @Test
+    void aNodeThatLeadsWithoutOthersAgreesWithItself() {
+        meet(one);
+        assertFalse(one.clock.isAgreed(trueMs));
+
+        one.clock.leads();
+
+        assertTrue(one.clock.isAgreed(trueMs));
     }
 
     @Test

@@ -111,6 +111,20 @@ class SlotsFileTest {
     }
 
     @Test
+    void aFastClockDropsNothingFromAFile() throws IOException {
+        PrimaryAndReplica nodes = new PrimaryAndReplica();
+        nodes.runAll("SET {t}k 1 EX 60; HSET {t}h f v; HEXPIRE {t}h 60 FIELDS 1 f");
+        Path file = folder.resolve("slots");
+        assertTrue(SlotsFile.write(slots(nodes.primary), file));
+        Databases loaded = new Databases(1, Slot.Role.ABSENT);
+
+        SlotsFile.read(file, loaded, slots(loaded), nodes.nowMs + 3_600_000);
+
+        assertEquals(2, slots(loaded).get(0).size());
+        assertEquals(PrimaryAndReplica.keys(nodes.primary), PrimaryAndReplica.keys(loaded));
+    }
+
+    @Test
     void notesComeBackToTheirSlots() throws IOException {
         byte[] content = {0, -1, 10, 32};
         slot.lock();

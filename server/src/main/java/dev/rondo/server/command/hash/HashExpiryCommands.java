@@ -40,12 +40,12 @@ public final class HashExpiryCommands {
 
     public static List<CommandSpec> commands() {
         return List.of(
-                expiring("hexpire").runs(call -> expire(call, true, call.nowMs())),
-                expiring("hpexpire").runs(call -> expire(call, false, call.nowMs())),
+                expiring("hexpire").runs(call -> expire(call, true, call.agreedNowMs())),
+                expiring("hpexpire").runs(call -> expire(call, false, call.agreedNowMs())),
                 expiring("hexpireat").runs(call -> expire(call, true, 0)),
                 expiring("hpexpireat").runs(call -> expire(call, false, 0)),
-                telling("httl").runs(call -> tell(call, atMs -> seconds(Math.max(0, atMs - call.nowMs())))),
-                telling("hpttl").runs(call -> tell(call, atMs -> Math.max(0, atMs - call.nowMs()))),
+                telling("httl").runs(call -> tell(call, timeLeft(call).andThen(HashExpiryCommands::seconds))),
+                telling("hpttl").runs(call -> tell(call, timeLeft(call))),
                 telling("hexpiretime").runs(call -> tell(call, HashExpiryCommands::seconds)),
                 telling("hpexpiretime").runs(call -> tell(call, atMs -> atMs)),
                 command("hpersist", -5)
@@ -67,6 +67,11 @@ public final class HashExpiryCommands {
                 .flags(Flag.READONLY, Flag.FAST)
                 .acl(Category.HASH)
                 .keys(1, 1, 1, "RO", "access");
+    }
+
+    private static LongUnaryOperator timeLeft(Call call) {
+        long nowMs = call.agreedNowMs();
+        return atMs -> Math.max(0, atMs - nowMs);
     }
 
     private static long seconds(long ms) {

@@ -106,7 +106,7 @@ public final class DumpCommands {
         if (value instanceof Value collection) {
             collection.fit(call.limits());
         }
-        long expireAtMs = ttl == 0 || options.absolute ? ttl : ttl + call.nowMs();
+        long expireAtMs = ttl == 0 || options.absolute ? ttl : ttl + call.agreedNowMs();
         boolean deleted = options.replace && call.remove(call.slotOf(key), key);
         if (ttl != 0 && call.isPast(expireAtMs)) {
             if (deleted) {

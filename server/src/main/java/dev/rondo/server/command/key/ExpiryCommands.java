@@ -23,13 +23,13 @@ public final class ExpiryCommands {
 
     public static List<CommandSpec> commands() {
         return List.of(
-                setting("expire", -3).runs(call -> expire(call, true, call.nowMs())),
-                setting("pexpire", -3).runs(call -> expire(call, false, call.nowMs())),
+                setting("expire", -3).runs(call -> expire(call, true, call.agreedNowMs())),
+                setting("pexpire", -3).runs(call -> expire(call, false, call.agreedNowMs())),
                 setting("expireat", -3).runs(call -> expire(call, true, 0)),
                 setting("pexpireat", -3).runs(call -> expire(call, false, 0)),
                 setting("persist", 2).runs(ExpiryCommands::persist),
-                asking("ttl").tips("nondeterministic_output").runs(call -> reply(call, true, call.nowMs())),
-                asking("pttl").tips("nondeterministic_output").runs(call -> reply(call, false, call.nowMs())),
+                asking("ttl").tips("nondeterministic_output").runs(call -> reply(call, true, call.agreedNowMs())),
+                asking("pttl").tips("nondeterministic_output").runs(call -> reply(call, false, call.agreedNowMs())),
                 asking("expiretime").runs(call -> reply(call, true, 0)),
                 asking("pexpiretime").runs(call -> reply(call, false, 0)));
     }

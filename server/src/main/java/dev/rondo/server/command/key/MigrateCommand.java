@@ -124,6 +124,7 @@ public final class MigrateCommand {
     }
 
     private static List<Migration.Item> items(Call call, byte[][] keys) {
+        call.requireAgreedTime(); // the target gets times to live
         List<Migration.Item> items = new ArrayList<>();
         Set<Key> seen = new HashSet<>();
         for (byte[] key : keys) {

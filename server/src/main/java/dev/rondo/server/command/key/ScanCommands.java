@@ -68,7 +68,7 @@ public final class ScanCommands {
                 .each(
                         call.keyspace(),
                         slot -> slot.forEach(entry -> {
-                            if (!entry.isExpired(call.nowMs()) && (all || glob.matches(entry.key()))) {
+                            if (!entry.isExpired(call.expiryTimeMs()) && (all || glob.matches(entry.key()))) {
                                 reply.bulk(entry.key());
                                 count[0]++;
                             }
@@ -118,7 +118,7 @@ public final class ScanCommands {
             if (!scan.meets(entry.key())) {
                 return;
             }
-            if (entry.isExpired(call.nowMs())) {
+            if (entry.isExpired(call.expiryTimeMs())) {
                 expired.add(entry.key());
             } else if (isOfType(entry, options.type())) {
                 scan.add(entry.key());

@@ -76,9 +76,6 @@ final class PeriodicTasks {
             pauseGate.tick(clock.nowMs());
             MemoryFigures.measure(node);
             heap.tick();
-            if (cluster != null) {
-                cluster.renewAllowances();
-            }
             clientEvictor.run();
             evictor.makeRoom(EVICTION_NS);
             scripts.tick();
@@ -86,6 +83,9 @@ final class PeriodicTasks {
             node.databases().tracking().shrink(node.databases());
             nodeInfo.sample();
         });
+        if (cluster != null) {
+            cluster.renewAllowances(housekeeping::every);
+        }
         if (raft != null) {
             housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes
         }

@@ -108,6 +108,19 @@ class ClusterHeapBudgetIT {
     }
 
     @Test
+    void aCacheThatFillsItsHeapsGoesOnEvicting() {
+        try (RondoCluster cluster = RondoCluster.startWithHeaps(
+                        List.of("128m", "128m"), "--commit-mode", "replica", "--maxmemory-policy", "allkeys-lru");
+                RespConnection client = RespConnection.to(RondoCluster.gatewayOf(cluster.node(0)), TIMEOUT_MS)) {
+            String value = "x".repeat(10_000);
+            for (int i = 0; i < 10_000; i++) {
+                assertEquals(Reply.status("OK"), client.command("SET", "key" + i, value));
+            }
+            assertNoHeapRanOut(cluster);
+        }
+    }
+
+    @Test
     void aPrimaryWritesNoMoreThanItsSmallerReplicaHolds() {
         try (RondoCluster cluster = RondoCluster.startWithHeaps(List.of("1g", "128m"), "--commit-mode", "async")) {
             List<ServerProcess> large = List.of(cluster.node(0));

@@ -196,9 +196,13 @@ public final class ClusterService implements AutoCloseable {
         directMessages.governBy(other);
     }
 
-    /** Tells the other nodes how much they may write to this one. One thread must call it several times a second. */
-    public void renewAllowances() {
-        allowances.tick(table, reachable());
+    /**
+     * Tells the other nodes from now on how much they may write to this one.
+     *
+     * @param timer repeats a task on one thread, and asks for the period in milliseconds after each run
+     */
+    public void renewAllowances(BiConsumer<LongSupplier, Runnable> timer) {
+        timer.accept(allowances::periodMs, () -> allowances.tick(table, reachable()));
     }
 
     /** Sends the requests that wait for a slot through all gates again. */

@@ -40,6 +40,9 @@ final class WriteAllowances {
     /** A node reports at once when its memory has changed by its share divided by this number. */
     private static final int CHANGE_DIVISOR = 16;
 
+    private static final long QUIET_PERIOD_MS = 100;
+    private static final long BUSY_PERIOD_MS = 10;
+
     /** Some slots, and the size of their entries on one node. */
     private record Portion(int slots, long bytes) {
         static final Portion NONE = new Portion(0, 0);
@@ -115,6 +118,7 @@ final class WriteAllowances {
     private final Map<NodeId, Received> peers = new HashMap<>(); // guarded by this, like the fields below
     private @Nullable Measurement last; // null before the first tick
     private long reportedShareBytes;
+    private boolean isBusy; // whether the last report was due before its time
 
     /** @param bus sends a message without waiting */
     WriteAllowances(Member self, Keyspace keyspace, BiConsumer<NodeId, ByteBuffer> bus, LongSupplier nanoTime) {
@@ -125,7 +129,12 @@ final class WriteAllowances {
         this.nanoTime = nanoTime;
     }
 
-    /** Measures and reports, if there is news. One thread must call it several times a second. */
+    /** The time until the next tick. It is short while memory changes fast, so that grants come in time. */
+    synchronized long periodMs() {
+        return isBusy ? BUSY_PERIOD_MS : QUIET_PERIOD_MS;
+    }
+
+    /** Measures and reports, if there is news. One thread must call it after each {@link #periodMs}. */
     void tick(SlotTable table, List<Member> reachable) {
         if (isDue(table)) {
             adopt(measure(table), reachable).forEach(bus);
@@ -177,6 +186,7 @@ final class WriteAllowances {
     /** Returns the reports for the other nodes. */
     private synchronized Map<NodeId, ByteBuffer> adopt(Measurement now, List<Member> reachable) {
         boolean hasGrown = last == null || last.growthBytes != now.growthBytes;
+        isBusy = last != null && now.atNs - last.atNs < REPEAT_NS;
         last = now;
         Set<NodeId> others = reachable.stream()
                 .map(Member::id)

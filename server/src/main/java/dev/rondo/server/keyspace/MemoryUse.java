@@ -159,7 +159,7 @@ public final class MemoryUse implements MemoryBudget {
     }
 
     private long hardLimitBytes() {
-        return heapBytes + headroomBytes;
+        return headroomBytes + heapBytes; // in this order, because the limit is the largest long until both are set
     }
 
     /** The memory that clients and reservations may take together. They always have the headroom. */

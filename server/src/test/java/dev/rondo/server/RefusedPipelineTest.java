@@ -110,6 +110,20 @@ class RefusedPipelineTest {
     }
 
     @Test
+    void theGatewayKeepsTheRuleWhenItGivesUp() {
+        try (GatewayCluster cluster = new GatewayCluster("replicas", "0", "lost-slots", "wait")) {
+            String served = GatewayCluster.keyOf(cluster.near, "key");
+            String lost = GatewayCluster.keyOf(cluster.far, "key");
+            cluster.far.crash();
+            WireClient plain = cluster.connect();
+            plain.sendTogether("MGET " + served + " " + lost, "SET " + served + " v");
+            GatewayCluster.expectError("CLUSTERDOWN", plain.readPatiently());
+            GatewayCluster.expectError("CLUSTERDOWN", plain.read());
+            assertNull(plain.call("GET", served));
+        }
+    }
+
+    @Test
     void anErrorThatAScriptMakesUpStopsNothing() {
         refusesNext.set(false);
         client.sendTogether("EVAL return{err='TRYAGAIN\\32later'} 1 k", "SET k v");

@@ -6,6 +6,7 @@ import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.net.Connection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,18 @@ public final class SlotFence {
     public @Nullable String error(int slot) {
         Map<Integer, String> all = errors;
         return all == null ? null : all.getOrDefault(slot, all.get(ALL_SLOTS));
+    }
+
+    /** The error for a request with any slots; null if it may run. */
+    public @Nullable String error(RequestSlots request) {
+        Map<Integer, String> all = errors;
+        if (all == null) {
+            return null;
+        }
+        return request.find().stream()
+                .flatMap(slot -> slot == ALL_SLOTS ? all.values().stream() : Stream.ofNullable(error(slot)))
+                .findFirst()
+                .orElse(null);
     }
 
     /**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every reply passes here, so no gate or command has to think of the rule. A refusal raises the client's {@link
  * SlotFence}. A reply that can still become a refusal goes to its {@link UnconfirmedReads}. Confined to one event loop.
  */
-final class RequestOrder {
+public final class RequestOrder {
     private final CommandFinder commands;
     private final Execution execution;
 
@@ -43,7 +43,14 @@ final class RequestOrder {
     /** Takes note of an error reply. */
     static void failed(Client client, RequestSlots request, String error) {
         // A gateway repeats requests for its own clients. And it sends nothing behind a transaction.
-        if (!Refusals.isRefusal(error) || client.guest() != null || client.isShared() && client.isInTransaction()) {
+        if (client.guest() == null && !(client.isShared() && client.isInTransaction())) {
+            fence(client, request, error);
+        }
+    }
+
+    /** Fences the slots of a request if its error, without the leading '-', invites a repeat. */
+    public static void fence(Client client, RequestSlots request, String error) {
+        if (!Refusals.isRefusal(error)) {
             return;
         }
         Set<Integer> slots = request.find();

@@ -6,9 +6,11 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.RequestSlots;
 import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.RequestOrder;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.net.Connection;
@@ -17,6 +19,7 @@ import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -169,9 +172,16 @@ final class GatewayHandler implements RequestHandler {
     }
 
     /** Reserves the place of the next reply. The result must get it once. */
-    private Consumer<byte[]> place(Client client, ReplyWriter reply) {
+    private Consumer<byte[]> place(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         Batch present = batchOf(client, reply);
-        return present.filler(reserve(client, present));
+        return guest(client).keepingOrder(slotsOf(client, spec, arguments), present.filler(reserve(client, present)));
+    }
+
+    private RequestSlots slotsOf(Client client, CommandSpec spec, byte[][] arguments) {
+        return new RequestSlots(
+                spec,
+                arguments,
+                routes[spec.id()] == Route.EXEC ? client.transaction().queue() : List.of());
     }
 
     /** Returns the batch for a reply that will come. All earlier replies are in it. */
@@ -212,7 +222,14 @@ final class GatewayHandler implements RequestHandler {
                 && (!isFirst(guest, arguments) || isDenied(guest, spec, arguments, reply))) {
             return;
         }
-        if (route == Route.BY_KEYS || route == Route.SPLIT) {
+        String fenced = client.fence().isUp() && route != Route.HERE
+                ? client.fence().error(slotsOf(client, spec, arguments))
+                : null;
+        if (fenced != null) {
+            RequestOrder.fence(client, slotsOf(client, spec, arguments), fenced);
+            local.reject(client, spec, reply, fenced);
+            unwatchIfExec(guest, spec);
+        } else if (route == Route.BY_KEYS || route == Route.SPLIT) {
             byKeys(guest, spec, route, arguments, reply);
         } else if (isFirst(guest, arguments)) {
             client.requested(spec, nowMs);
@@ -275,7 +292,12 @@ final class GatewayHandler implements RequestHandler {
         boolean isHere = slot >= 0 && peers.isHere(slot);
         if (!guest.mayPipeline()) {
             await(guest, arguments);
-        } else if (slot == SEVERAL_SLOTS && route == Route.SPLIT && !peers.mayCrossSlots()) {
+            return;
+        }
+        if (!guest.isIdle() && spec.is(Flag.WRITE)) {
+            guest.countPipelinedWrite();
+        }
+        if (slot == SEVERAL_SLOTS && route == Route.SPLIT && !peers.mayCrossSlots()) {
             guest.client().requested(spec, nowMs);
             split(guest, spec, arguments, reply);
         } else if (slot == SEVERAL_SLOTS) {
@@ -330,7 +352,7 @@ final class GatewayHandler implements RequestHandler {
 
     private void split(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         Split.Kind kind = Route.SPLITS.get(spec.name());
-        Consumer<byte[]> place = place(guest.client(), reply);
+        Consumer<byte[]> place = place(guest.client(), spec, arguments, reply);
         if ((arguments.length - 1) % kind.step != 0) {
             place.accept(
                     Request.error(CommandException.wrongArity(spec.fullName()).getMessage()));
@@ -353,16 +375,27 @@ final class GatewayHandler implements RequestHandler {
             case REFUSED -> refuse(client, spec, reply);
             case ALONE -> alone(guest, spec, arguments, reply);
             case EVERYWHERE ->
-                new Everywhere(guest, peers, arguments, Route.MERGES.get(spec.fullName()), place(client, reply))
+                new Everywhere(
+                                guest,
+                                peers,
+                                arguments,
+                                Route.MERGES.get(spec.fullName()),
+                                place(client, spec, arguments, reply))
                         .start();
             case ALL_SLOTS ->
-                new AllSlots(guest, peers, arguments, Route.MERGES.get(spec.fullName()), place(client, reply)).start();
+                new AllSlots(
+                                guest,
+                                peers,
+                                arguments,
+                                Route.MERGES.get(spec.fullName()),
+                                place(client, spec, arguments, reply))
+                        .start();
             case SCAN -> scan(guest, spec, arguments, reply);
             case SUBSCRIBE -> subscribe(client, spec, arguments, reply);
-            case WATCH -> transactions.watch(guest, arguments, place(client, reply));
+            case WATCH -> transactions.watch(guest, arguments, place(client, spec, arguments, reply));
             case UNWATCH, EXEC -> {
                 if (route == Route.EXEC && transactions.isForOtherNodes(guest)) {
-                    transactions.exec(guest, arguments, place(client, reply));
+                    transactions.exec(guest, arguments, place(client, spec, arguments, reply));
                 } else {
                     if (endsWatch(client, spec)) {
                         transactions.unwatch(guest);
@@ -403,7 +436,7 @@ final class GatewayHandler implements RequestHandler {
             local.reject(guest.client(), spec, reply, e.getMessage());
             return;
         }
-        new KeyScan(guest, arguments, place(guest.client(), reply)).start(cursor);
+        new KeyScan(guest, arguments, place(guest.client(), spec, arguments, reply)).start(cursor);
     }
 
     /** Runs a command on the node of its first key, on a connection that no other client uses meanwhile. */
@@ -414,7 +447,8 @@ final class GatewayHandler implements RequestHandler {
             local.request(client.connection(), arguments, reply);
             return;
         }
-        Consumer<byte[]> place = advice.onCrossSlot(Dispatcher.couldCrossSlots(spec), place(client, reply));
+        Consumer<byte[]> place =
+                advice.onCrossSlot(Dispatcher.couldCrossSlots(spec), place(client, spec, arguments, reply));
         boolean blocks = spec.is(Flag.BLOCKING);
         Request request = new Request(guest, arguments, KeySlot.of(keys[0]), spec.is(Flag.READONLY), late -> {
                     if (blocks) {

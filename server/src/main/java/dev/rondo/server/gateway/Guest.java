@@ -3,11 +3,15 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.LinkHeaders;
+import dev.rondo.server.command.RequestSlots;
+import dev.rondo.server.dispatch.Refusals;
+import dev.rondo.server.dispatch.RequestOrder;
 import dev.rondo.server.resp.BufferReservation;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +46,7 @@ final class Guest {
     private final Queue<Request> waiting = new PriorityQueue<>(2, Comparator.comparingLong(Request::number));
 
     private long submitted;
+    private long pipelinedWrites;
     private int underWay;
     private long routes;
     private boolean isAlone;
@@ -170,6 +175,26 @@ final class Guest {
 
     // ---- requests ----
 
+    /** Counts a write that begins while earlier requests have no reply. */
+    void countPipelinedWrite() {
+        pipelinedWrites++;
+    }
+
+    /**
+     * Returns a receiver for the reply to a command that can have several slots. If the reply invites a repeat, later
+     * commands for all these slots are refused. If a later write has begun already, the error gets the code ERR.
+     */
+    Consumer<byte[]> keepingOrder(RequestSlots command, Consumer<byte[]> answer) {
+        long writesBefore = pipelinedWrites;
+        return reply -> {
+            String error = reply.length > 0 && Replies.isError(reply) ? Request.text(reply) : "";
+            RequestOrder.fence(client, command, error);
+            boolean isOvertaken = pipelinedWrites != writesBefore && Refusals.isRefusal(error);
+            answer.accept(
+                    isOvertaken ? Request.error("ERR Later commands may have run before this error: " + error) : reply);
+        };
+    }
+
     /** Sends a request as soon as possible. */
     void submit(Request request) {
         request.number(beginRequest());
@@ -183,7 +208,7 @@ final class Guest {
     void submit(byte[][] arguments, int slot, boolean isRepeatable, Batch batch, int place) {
         boolean mayShare = smallRepliesDue == 0 && !Request.isLarge(Request.sizeBytes(arguments));
         Link link = mayShare ? peers.usualLink(slot) : null;
-        if (link != null && waiting.isEmpty() && mayUse(link) && !client.fence().isUp()) {
+        if (link != null && waiting.isEmpty() && mayUse(link)) {
             long number = beginRequest();
             beginSending(link);
             link.send(new FastRequest(arguments, slot, isRepeatable, number, link, batch, place), arguments);
@@ -205,8 +230,7 @@ final class Guest {
         if (smallRepliesDue > 0) {
             request.alone();
         }
-        Link link =
-                request.isAbandoned() || request.isOutOfPatience() ? null : peers.linkFor(request, client.connection());
+        Link link = request.isAbandoned() ? null : peers.linkFor(request, client.connection());
         if (link == null || !mayUse(link)) {
             return false;
         }

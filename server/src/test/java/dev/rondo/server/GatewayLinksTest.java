@@ -101,6 +101,18 @@ class GatewayLinksTest {
     }
 
     @Test
+    void aLongClientNameStaysOffTheSharedLink() {
+        int nameBytes = 1_000_000;
+        WireClient named = cluster.connect();
+        assertEquals("OK", named.call("CLIENT", "SETNAME", "x".repeat(nameBytes)));
+        long before = figure(cluster.far, "total_net_input_bytes");
+        for (WireClient each : List.of(named, client, named)) {
+            assertNull(each.call("GET", far));
+        }
+        assertEquals(0, (figure(cluster.far, "total_net_input_bytes") - before) / nameBytes);
+    }
+
+    @Test
     void aClientThatDoesNotReadDelaysNobody() {
         client.call("SETRANGE", far, "99999", "x");
         WireClient slow = cluster.connect();

@@ -28,6 +28,9 @@ public final class LinkHeaders {
     /** A request or reply above this size would delay the other clients of a shared link. */
     public static final int MAX_SHARED_BYTES = 128 * 1024;
 
+    /** A longer name of a client is cut, because it can cross a shared link before each command. */
+    private static final int MAX_NAME_BYTES = 256;
+
     private static final int MAX_ENDED_TURNS = 1024;
     private static final byte[] FROM = Ascii.bytes("RONDO-FROM");
     private static final byte[] SLOTS = Ascii.bytes("RONDO-SLOTS");
@@ -53,8 +56,8 @@ public final class LinkHeaders {
     /** The encoded header that names a client of the gateway. */
     public static byte[] from(Client client, long turn) {
         byte[] flags = {client.isFromThisHost() ? LOCAL : UNSET, client.isNoTouch() ? NO_TOUCH : UNSET};
-        return encode(
-                FROM, Ascii.decimal(turn), Ascii.bytes(client.originAddress()), Ascii.bytes(client.name()), flags);
+        String name = client.name().substring(0, Math.min(client.name().length(), MAX_NAME_BYTES));
+        return encode(FROM, Ascii.decimal(turn), Ascii.bytes(client.originAddress()), Ascii.bytes(name), flags);
     }
 
     /** The encoded header that limits a command on all keys to these slots. */

@@ -2,6 +2,7 @@ package dev.rondo.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.rondo.server.WireClient.Err;
@@ -85,6 +86,21 @@ class RefusedPipelineTest {
         String script = "EVAL redis.call('SET','k','v')";
         client.sendTogether("DEL k", "MULTI", "SET k v", "EXEC", script + " 1 k", script + " 0", "FLUSHALL");
         expect(REFUSED, "OK", "QUEUED", REFUSED, REFUSED, REFUSED, REFUSED);
+        assertNull(client.call("GET", "k"));
+    }
+
+    @Test
+    void aTransactionStaysBehindIfItsScriptNamesNoKey() {
+        client.sendTogether("DEL k", "MULTI", "EVAL return(redis.call('SET','k','v')) 0", "EXEC");
+        expect(REFUSED, "OK", "QUEUED", REFUSED);
+        assertNull(client.call("GET", "k"));
+    }
+
+    @Test
+    void aScriptCannotReachTheSlotByAKeyThatItDoesNotName() {
+        client.sendTogether("DEL k", "EVAL return(redis.call('SET','k','v')) 1 other");
+        expect(REFUSED);
+        assertInstanceOf(Err.class, client.read());
         assertNull(client.call("GET", "k"));
     }
 

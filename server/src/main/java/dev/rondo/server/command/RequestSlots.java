@@ -21,9 +21,9 @@ public record RequestSlots(CommandSpec spec, byte[][] arguments, List<Transactio
         return slots;
     }
 
-    /** Whether a command can use any slot: it is a command on all keys, or a script that names no key. */
-    public static boolean mayUseAll(CommandSpec spec, byte[][] arguments) {
-        return new RequestSlots(spec, arguments, List.of()).find().contains(CommitLedger.ALL_SLOTS);
+    /** Whether the request can use any slot: it has a command on all keys, or a script that names no key. */
+    public boolean mayUseAll() {
+        return find().contains(CommitLedger.ALL_SLOTS);
     }
 
     private static void add(CommandSpec spec, byte[][] arguments, Set<Integer> slots) {

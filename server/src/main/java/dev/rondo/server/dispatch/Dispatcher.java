@@ -457,7 +457,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         }
         boolean executes = client.isInTransaction() && execution.isExec(spec);
         CommandSpec.Lane lane = executes ? client.transaction().lane() : spec.lane();
-        if (client.fence().isUp() && RequestSlots.mayUseAll(spec, arguments) && admission.isAnyFenced(client, reply)) {
+        if (client.fence().isUp() && staysBehindFence(client, spec, arguments, reply)) {
             return;
         }
         if (executes && crossSlots.beginExec(client, spec, arguments, reply)) {
@@ -472,6 +472,18 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         } else {
             runCommand(client, spec, arguments, reply);
         }
+    }
+
+    /** Refuses a request that can use any slot while one is fenced, and returns whether it has. */
+    private boolean staysBehindFence(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        Transaction transaction = client.transaction();
+        boolean isExec = execution.isExec(spec);
+        RequestSlots slots = new RequestSlots(spec, arguments, isExec ? transaction.queue() : List.of());
+        boolean isRefused = slots.mayUseAll() && admission.isAnyFenced(client, reply);
+        if (isRefused && isExec) {
+            transaction.close();
+        }
+        return isRefused;
     }
 
     // ---- scripts ----

@@ -401,6 +401,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
             if (crosses && !mayCrossSlots || isStrayWrite && !runner.allowsStrayWrites()) {
                 return OTHER_SLOT;
             }
+            if (crosses && request.client().fence().error(first.index()) != null) {
+                return NOT_HERE; // the gates have checked only the slot that the request names
+            }
             isLocal &= !crosses;
         }
         if (spec.is(Flag.WRITE) && !runner.mayWrite(first)) {

@@ -6,15 +6,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when a write is committed, so that its client may get the reply. Thread-safe. */
 public interface CommitMode {
+    /** The words by which a gateway recognizes an error that leaves the outcome open. A verb follows. */
+    String MAY_OR_MAY_NOT = ": it may or may not ";
+
     /** The error for a write that its replicas did not confirm in time. */
-    String NOT_REPLICATED =
-            "NOREPLICAS The write was applied here, but its replicas did not confirm it in time: it may or"
-                    + " may not last.";
+    String NOT_REPLICATED = "NOREPLICAS The write was applied here, but its replicas did not confirm it in time"
+            + MAY_OR_MAY_NOT + "last.";
 
     /** The error for a write to a slot that another node serves now. */
-    String LOST_TO_ANOTHER =
-            "NOREPLICAS The write was applied here, but another node has taken the slot over: it may or"
-                    + " may not last.";
+    String LOST_TO_ANOTHER = "NOREPLICAS The write was applied here, but another node has taken the slot over"
+            + MAY_OR_MAY_NOT + "last.";
 
     /** The error for a read of several slots that no majority has confirmed. */
     String UNCONFIRMED_KEYSPACE = "CLUSTERDOWN No majority has confirmed in time that this node still serves its slots";

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogCommits implements CommitMode {
     private static final String NOT_ON_DISK =
-            "MISCONF The write was applied, but it could not be written to the append-only file: it may or may not last.";
+            "MISCONF The write was applied, but it could not be written to the append-only file" + MAY_OR_MAY_NOT
+                    + "last.";
 
     private final AppendLog log;
     private final CommitMode inner;

@@ -19,7 +19,6 @@ import dev.rondo.server.command.SlotParkedException;
 import dev.rondo.server.command.Transaction;
 import dev.rondo.server.command.UnconfirmedReads;
 import dev.rondo.server.commit.CommitLedger;
-import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
@@ -341,7 +340,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             String error = pass.hasChanges() ? reply.errorAt(start) : null;
             if (error != null) { // a refusal would say that nothing was changed
                 reply.truncate(start);
-                reply.error("ERR Only some slots were emptied: " + error.replace(CommitMode.NOTHING_CHANGED, ""));
+                reply.error(PartialErrors.ofFlush(error));
             }
         } else if (held != null) {
             pass.keepCommits(held.ledger(), firstCommit);

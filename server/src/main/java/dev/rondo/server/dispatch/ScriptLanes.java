@@ -396,7 +396,7 @@ public final class ScriptLanes {
     public void kill(boolean function) {
         List<ScriptRun> runs = overdue();
         if (runs.isEmpty()) {
-            throw new CommandException("NOTBUSY No scripts in execution right now.");
+            throw new CommandException(Errors.NOT_BUSY);
         }
         boolean other = true;
         boolean killed = false;

@@ -1,5 +1,7 @@
 package dev.rondo.server.gateway;
 
+import static dev.rondo.server.commit.CommitMode.MAY_OR_MAY_NOT;
+
 import dev.rondo.membership.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +13,7 @@ import java.util.function.Consumer;
  */
 final class Everywhere {
     private static final byte[] LEFT =
-            Request.error("ERR This node is leaving the cluster: it may or may not have run the command");
+            Request.error("ERR This node is leaving the cluster" + MAY_OR_MAY_NOT + "have run the command");
 
     private final Guest guest;
     private final Peers peers;

@@ -1,9 +1,11 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.command.Errors;
+import dev.rondo.server.dispatch.PartialErrors;
 import dev.rondo.server.resp.Ascii;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
@@ -33,7 +35,7 @@ enum Merge {
             return SUM.of(replies);
         }
     },
-    /** SCRIPT KILL: only the nodes count that run a script. */
+    /** SCRIPT KILL: nodes that run no script do not count. */
     KILLED {
         @Override
         byte[] of(List<byte[]> replies) {
@@ -43,7 +45,7 @@ enum Merge {
         @Override
         byte[] ofAll(List<byte[]> replies) {
             List<byte[]> busy = replies.stream()
-                    .filter(reply -> !Ascii.string(reply).startsWith("-NOTBUSY "))
+                    .filter(reply -> !Arrays.equals(reply, NOT_BUSY))
                     .toList();
             return super.ofAll(busy.isEmpty() ? replies : busy);
         }
@@ -110,7 +112,7 @@ enum Merge {
         }
     };
 
-    private static final String PARTIAL = "PARTIAL A part of the command has taken effect, and another has failed: ";
+    private static final byte[] NOT_BUSY = Request.error(Errors.NOT_BUSY);
     private static final String KEYSPACE = "# Keyspace\r\n";
     private static final Pattern KEYS = Pattern.compile("db0:keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)([^\r]*)\r\n");
 
@@ -132,18 +134,14 @@ enum Merge {
         if (errors.isEmpty()) {
             return of(replies);
         }
-        String error = errors.stream().filter(Merge::admitsChanges).findFirst().orElse(errors.get(0));
+        String error =
+                errors.stream().filter(PartialErrors::admitsChanges).findFirst().orElse(errors.get(0));
         boolean isPartial = isOfChanges() && replies.stream().anyMatch(this::showsChange);
-        return Request.error(isPartial ? PARTIAL + error.replace(CommitMode.NOTHING_CHANGED, "") : error);
+        return Request.error(isPartial ? PartialErrors.ofParts(error) : error);
     }
 
     private boolean showsChange(byte[] reply) {
         return !Replies.isError(reply) && (this != REMOVED || Replies.number(reply) > 0);
-    }
-
-    /** Whether the error of a node says that its part may have taken effect. */
-    private static boolean admitsChanges(String error) {
-        return error.contains("it may or may not") || error.startsWith("ERR Only some slots");
     }
 
     private static String allKeys(Stream<String> texts) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.consensus.transaction;
 
+import static dev.rondo.server.commit.CommitMode.MAY_OR_MAY_NOT;
 import static dev.rondo.server.commit.CommitMode.NOTHING_CHANGED;
 
 import dev.rondo.membership.NodeId;
@@ -55,7 +56,7 @@ final class Coordinator {
             + (Transactions.MAX_BYTES >> 20) + " MB" + NOTHING_CHANGED;
     private static final String FAULT = "ERR Internal error in a request over several slots" + NOTHING_CHANGED;
     private static final String FAULT_WHILE_DECIDING =
-            "ERR Internal error in a request over several slots: it may or may not take effect";
+            "ERR Internal error in a request over several slots" + MAY_OR_MAY_NOT + "take effect";
 
     private final Groups groups;
     private final Keyspace keyspace;

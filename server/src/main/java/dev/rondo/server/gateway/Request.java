@@ -306,7 +306,7 @@ final class Request implements Link.Answer {
     /** Why another part of the command was given up, or an earlier request for the slot; null if none was. */
     private @Nullable String earlierProblem() {
         String ofPart = whole == null ? null : whole.problem();
-        return ofPart == null ? guest.client().fence().error(slot) : ofPart;
+        return ofPart == null && slot >= 0 ? guest.client().fence().error(slot) : ofPart;
     }
 
     /** Whether the connection that watches keys has ended. Then the request must not run on another one. */

@@ -374,22 +374,7 @@ final class GatewayHandler implements RequestHandler {
         switch (route) {
             case REFUSED -> refuse(client, spec, reply);
             case ALONE -> alone(guest, spec, arguments, reply);
-            case EVERYWHERE ->
-                new Everywhere(
-                                guest,
-                                peers,
-                                arguments,
-                                Route.MERGES.get(spec.fullName()),
-                                place(client, spec, arguments, reply))
-                        .start();
-            case ALL_SLOTS ->
-                new AllSlots(
-                                guest,
-                                peers,
-                                arguments,
-                                Route.MERGES.get(spec.fullName()),
-                                place(client, spec, arguments, reply))
-                        .start();
+            case EVERYWHERE, ALL_SLOTS -> broadcast(guest, spec, route, arguments, reply);
             case SCAN -> scan(guest, spec, arguments, reply);
             case SUBSCRIBE -> subscribe(client, spec, arguments, reply);
             case WATCH -> transactions.watch(guest, arguments, place(client, spec, arguments, reply));
@@ -426,6 +411,16 @@ final class GatewayHandler implements RequestHandler {
                 ? "ERR " + spec.fullName() + " can't be part of a transaction through the gateway"
                 : advice.refusal(spec);
         local.reject(client, spec, reply, error);
+    }
+
+    private void broadcast(Guest guest, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
+        Merge merge = Route.MERGES.get(spec.fullName());
+        Consumer<byte[]> place = place(guest.client(), spec, arguments, reply);
+        if (route == Route.ALL_SLOTS) {
+            new AllSlots(guest, peers, arguments, merge, place).start();
+        } else {
+            new Everywhere(guest, peers, arguments, merge, place).start();
+        }
     }
 
     private void scan(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {

@@ -46,6 +46,17 @@ class LauncherIT {
     }
 
     @Test
+    void anAuditThatFailsStopsTheBuild() throws Exception {
+        String missing = folder.resolve("all.zip").toString();
+        for (String command : List.of("build", "dist", "test")) {
+            // Without a JVM, a launcher that went on would end with code 1.
+            Result result = rondo(Map.of("RONDO_OSV_DATABASE", missing, "JAVA_HOME", folder.toString()), command);
+
+            assertEquals(2, result.exitCode(), result.output());
+        }
+    }
+
+    @Test
     void anOldJavaIsRefused() throws Exception {
         Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"11.0.2\" 2019-01-15' >&2\n");

@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -137,6 +138,38 @@ class RefusedPipelineTest {
             GatewayCluster.expectError("CLUSTERDOWN", plain.read());
             assertNull(plain.call("GET", served));
         }
+    }
+
+    @Test
+    void aReadInvitesNoRepeatIfTheWriteBehindItMayLast() {
+        try (GatewayCluster cluster =
+                new GatewayCluster("commit-mode", "raft", "commit-timeout", "1000", "enable-admin-command", "yes")) {
+            String key = GatewayCluster.keyOf(cluster.near, "key");
+            WireClient direct = cluster.near.connect();
+            assertEquals("OK", direct.call("RONDO", "BREAK-LINK", "127.0.0.1:" + cluster.far.port()));
+            direct.sendTogether("GET " + key, "SET " + key + " v");
+            // NOQUORUM, unless the node has noticed the cut before the requests.
+            String code = assertInstanceOf(Err.class, direct.read()).text().split(" ")[0];
+            GatewayCluster.expectError(code, direct.read());
+        }
+    }
+
+    @Test
+    void aScriptThatHasBegunToWriteIsNotRefused() {
+        refusesNext.set(false);
+        WireClient other = node.connect();
+        other.call("SUBSCRIBE", "begun");
+        String script =
+                """
+                redis.call('INCR', KEYS[1])
+                redis.call('PUBLISH', 'begun', '')
+                while redis.call('PUBSUB', 'NUMSUB', 'go')[2] == 0 do end
+                return redis.call('INCR', KEYS[1])""";
+        client.send("EVAL", script, "1", "k");
+        other.read();
+        refusesNext.set(true);
+        other.call("SUBSCRIBE", "go");
+        expect(2L);
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnconfirmedReads {
     /** The error for a read that can neither be confirmed nor repeated. */
     public static final String OVERTAKEN = "NOQUORUM No majority has confirmed the reply in time. The command has"
-            + " changed nothing, but later commands of this connection may have.";
+            + " changed nothing, but later commands for its slot may have.";
 
     /** The error for all reads of a slot with a number below {@code end}. */
     private record Redirect(String error, long end) {}

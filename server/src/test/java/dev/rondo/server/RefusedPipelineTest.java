@@ -1,6 +1,5 @@
 package dev.rondo.server;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -99,8 +98,10 @@ class RefusedPipelineTest {
 
     @Test
     void aScriptCannotReachTheSlotByAKeyThatItDoesNotName() {
-        client.sendTogether("DEL k", "EVAL return(redis.call('SET','k','v')) 1 other");
+        client.sendTogether(
+                "DEL k", "EVAL return(redis.call('SET','k','v')) 1 other", "EVAL redis.call('FLUSHALL') 1 other");
         expect(REFUSED);
+        assertInstanceOf(Err.class, client.read());
         assertInstanceOf(Err.class, client.read());
         assertNull(client.call("GET", "k"));
     }

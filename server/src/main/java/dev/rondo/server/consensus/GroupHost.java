@@ -179,7 +179,7 @@ final class GroupHost implements AutoCloseable {
     }
 
     /** Other leaders hand no group to this node while it is stuck. */
-    void isStuck(boolean yes) {
+    void markStuck(boolean yes) {
         isStuck = yes;
     }
 

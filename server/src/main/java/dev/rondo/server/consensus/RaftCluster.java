@@ -618,7 +618,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     public boolean yieldTo(Set<NodeId> successors) {
         GroupHost running = host;
         if (running != null) {
-            running.isStuck(!successors.isEmpty());
+            running.markStuck(!successors.isEmpty());
         }
         yieldedGroups = successors.isEmpty() ? 0 : roster.groupsWithMajorityOf(successors);
         return yieldedGroups != 0;

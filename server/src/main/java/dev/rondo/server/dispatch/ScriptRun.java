@@ -316,6 +316,12 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
                 && !runner.allowsStrayWrites()) {
             return OTHER_SLOT;
         }
+        if (spec.isWholeKeyspace()
+                && spec.is(Flag.WRITE)
+                && home != null
+                && request.client().fence().isUp()) {
+            return NOT_HERE; // the gates have checked only the slot that the request names
+        }
         String forbidden = runner.refusal(spec, command);
         if (forbidden != null) {
             return forbidden;

@@ -9,6 +9,7 @@ import dev.rondo.compat.chaos.fault.LoopDisk;
 import dev.rondo.compat.chaos.fault.Loopback;
 import dev.rondo.compat.chaos.fault.Namespaces;
 import dev.rondo.compat.chaos.fault.Network;
+import dev.rondo.compat.chaos.scenario.ScenarioKind;
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.server.ClockedNode;
 import java.io.IOException;
@@ -54,10 +55,16 @@ public final class Chaos implements Callable<Integer> {
     /** The memory that an operation takes in the history and in its check, about. */
     private static final int OPERATION_BYTES = 1000;
 
+    /** The time that a fault takes with its check, about. */
+    private static final double FAULT_SECONDS = 15;
+
     private static final long PATIENCE_SECONDS = 15;
 
     @Option(names = "--minutes", description = "how long (default: ${DEFAULT-VALUE})")
     private double minutes = 5;
+
+    @Option(names = "--times", description = "end after this number of faults, and not after --minutes")
+    private @Nullable Integer times;
 
     @Option(names = "--seed", description = "decides faults and operations (default: a random one)")
     private long seed = ThreadLocalRandom.current().nextLong(1_000_000_000L);
@@ -79,6 +86,13 @@ public final class Chaos implements Callable<Integer> {
             split = ",",
             description = "which faults: ${COMPLETION-CANDIDATES}" + " (default: all that the mode can survive)")
     private @Nullable List<FaultKind> faults;
+
+    @Option(
+            names = "--scenarios",
+            split = ",",
+            description = "what further clients do, at main ports and gateways: ${COMPLETION-CANDIDATES}"
+                    + " (default: all that the mode supports)")
+    private @Nullable List<ScenarioKind> scenarios;
 
     @Option(
             names = "--loss-window-ms",
@@ -116,7 +130,16 @@ public final class Chaos implements Callable<Integer> {
             System.err.println("chaos: with mode " + mode + ", the faults can be " + FaultKind.allFor(mode));
             return 2;
         }
-        long historyMb = mode.equals("raft") ? Math.round(minutes * 60 * opsPerSecond * OPERATION_BYTES) >> 20 : 0;
+        if (scenarios != null && !ScenarioKind.allFor(mode).containsAll(scenarios)) {
+            System.err.println("chaos: with mode " + mode + ", the scenarios can be " + ScenarioKind.allFor(mode));
+            return 2;
+        }
+        if (times != null && times < 0) {
+            System.err.println("chaos: --times must not be negative");
+            return 2;
+        }
+        double seconds = times == null ? minutes * 60 : times * FAULT_SECONDS;
+        long historyMb = mode.equals("raft") ? Math.round(seconds * opsPerSecond * OPERATION_BYTES) >> 20 : 0;
         if (inside == null && historyMb > Runtime.getRuntime().maxMemory() >> 20) {
             System.err.println(
                     "chaos: checking such a long run needs more memory; set RONDO_JAVA_OPTS=-Xmx" + historyMb + "m");
@@ -168,24 +191,25 @@ public final class Chaos implements Callable<Integer> {
     private int run(Network network, Set<FaultKind> chosen, List<LoopDisk> disks) throws IOException {
         Settings settings = new Settings(
                 seed,
-                Math.round(minutes * 60_000),
+                times == null ? Math.round(minutes * 60_000) : Long.MAX_VALUE,
                 nodes,
                 mode,
                 clients,
                 opsPerSecond,
+                scenarios == null ? ScenarioKind.allFor(mode) : EnumSet.copyOf(scenarios),
                 chosen,
                 lossWindowMs,
                 Probing.of(mode),
                 Duration.ofSeconds(60),
                 Copies.PATIENCE,
                 directives);
-        System.out.printf("seed %d, mode %s, %d nodes, %s minutes%n", seed, mode, nodes, minutes);
+        String length = times == null ? minutes + " minutes" : times + " faults";
+        System.out.printf("seed %d, mode %s, %d nodes, %s%n", seed, mode, nodes, length);
         List<String> node = chosen.contains(FaultKind.CLOCK_JUMP)
                 ? RondoNodes.commandLine(ClockedNode.class)
                 : RondoNodes.commandLine();
-        Report report = new ChaosRun(
-                        settings, network, place -> node, ChaosRun.Plan.scheduled(settings), System.out, disks)
-                .run();
+        ChaosRun.Plan plan = ChaosRun.Plan.scheduled(settings, times == null ? Integer.MAX_VALUE : times);
+        Report report = new ChaosRun(settings, network, place -> node, plan, System.out, disks).run();
         System.out.print(report);
         return report.isClean() ? 0 : 1;
     }

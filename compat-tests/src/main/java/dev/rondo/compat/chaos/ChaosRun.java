@@ -7,6 +7,7 @@ import dev.rondo.compat.chaos.check.Probes;
 import dev.rondo.compat.chaos.check.Recording;
 import dev.rondo.compat.chaos.check.RecordingClient;
 import dev.rondo.compat.chaos.check.Report;
+import dev.rondo.compat.chaos.check.Scenarios;
 import dev.rondo.compat.chaos.check.Settings;
 import dev.rondo.compat.chaos.check.Verdict;
 import dev.rondo.compat.chaos.check.Workload;
@@ -15,6 +16,7 @@ import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.fault.Fault;
 import dev.rondo.compat.chaos.fault.LoopDisk;
 import dev.rondo.compat.chaos.fault.Network;
+import dev.rondo.compat.chaos.fault.Port;
 import dev.rondo.compat.chaos.fault.Scheduler;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run: a cluster under load, a sequence of faults, and a check after each fault. The run ends when its time is
- * over, when there are no more faults, or when the cluster does not become whole after a fault. For one thread.
+ * over, when there are no more faults, or when the cluster does not become whole after a fault. The client that sends
+ * FLUSHALL has a phase of its own at the end, when all other keys are checked. For one thread.
  */
 final class ChaosRun {
     private static final long WARM_UP_MS = 2000;
@@ -44,15 +47,29 @@ final class ChaosRun {
     private final History history = new History();
     private final Recording recording = new Recording();
     private final List<Fault> faults = new ArrayList<>();
+    private long startNs;
 
-    /** Creates the agenda of a run, after the cluster has formed and the probes have started. */
+    /**
+     * A part of the run with the same clients.
+     *
+     * @param checkKeys checks the keys of the workers and the probes
+     * @param untilMs no fault begins later than this after the start of the run
+     */
+    private record Phase(Workload workload, Scenarios scenarios, Runnable checkKeys, long untilMs) {}
+
+    /** Creates the agenda of a run, after the cluster has formed. */
     interface Plan {
         Agenda agenda(ChaosCluster cluster, Probes probes);
 
         /** Lets the seed choose among the faults of these settings. */
         static Plan scheduled(Settings settings) {
+            return scheduled(settings, Integer.MAX_VALUE);
+        }
+
+        /** Like {@link #scheduled(Settings)}, with a maximum number of faults. */
+        static Plan scheduled(Settings settings, int maxFaults) {
             return (cluster, probes) -> new Scheduler(
-                    cluster, settings.faults(), settings.nodes(), settings.wholeTimeout(), settings.seed());
+                    cluster, settings.faults(), maxFaults, settings.nodes(), settings.wholeTimeout(), settings.seed());
         }
     }
 
@@ -89,6 +106,9 @@ final class ChaosRun {
         if (!settings.mode().equals("async")) {
             directives.addAll(List.of("--commit-mode", settings.mode()));
         }
+        if (settings.isCrossSlot()) {
+            directives.addAll(List.of("--cross-slot-transactions", "yes"));
+        }
         ChaosCluster cluster = new ChaosCluster(
                 network,
                 settings.nodes() + 1,
@@ -121,41 +141,67 @@ final class ChaosRun {
 
     private Report underLoad(ChaosCluster cluster) {
         Checker checker = new Checker(settings, cluster, history);
-        Workload workload = new Workload(settings, cluster, history, recording);
-        long startNs = System.nanoTime();
-        try {
-            workload.start();
-            pause(WARM_UP_MS);
-            check(cluster, workload, checker);
-            Agenda agenda = plan.agenda(cluster, workload.probes());
-            String failure = null;
-            while (failure == null && (System.nanoTime() - startNs) / 1_000_000 < settings.durationMs()) {
-                pause(agenda.pauseMs());
-                Fault fault = agenda.next();
-                if (fault == null) {
-                    break;
-                }
-                failure = faultAndCheck(fault, agenda, cluster, workload, checker);
-            }
-            if (failure != null) {
-                checker.verdict().clusterNotWhole(faults.get(faults.size() - 1), failure);
-            }
-        } finally {
-            workload.close();
-        }
-        workload.accidents().forEach(checker.verdict()::clientFailed);
+        Verdict verdict = checker.verdict();
+        Scenarios scenarios = Scenarios.concurrent(settings, cluster, verdict);
+        Workload workload = new Workload(settings, cluster, history, recording, scenarios);
+        Agenda agenda = plan.agenda(cluster, workload.probes());
+        startNs = System.nanoTime();
+        long untilMs = settings.durationMs() - settings.flushingMs();
+        boolean isWhole = runPhase(
+                new Phase(workload, scenarios, () -> checker.check(faults), untilMs), agenda, cluster, verdict);
         if (settings.isRaft()) {
-            judge(cluster, workload.probes(), checker.verdict());
+            judge(cluster, workload.probes(), verdict);
+        }
+        List<Fault> probed = List.copyOf(faults);
+        if (isWhole && settings.flushingMs() > 0) {
+            out.println("from now on, the only client is the one that sends FLUSHALL");
+            Scenarios flushing = Scenarios.flushing(settings, cluster, verdict);
+            runPhase(
+                    new Phase(new Workload(flushing), flushing, () -> {}, settings.durationMs()),
+                    agenda,
+                    cluster,
+                    verdict);
         }
         return new Report(
                 settings,
                 network.cutting(),
-                (System.nanoTime() - startNs) / 1_000_000,
+                elapsedMs(),
                 history,
-                faults,
-                checker.verdict(),
+                probed,
+                verdict,
                 workload.probes(),
                 cluster.complaints());
+    }
+
+    /** Returns whether the cluster is whole at the end. */
+    private boolean runPhase(Phase phase, Agenda agenda, ChaosCluster cluster, Verdict verdict) {
+        try (Scenarios scenarios = phase.scenarios()) {
+            String failure = null;
+            try (Workload workload = phase.workload()) {
+                workload.start();
+                pause(WARM_UP_MS);
+                check(cluster, phase, verdict);
+                while (failure == null && elapsedMs() < phase.untilMs()) {
+                    pause(agenda.pauseMs());
+                    Fault fault = agenda.next();
+                    if (fault == null) {
+                        break;
+                    }
+                    failure = faultAndCheck(fault, agenda, cluster, phase, verdict);
+                }
+            }
+            phase.workload().accidents().forEach(verdict::clientFailed);
+            if (failure != null) {
+                verdict.clusterNotWhole(faults.get(faults.size() - 1), failure);
+                return false;
+            }
+            scenarios.check(faults);
+            return true;
+        }
+    }
+
+    private long elapsedMs() {
+        return (System.nanoTime() - startNs) / 1_000_000;
     }
 
     private void judge(ChaosCluster cluster, Probes probes, Verdict verdict) {
@@ -163,7 +209,8 @@ final class ChaosRun {
         judge.checkService(faults, probes);
         int number = settings.clients() + settings.probing().probes();
         SplittableRandom random = new SplittableRandom(settings.seed());
-        try (RecordingClient reader = Workload.recordingClient(number, cluster, history, recording, random)) {
+        try (RecordingClient reader =
+                Workload.recordingClient(number, Port.MAIN, cluster, history, recording, random)) {
             judge.readAll(reader, settings.wholeTimeout());
         }
         judge.checkHistory();
@@ -171,7 +218,7 @@ final class ChaosRun {
 
     /** Returns null, or why the run cannot continue. */
     private @Nullable String faultAndCheck(
-            Fault fault, Agenda agenda, ChaosCluster cluster, Workload workload, Checker checker) {
+            Fault fault, Agenda agenda, ChaosCluster cluster, Phase phase, Verdict verdict) {
         faults.add(fault);
         history.period(fault.kind().words());
         String flaw;
@@ -188,24 +235,23 @@ final class ChaosRun {
             return flaw;
         }
         fault.repaired(System.nanoTime());
-        int before = checker.verdict().violationCount();
-        check(cluster, workload, checker);
+        int before = verdict.violationCount();
+        check(cluster, phase, verdict);
         history.period("no fault");
         out.printf(
                 "%s: whole after %d ms, %d violations%n",
-                fault,
-                (fault.wholeNs() - fault.beginNs()) / 1_000_000,
-                checker.verdict().violationCount() - before);
+                fault, (fault.wholeNs() - fault.beginNs()) / 1_000_000, verdict.violationCount() - before);
         return null;
     }
 
-    private void check(ChaosCluster cluster, Workload workload, Checker checker) {
-        workload.whileAllRest(() -> {
-            checker.check(faults);
+    private void check(ChaosCluster cluster, Phase phase, Verdict verdict) {
+        phase.workload().whileAllRest(() -> {
+            phase.checkKeys().run();
             String difference = cluster.differenceOfCopies(settings.copyPatience());
             if (difference != null) {
-                checker.verdict().copiesDiffer(difference);
+                verdict.copiesDiffer(difference);
             }
+            phase.scenarios().check(faults);
         });
     }
 

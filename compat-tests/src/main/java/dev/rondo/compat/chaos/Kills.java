@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,6 +67,7 @@ final class Kills implements Callable<Integer> {
                 lab.mode,
                 CLIENTS,
                 OPS_PER_SECOND,
+                Set.of(),
                 EnumSet.of(kind),
                 LOSS_WINDOW_MS,
                 // Clients of a frozen node notice the fault only by their own timeout, so it is short.

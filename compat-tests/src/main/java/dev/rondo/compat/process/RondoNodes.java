@@ -157,6 +157,11 @@ public final class RondoNodes {
         return port + FreePorts.BUS_OFFSET;
     }
 
+    /** Returns the gateway port that belongs to a client port. */
+    public static int gatewayPort(int port) {
+        return port + FreePorts.GATEWAY_OFFSET;
+    }
+
     /** The start of a command line that runs a node. The directives follow. */
     public static List<String> commandLine() {
         return java(JVM_FLAGS);

@@ -11,6 +11,7 @@ import dev.rondo.compat.chaos.fault.Fault;
 import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.Loopback;
 import dev.rondo.compat.chaos.fault.Repetition;
+import dev.rondo.compat.chaos.scenario.ScenarioKind;
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.server.BrokenNode;
 import java.time.Duration;
@@ -31,12 +32,14 @@ class ChaosIT {
 
     @Test
     void goodNodesKeepTheirPromisesWhileOneIsKilledAndOneStopped() throws Exception {
-        Settings settings = settings(10, Set.of(FaultKind.KILL, FaultKind.STOP), PATIENCE, PATIENCE);
+        Settings settings = settings(
+                "async", 600, ScenarioKind.allFor("async"), Set.of(FaultKind.KILL, FaultKind.STOP), PATIENCE, PATIENCE);
 
-        Report report = run(settings, place -> RondoNodes.commandLine(), ChaosRun.Plan.scheduled(settings));
+        Report report = run(settings, place -> RondoNodes.commandLine(), ChaosRun.Plan.scheduled(settings, 1));
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
-        assertTrue(report.faults().size() >= 1, report::toString);
+        assertEquals(1, report.faults().size(), report::toString);
+        assertEquals(11, report.verdict().scenarios().size(), report::toString);
         assertTrue(report.verdict().keysCompared() > 50, report::toString);
     }
 
@@ -64,7 +67,7 @@ class ChaosIT {
 
     @Test
     void nodesThatAcknowledgeBeforeTheirReplicasHaveItAreFoundOut() throws Exception {
-        Settings settings = settings("replica", 60, Set.of(FaultKind.KILL_CUT_OFF), PATIENCE, PATIENCE);
+        Settings settings = settings("replica", 60, Set.of(), Set.of(FaultKind.KILL_CUT_OFF), PATIENCE, PATIENCE);
 
         Report report =
                 run(settings, place -> broken(BrokenNode.Defect.EARLY_ACKNOWLEDGEMENT), once(FaultKind.KILL_CUT_OFF));
@@ -86,12 +89,18 @@ class ChaosIT {
     }
 
     private static Settings settings(int seconds, Set<FaultKind> faults, Duration whole, Duration copies) {
-        return settings("async", seconds, faults, whole, copies);
+        return settings("async", seconds, Set.of(), faults, whole, copies);
     }
 
-    private static Settings settings(String mode, int seconds, Set<FaultKind> faults, Duration whole, Duration copies) {
+    private static Settings settings(
+            String mode,
+            int seconds,
+            Set<ScenarioKind> scenarios,
+            Set<FaultKind> faults,
+            Duration whole,
+            Duration copies) {
         return new Settings(
-                7, seconds * 1000L, 3, mode, 8, 1600, faults, 1000, Probing.USUAL, whole, copies, List.of());
+                7, seconds * 1000L, 3, mode, 8, 1600, scenarios, faults, 1000, Probing.USUAL, whole, copies, List.of());
     }
 
     private static ChaosRun.Plan once(FaultKind kind) {

@@ -9,6 +9,7 @@ import dev.rondo.compat.chaos.check.Settings;
 import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.Loopback;
 import dev.rondo.compat.chaos.fault.Repetition;
+import dev.rondo.compat.chaos.scenario.ScenarioKind;
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.server.BrokenNode;
 import java.time.Duration;
@@ -24,10 +25,11 @@ class RaftChaosIT {
 
     @Test
     void repliesAreLinearizableAlthoughAllNodesAreKilled() throws Exception {
-        Report report = run(FaultKind.KILL_ALL, RondoNodes.commandLine());
+        Report report = run(FaultKind.KILL_ALL, ScenarioKind.allFor("raft"), RondoNodes.commandLine());
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
         assertEquals(2, report.verdict().conclusions().size(), report::toString);
+        assertEquals(13, report.verdict().scenarios().size(), report::toString);
         assertEquals(1, report.faults().size(), report::toString);
     }
 
@@ -35,13 +37,14 @@ class RaftChaosIT {
     void nodesThatAcknowledgeBeforeAMajorityHasItAreFoundOut() throws Exception {
         Report report = run(
                 FaultKind.KILL_CUT_OFF,
+                Set.of(),
                 RondoNodes.commandLine(BrokenNode.class, BrokenNode.Defect.EARLY_ACKNOWLEDGEMENT.name()));
 
         List<String> violations = report.verdict().violations();
         assertTrue(violations.stream().anyMatch(each -> each.contains("NOT LINEARIZABLE")), report::toString);
     }
 
-    private static Report run(FaultKind fault, List<String> node) throws Exception {
+    private static Report run(FaultKind fault, Set<ScenarioKind> scenarios, List<String> node) throws Exception {
         Settings settings = new Settings(
                 7,
                 Long.MAX_VALUE,
@@ -49,6 +52,7 @@ class RaftChaosIT {
                 "raft",
                 8,
                 800,
+                scenarios,
                 Set.of(fault),
                 0,
                 Probing.ALL_RANGES,

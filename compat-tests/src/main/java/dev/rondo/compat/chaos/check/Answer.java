@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The outcome of one request.
  *
  * @param reply the reply, if the request was acknowledged
- * @param node the last node that was asked, or -1 if there was none
+ * @param node the last node that was asked, or {@link Op#UNKNOWN_NODE}
  * @param trouble why the request was not acknowledged, in one or two words; empty if it was
  */
 record Answer(Op.Status status, @Nullable Reply reply, int node, String trouble) {

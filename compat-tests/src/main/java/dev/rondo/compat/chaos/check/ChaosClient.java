@@ -1,19 +1,16 @@
 package dev.rondo.compat.chaos.check;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.rondo.compat.chaos.fault.ChaosCluster;
+import dev.rondo.compat.chaos.fault.Connections;
+import dev.rondo.compat.chaos.fault.Port;
 import dev.rondo.compat.wire.Reply;
 import dev.rondo.compat.wire.RespConnection;
-import dev.rondo.server.keyspace.KeySlot;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster client that never repeats a request that may have been executed. So the outcome of every request is known
@@ -25,16 +22,13 @@ final class ChaosClient implements AutoCloseable {
 
     private final ChaosCluster cluster;
     private final int timeoutMs;
-    private final SplittableRandom random;
-    private final int[] placeOfSlot = new int[KeySlot.SLOTS];
-    private final Map<Integer, RespConnection> connections = new HashMap<>();
+    private final Connections connections;
     private final Map<Integer, RespConnection> replicaConnections = new HashMap<>();
 
-    ChaosClient(ChaosCluster cluster, int timeoutMs, SplittableRandom random) {
+    ChaosClient(ChaosCluster cluster, Port port, int timeoutMs, SplittableRandom random) {
         this.cluster = cluster;
         this.timeoutMs = timeoutMs;
-        this.random = random;
-        Arrays.fill(placeOfSlot, -1);
+        this.connections = new Connections(cluster, port, timeoutMs, random);
     }
 
     /** Sends one command about one key. */
@@ -62,37 +56,37 @@ final class ChaosClient implements AutoCloseable {
             }
             return judge(connection.command(command), place);
         } catch (UncheckedIOException e) {
-            drop(replicaConnections, place);
+            if (connection != null) {
+                replicaConnections.remove(place);
+                connection.close();
+            }
             return new Answer(Op.Status.UNKNOWN, null, place, "no answer");
         }
     }
 
     private Answer send(String key, List<List<String>> commands) {
-        int slot = KeySlot.of(key.getBytes(ISO_8859_1));
         for (int i = 0; i < MAX_REDIRECTIONS; i++) {
-            int place = placeOfSlot[slot] >= 0 ? placeOfSlot[slot] : anyMember();
-            RespConnection connection = connectionTo(place);
+            int place = connections.placeOf(key);
+            int node = connections.port() == Port.MAIN ? place : Op.UNKNOWN_NODE;
+            RespConnection connection = connections.to(place);
             if (connection == null) {
-                placeOfSlot[slot] = -1;
-                return new Answer(Op.Status.REFUSED, null, place, "no connection");
+                connections.forget(key);
+                return new Answer(Op.Status.REFUSED, null, node, "no connection");
             }
-            String moved;
             try {
                 List<Reply> replies = exchange(connection, commands);
-                moved = redirection(replies);
-                if (moved == null) {
-                    placeOfSlot[slot] = place;
-                    return judge(replies.get(replies.size() - 1), place);
+                Reply last = replies.get(replies.size() - 1);
+                if (!last.isError() || replies.stream().noneMatch(connections::follow)) {
+                    return judge(last, node);
                 }
             } catch (UncheckedIOException e) {
-                drop(connections, place);
-                placeOfSlot[slot] = -1;
+                connections.drop(connection);
+                connections.forget(key);
                 String trouble = e.toString().contains("SocketTimeout") ? "timeout" : "connection lost";
-                return new Answer(Op.Status.UNKNOWN, null, place, trouble);
+                return new Answer(Op.Status.UNKNOWN, null, node, trouble);
             }
-            placeOfSlot[slot] = cluster.placeOf(moved);
         }
-        return new Answer(Op.Status.REFUSED, null, -1, "MOVED in a circle");
+        return new Answer(Op.Status.REFUSED, null, Op.UNKNOWN_NODE, "MOVED in a circle");
     }
 
     private static List<Reply> exchange(RespConnection connection, List<List<String>> commands) {
@@ -103,22 +97,6 @@ final class ChaosClient implements AutoCloseable {
             replies.add(connection.read());
         }
         return replies;
-    }
-
-    /**
-     * Returns the address of the node to ask instead, or null if this node answered. After a redirection, no part of
-     * the request has run here.
-     */
-    private static @Nullable String redirection(List<Reply> replies) {
-        if (!replies.get(replies.size() - 1).isError()) {
-            return null;
-        }
-        for (Reply reply : replies) {
-            if (reply.isError() && reply.asText().startsWith("MOVED ")) {
-                return reply.asText().substring(reply.asText().lastIndexOf(' ') + 1);
-            }
-        }
-        return null;
     }
 
     private static Answer judge(Reply reply, int place) {
@@ -132,36 +110,9 @@ final class ChaosClient implements AutoCloseable {
         return new Answer(status, null, place, word.equals("ERR") ? reply.asText() : word);
     }
 
-    /** If no node runs, returns any place, which refuses the connection. */
-    private int anyMember() {
-        List<Integer> members = cluster.members();
-        return members.isEmpty() ? random.nextInt(cluster.places()) : members.get(random.nextInt(members.size()));
-    }
-
-    private @Nullable RespConnection connectionTo(int place) {
-        RespConnection connection = connections.get(place);
-        if (connection != null) {
-            return connection;
-        }
-        try {
-            RespConnection opened = cluster.connect(place, timeoutMs);
-            connections.put(place, opened);
-            return opened;
-        } catch (UncheckedIOException | IllegalStateException e) {
-            return null;
-        }
-    }
-
-    private static void drop(Map<Integer, RespConnection> from, int place) {
-        RespConnection broken = from.remove(place);
-        if (broken != null) {
-            broken.close();
-        }
-    }
-
     @Override
     public void close() {
-        connections.values().forEach(RespConnection::close);
+        connections.close();
         replicaConnections.values().forEach(RespConnection::close);
     }
 }

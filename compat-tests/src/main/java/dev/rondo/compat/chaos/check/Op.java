@@ -13,6 +13,9 @@ final class Op {
         UNKNOWN
     }
 
+    /** Instead of a node. A gateway does not tell which node has run a command. */
+    static final int UNKNOWN_NODE = -1;
+
     /** Unique, and ascending for each client. */
     final long number;
     /** Whether this write deletes the key. */
@@ -22,7 +25,7 @@ final class Op {
     long endNs;
     Status status = Status.PENDING;
     /** The node that answered. */
-    int node = -1;
+    int node = UNKNOWN_NODE;
     /** Why the write was not acknowledged; empty if it was. */
     String trouble = "";
     /** Whether the write is known to be lost. */

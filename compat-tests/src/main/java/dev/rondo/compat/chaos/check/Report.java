@@ -63,6 +63,7 @@ public record Report(
         line(text, "old values read while a fault explains it: %d", verdict.excusedReads);
         complaints.forEach((words, count) -> line(text, "logged %d times: %s", count, words));
         line(text, "%d checks, the last one of %d keys on all their owners", verdict.checks, verdict.keysCompared);
+        verdict.scenarios.forEach(scenario -> line(text, "%s", scenario));
         verdict.conclusions.forEach(conclusion -> line(text, "%s", conclusion));
         verdict.violations().forEach(violation -> line(text, "%s", violation));
         line(text, "%s: %d violations", isClean() ? "OK" : "FAILED", verdict.violationCount());
@@ -128,13 +129,14 @@ public record Report(
                 .forEach(fault -> line(text, "  slow after %s: %s", fault, probes.slowestAfter(fault)));
     }
 
+    /** Leaves out the time before and after the fault, because the probes rest during a check. */
     private static double longestGapMs(List<Op> accepted, Fault fault) {
         long longest = 0;
         for (int i = 1; i < accepted.size(); i++) {
             long from = accepted.get(i - 1).endNs;
             long to = accepted.get(i).endNs;
             if (to > fault.plannedNs() && from < fault.wholeNs()) {
-                longest = Math.max(longest, to - from);
+                longest = Math.max(longest, Math.min(to, fault.wholeNs()) - Math.max(from, fault.plannedNs()));
             }
         }
         return longest / 1e6;

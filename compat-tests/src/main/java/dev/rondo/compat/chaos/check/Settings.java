@@ -1,6 +1,8 @@
 package dev.rondo.compat.chaos.check;
 
 import dev.rondo.compat.chaos.fault.FaultKind;
+import dev.rondo.compat.chaos.fault.Port;
+import dev.rondo.compat.chaos.scenario.ScenarioKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +13,7 @@ import java.util.Set;
  * @param nodes number of nodes at the start; at times the cluster has one more or one less
  * @param mode the commit mode, as named by the server
  * @param opsPerSecond operations per second that all clients together attempt
+ * @param scenarios what further clients do; if there are any, half of all clients use the gateways
  * @param faults kinds of faults that may happen
  * @param lossWindowMs age of the oldest acknowledged write that a crash may cost in mode async
  * @param probing how precisely the time without an accepted write is measured
@@ -25,6 +28,7 @@ public record Settings(
         String mode,
         int clients,
         int opsPerSecond,
+        Set<ScenarioKind> scenarios,
         Set<FaultKind> faults,
         long lossWindowMs,
         Probing probing,
@@ -34,6 +38,20 @@ public record Settings(
     /** Whether the commit mode is {@code raft}. */
     public boolean isRaft() {
         return mode.equals("raft");
+    }
+
+    /** Whether the nodes have {@code cross-slot-transactions yes}. */
+    public boolean isCrossSlot() {
+        return scenarios.contains(ScenarioKind.CROSS_SLOT);
+    }
+
+    /** The time at the end of the run that belongs to the client that sends FLUSHALL: the share of one scenario. */
+    public long flushingMs() {
+        return scenarios.contains(ScenarioKind.FLUSHES) ? durationMs / scenarios.size() : 0;
+    }
+
+    Port portOf(int client) {
+        return scenarios.isEmpty() || client % 2 == 0 ? Port.MAIN : Port.GATEWAY;
     }
 
     Promise promise() {

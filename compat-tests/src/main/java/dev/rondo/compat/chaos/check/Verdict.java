@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Verdict {
     final List<Loss> losses = new ArrayList<>();
     final List<String> conclusions = new ArrayList<>();
+    final List<String> scenarios = new ArrayList<>();
     int excusedReads;
     int checks;
     int keysCompared;
@@ -40,7 +41,7 @@ public final class Verdict {
      * An acknowledged write that is lost.
      *
      * @param acknowledgedNs when the client got the reply
-     * @param node the node that acknowledged the write
+     * @param node the node that acknowledged the write, or -1 if a gateway hid it
      * @param after the last fault before the loss was noticed, or null if there was none
      * @param excuse the fault that may cause this loss in the commit mode, or null if the loss is a violation
      */
@@ -54,6 +55,11 @@ public final class Verdict {
     /** What is proven about the whole history, in sentences. */
     public List<String> conclusions() {
         return List.copyOf(conclusions);
+    }
+
+    /** What each client of a scenario has done, in one line. */
+    public List<String> scenarios() {
+        return List.copyOf(scenarios);
     }
 
     /** Number of old values that were read while a fault explained it. */

@@ -32,6 +32,10 @@ record Violation(What what, String occasion, @Nullable KeyLog log, @Nullable Op 
         NOT_LINEARIZABLE,
         /** No order of the transactions explains their replies. */
         NOT_SERIALIZABLE,
+        /** The replies in a round of a scenario break a guarantee. */
+        ANOMALY,
+        /** Too few rounds of a scenario were conclusive. */
+        HARDLY_TESTED,
         /** The cluster did not become whole after a fault. */
         NOT_WHOLE,
         /** A slot was not served soon after a fault. */

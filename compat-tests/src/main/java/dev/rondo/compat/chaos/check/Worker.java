@@ -1,6 +1,7 @@
 package dev.rondo.compat.chaos.check;
 
 import dev.rondo.compat.chaos.fault.ChaosCluster;
+import dev.rondo.compat.chaos.fault.Port;
 import dev.rondo.compat.wire.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +47,7 @@ final class Worker implements AutoCloseable {
 
     Worker(
             int client,
+            Port port,
             ChaosCluster cluster,
             History history,
             SharedLogs shared,
@@ -56,7 +58,7 @@ final class Worker implements AutoCloseable {
         this.history = history;
         this.shared = shared;
         this.random = random;
-        this.connection = new ChaosClient(cluster, timeoutMs, random.split());
+        this.connection = new ChaosClient(cluster, port, timeoutMs, random.split());
         for (int i = 0; i < REGISTERS; i++) {
             registers.add(history.newLog(KeyLog.Kind.REGISTER, "register:" + client + ":" + i));
         }

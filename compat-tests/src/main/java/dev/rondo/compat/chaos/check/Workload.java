@@ -3,6 +3,8 @@ package dev.rondo.compat.chaos.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.compat.chaos.fault.ChaosCluster;
+import dev.rondo.compat.chaos.fault.Port;
+import dev.rondo.compat.chaos.scenario.ScenarioClient;
 import dev.rondo.server.keyspace.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,13 +15,13 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
 
 /**
- * The clients of a run: workers and probes. With commit mode {@code raft}, recording clients replace the workers. A
- * probe only writes to one register, so that the time without an accepted write is known precisely. Each client has a
- * maximum rate. {@link #whileAllRest} pauses all clients.
+ * The clients of a run: workers, probes and the clients of scenarios. With commit mode {@code raft}, recording clients
+ * replace the workers. A probe only writes to one register, so that the time without an accepted write is known
+ * precisely. Each client has a maximum rate. {@link #whileAllRest} pauses all clients.
  */
 public final class Workload implements AutoCloseable {
     private static final int TIMEOUT_MS = 1000;
-    private static final long JOIN_TIMEOUT_MS = 20_000;
+    private static final long JOIN_TIMEOUT_MS = 120_000;
 
     private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock(true);
     private final List<Thread> threads = new ArrayList<>();
@@ -27,24 +29,33 @@ public final class Workload implements AutoCloseable {
     private final Probes probes;
     private volatile boolean stopped;
 
-    /** Prepares the clients. They add what they do and see to the history, and with Raft to the recording. */
-    public Workload(Settings settings, ChaosCluster cluster, History history, Recording recording) {
+    /** Prepares only the clients of these scenarios. */
+    public Workload(Scenarios scenarios) {
+        prepare(scenarios);
+        probes = new Probes(List.of());
+    }
+
+    /** Prepares all clients. They add what they do and see to the history, and with Raft to the recording. */
+    public Workload(
+            Settings settings, ChaosCluster cluster, History history, Recording recording, Scenarios scenarios) {
+        prepare(scenarios);
         SplittableRandom random = new SplittableRandom(settings.seed());
         SharedLogs shared = new SharedLogs(history);
         List<KeyLog> registers = new ArrayList<>();
         int perClient = Math.max(1, settings.opsPerSecond() / settings.clients());
         for (int i = 0; i < settings.clients(); i++) {
             if (settings.isRaft()) {
-                RecordingClient client = recordingClient(i, cluster, history, recording, random);
+                RecordingClient client = recordingClient(i, settings.portOf(i), cluster, history, recording, random);
                 prepare("client-" + i, perClient, client::step, client::step, client::close);
             } else {
-                Worker worker = new Worker(i, cluster, history, shared, random.split(), TIMEOUT_MS);
+                Worker worker = new Worker(i, settings.portOf(i), cluster, history, shared, random.split(), TIMEOUT_MS);
                 prepare("worker-" + i, perClient, worker::sow, worker::step, worker::close);
             }
         }
         for (int i = 0; i < settings.probing().probes(); i++) {
             Worker worker = new Worker(
                     settings.clients() + i,
+                    Port.MAIN,
                     cluster,
                     history,
                     shared,
@@ -61,8 +72,13 @@ public final class Workload implements AutoCloseable {
 
     /** Creates a client with a number that no other client has. */
     public static RecordingClient recordingClient(
-            int number, ChaosCluster cluster, History history, Recording recording, SplittableRandom random) {
-        ChaosClient connection = new ChaosClient(cluster, TIMEOUT_MS, random.split());
+            int number,
+            Port port,
+            ChaosCluster cluster,
+            History history,
+            Recording recording,
+            SplittableRandom random) {
+        ChaosClient connection = new ChaosClient(cluster, port, TIMEOUT_MS, random.split());
         return new RecordingClient(number, recording, history, random.split(), connection);
     }
 
@@ -73,6 +89,13 @@ public final class Workload implements AutoCloseable {
                 .filter(key -> KeySlot.of(key.getBytes(ISO_8859_1)) * probes / KeySlot.SLOTS == probe)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Their connections stay open for the last check. */
+    private void prepare(Scenarios scenarios) {
+        for (ScenarioClient client : scenarios.clients()) {
+            prepare(client.toString(), client.kind().perSecond(), client::begin, client::step, () -> {});
+        }
     }
 
     private void prepare(String name, int perSecond, Runnable first, Runnable step, Runnable close) {

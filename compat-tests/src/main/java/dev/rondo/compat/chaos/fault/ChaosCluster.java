@@ -1,6 +1,7 @@
 package dev.rondo.compat.chaos.fault;
 
 import dev.rondo.compat.process.CopyCheck;
+import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.compat.process.ServerProcess;
 import dev.rondo.compat.process.SlotOwners;
 import dev.rondo.compat.wire.Reply;
@@ -127,6 +128,7 @@ public final class ChaosCluster implements AutoCloseable {
         command.addAll(List.of("--protected-mode", "no")); // the clients of a private network are not on loopback
         command.addAll(List.of("--cluster-allow-open-bus", "yes"));
         command.addAll(List.of("--dir", data(place, folder).toString(), "--join", seeds));
+        command.addAll(List.of("--gateway-port", Integer.toString(portNumber(place, Port.GATEWAY))));
         command.addAll(SlotOwners.DIRECTIVE);
         command.addAll(directives);
         try {
@@ -257,9 +259,17 @@ public final class ChaosCluster implements AutoCloseable {
         members = List.copyOf(next);
     }
 
-    /** Opens a connection to a node. Thread-safe. */
+    /** Opens a connection to the main port of a node. Thread-safe. */
     public RespConnection connect(int place, int timeoutMs) {
-        return RespConnection.to(new InetSocketAddress(network.host(place), network.port(place)), timeoutMs);
+        return connect(place, Port.MAIN, timeoutMs);
+    }
+
+    RespConnection connect(int place, Port port, int timeoutMs) {
+        return RespConnection.to(new InetSocketAddress(network.host(place), portNumber(place, port)), timeoutMs);
+    }
+
+    private int portNumber(int place, Port port) {
+        return port == Port.MAIN ? network.port(place) : RondoNodes.gatewayPort(network.port(place));
     }
 
     // ---- state of the cluster ----

@@ -19,6 +19,8 @@ public enum FaultKind {
     KILL_WHILE_JOINING(Cost.LAST_WRITES_OF_THE_VICTIM),
     /** A node freezes for seconds, with open sockets, and then resumes. */
     HANG(Cost.LAST_WRITES_OF_THE_VICTIM),
+    /** A node freezes for less than a second. That is enough for an election, but not to be declared dead. */
+    PAUSE(Cost.NOTHING),
     /** A node is asked to stop, and starts again. */
     STOP(Cost.NOTHING),
     /** All nodes are stopped and started, one after another. */
@@ -59,6 +61,11 @@ public enum FaultKind {
     /** Which acknowledged writes the fault may cost. */
     public Cost cost() {
         return cost;
+    }
+
+    /** Whether the fault is a split in which all nodes but one still reach each other. */
+    public boolean cutsOffOneNode() {
+        return this == ISOLATE || this == ONE_WAY;
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses faults by the seed and causes them, one after another. Each fault begins in a whole cluster, so that no two
@@ -23,6 +24,7 @@ public final class Scheduler implements Agenda {
     private final ChaosCluster cluster;
     private final Network network;
     private final Set<FaultKind> kinds;
+    private final int maxFaults;
     private final int usualNodes;
     private final Duration wholeTimeout;
     private final SplittableRandom random;
@@ -34,13 +36,21 @@ public final class Scheduler implements Agenda {
      * Prepares a cluster's faults.
      *
      * @param kinds the kinds of faults to choose from
+     * @param maxFaults the agenda ends after this number of faults
      * @param usualNodes number of nodes at the start; at times the cluster has one more or one less
      * @param wholeTimeout maximum time for the cluster to become whole after each step of a rolling restart
      */
-    public Scheduler(ChaosCluster cluster, Set<FaultKind> kinds, int usualNodes, Duration wholeTimeout, long seed) {
+    public Scheduler(
+            ChaosCluster cluster,
+            Set<FaultKind> kinds,
+            int maxFaults,
+            int usualNodes,
+            Duration wholeTimeout,
+            long seed) {
         this.cluster = cluster;
         this.network = cluster.network();
         this.kinds = kinds;
+        this.maxFaults = maxFaults;
         this.wholeTimeout = wholeTimeout;
         this.usualNodes = usualNodes;
         this.random = new SplittableRandom(seed);
@@ -58,7 +68,10 @@ public final class Scheduler implements Agenda {
 
     /** Chooses one of the faults that are possible now. */
     @Override
-    public Fault next() {
+    public @Nullable Fault next() {
+        if (number == maxFaults) {
+            return null;
+        }
         List<FaultKind> possible = new ArrayList<>();
         for (FaultKind kind : FaultKind.values()) {
             if (kinds.contains(kind) && isPossible(kind)) {
@@ -121,16 +134,8 @@ public final class Scheduler implements Agenda {
                 }
             }
             case KILL_WHILE_JOINING -> killWhileJoining(fault);
-            case HANG -> {
-                int victim = anyMember();
-                long durationMs = 1000L + random.nextInt(9000);
-                fault.strikes(Set.of(victim), "node " + victim + " for " + durationMs + " ms");
-                cluster.pause(victim);
-                fault.stopsVictims();
-                pause(durationMs);
-                fault.ends(System.nanoTime());
-                cluster.resume(victim);
-            }
+            case HANG -> freeze(fault, 1000, 10_000);
+            case PAUSE -> freeze(fault, 500, 950);
             case STOP -> {
                 int victim = anyMember();
                 fault.strikes(Set.of(victim), "node " + victim);
@@ -153,6 +158,17 @@ public final class Scheduler implements Agenda {
             case CLOCK_JUMP -> clockJump(fault);
             case ISOLATE, HALVES, BRIDGE, RING, ONE_WAY -> split(fault);
         }
+    }
+
+    private void freeze(Fault fault, long minMs, long maxMs) {
+        int victim = anyMember();
+        long durationMs = random.nextLong(minMs, maxMs);
+        fault.strikes(Set.of(victim), "node " + victim + " for " + durationMs + " ms");
+        cluster.pause(victim);
+        fault.stopsVictims();
+        pause(durationMs);
+        fault.ends(System.nanoTime());
+        cluster.resume(victim);
     }
 
     private void clockJump(Fault fault) {

@@ -39,6 +39,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
             "Script with keys in several slots attempted to access a key that its request does not name";
     private static final String WITH_SEVERAL_SLOTS =
             "This Redis command is not allowed from a script with keys in several slots";
+    private static final String ONE_NODE =
+            "This command would reach only one node from a script. Send it to the gateway directly";
     private static final String OTHER_SLOT = "Script attempted to access keys that do not hash to the same slot";
     /** Not TRYAGAIN, because many clients would repeat a script that has already written. */
     private static final String TAKEN =
@@ -310,6 +312,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (request.isOnCopies() && spec.isWholeKeyspace()) {
             return WITH_SEVERAL_SLOTS;
         }
+        if (spec.isWholeKeyspace() && expectsAllNodes(spec)) {
+            return ONE_NODE;
+        }
         if (spec.isWholeKeyspace()
                 && spec.is(Flag.WRITE)
                 && request.client().transaction().isWatching()
@@ -341,6 +346,14 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         }
         mayGrow |= spec.is(Flag.WRITE); // a script that has begun to write may finish
         return null;
+    }
+
+    /**
+     * Whether the client takes the cluster for one server. A script with keys comes over a link of the gateway. It may
+     * search its node, because programs find the other keys of a hash tag in this way.
+     */
+    private boolean expectsAllNodes(CommandSpec spec) {
+        return request.client().guest() != null || request.client().isGateway() && spec.is(Flag.WRITE);
     }
 
     /** Runs a command of a script, or of a transaction with scripts. Returns the error if it can't run, else null. */

@@ -341,9 +341,8 @@ final class Guest {
     private void sendWaiting() {
         isScheduled = false;
         if (client.isGone()) {
-            waiting.forEach(Guest::closeLinkOf);
-            waiting.clear();
-            return;
+            closeLinksOfWaiting();
+            waiting.removeIf(Request::endsWithClient);
         }
         isAlone = underWay > 0 && isAlone;
         long nowNs = System.nanoTime();
@@ -388,6 +387,10 @@ final class Guest {
         return true;
     }
 
+    private void closeLinksOfWaiting() {
+        waiting.stream().filter(Request::endsWithClient).forEach(Guest::closeLinkOf);
+    }
+
     private static void closeLinkOf(Request request) {
         Link own = request.ownLink();
         if (own != null) {
@@ -399,7 +402,7 @@ final class Guest {
     void close() {
         reservation.resize(0);
         whenIdle = null;
-        waiting.forEach(Guest::closeLinkOf);
+        closeLinksOfWaiting();
         Link link = watching;
         if (link != null) {
             watching = null;

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ final class Request implements Link.Answer {
     private boolean needsOwnLink;
     private boolean isScript;
     private boolean blocks;
+    private long blocksSinceNs;
     private boolean isBound;
     private boolean keepsLink;
     private boolean isAbandoned;
@@ -119,6 +121,11 @@ final class Request implements Link.Answer {
         return node != null || scope != null;
     }
 
+    /** A command for all nodes goes on without its client. Otherwise, nodes would differ in users or settings. */
+    boolean endsWithClient() {
+        return node == null;
+    }
+
     /** Gives the request a connection of its own, because its reply can take long, or because of its state. */
     Request alone() {
         needsOwnLink = true;
@@ -129,6 +136,7 @@ final class Request implements Link.Answer {
     Request of(CommandSpec spec) {
         isScript = spec.lane() != CommandSpec.Lane.EVENT_LOOP;
         blocks = spec.is(Flag.BLOCKING);
+        blocksSinceNs = blocks ? System.nanoTime() : 0;
         return this;
     }
 
@@ -185,6 +193,9 @@ final class Request implements Link.Answer {
 
     /** Sends the request. */
     void send(Link by) {
+        byte[][] last = blocks && sentOver != null
+                ? BlockTimeout.shortened(arguments, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - blocksSinceNs))
+                : arguments;
         markSent(by);
         if (scope != null) {
             by.limitTo(scope);
@@ -192,7 +203,7 @@ final class Request implements Link.Answer {
         for (byte[][] command : before) {
             by.send(this, command);
         }
-        by.send(this, arguments);
+        by.send(this, last);
     }
 
     /** Notes that the request is under way. */

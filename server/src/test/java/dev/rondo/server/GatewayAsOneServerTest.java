@@ -1,0 +1,67 @@
+package dev.rondo.server;
+
+import static dev.rondo.server.GatewayCluster.ask;
+import static dev.rondo.server.GatewayCluster.eventually;
+import static dev.rondo.server.GatewayCluster.expectError;
+import static dev.rondo.server.GatewayCluster.figure;
+import static dev.rondo.server.GatewayCluster.keyOf;
+import static dev.rondo.server.GatewayCluster.pipeline;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A command through the gateway does not silently stop at one node, or begin again on the next. */
+class GatewayAsOneServerTest {
+    private final GatewayCluster cluster = new GatewayCluster();
+    private final WireClient client = cluster.connect();
+    private final String near = keyOf(cluster.near, "key");
+    private final String far = keyOf(cluster.far, "key");
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aScriptDoesNotTakeOneNodeForAll() {
+        String refusal = "ERR This command would reach only one node";
+        client.call("MSET", near, "1", far, "1");
+        for (String command : List.of("'keys', '*'", "'scan', 0", "'dbsize'", "'randomkey'", "'flushdb'")) {
+            expectError(refusal, client.call("EVAL", "return redis.call(" + command + ")", "0"));
+        }
+        for (String key : List.of(near, far)) {
+            expectError(refusal, client.call("EVAL", "return redis.call('flushall')", "1", key));
+            assertEquals(List.of(key), client.call("EVAL", "return redis.call('keys', '*')", "1", key));
+        }
+        assertEquals(1L, ask(cluster.near, "EVAL return(redis.call('dbsize')) 0"));
+    }
+
+    @Test
+    void aUserWhoDeletesItselfIsDeletedOnAllNodes() {
+        ask(cluster.near, "ACL SETUSER setup on >secret ~* +@all");
+        ask(cluster.far, "ACL SETUSER setup on >secret ~* +@all");
+        assertEquals("OK", client.call("AUTH", "setup", "secret"));
+        client.call("EVAL", "return 1", "1", near); // now only the link to the near node is ready
+        pipeline(client, List.of("ACL DELUSER setup"));
+        eventually(() -> ask(cluster.near, "ACL GETUSER setup") == null);
+        eventually(() -> ask(cluster.far, "ACL GETUSER setup") == null);
+    }
+
+    @Test
+    void aTimeoutDoesNotBeginAgainWhenItsSlotMoves() {
+        pipeline(client, List.of("BLPOP " + far + " 1000"));
+        eventually(() -> figure(cluster.far, "blocked_clients") == 1);
+        try (WireClient monitor = cluster.near.connect()) {
+            monitor.call("MONITOR");
+            cluster.far.close();
+            String line;
+            do {
+                line = String.valueOf(monitor.read());
+            } while (!line.contains("BLPOP"));
+            assertTrue(line.matches(".* \"9\\d\\d\\.\\d+\""), line);
+        }
+    }
+}

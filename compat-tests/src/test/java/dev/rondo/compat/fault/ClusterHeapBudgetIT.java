@@ -121,6 +121,26 @@ class ClusterHeapBudgetIT {
     }
 
     @Test
+    void aCacheEvictsForItsSmallerReplica() {
+        try (RondoCluster cluster = RondoCluster.startWithHeaps(
+                        List.of("1g", "128m"), "--commit-mode", "replica", "--maxmemory-policy", "allkeys-lru");
+                RespConnection client = cluster.node(0).connect(TIMEOUT_MS)) {
+            String tag = tagOf(cluster, cluster.node(0));
+            String value = "x".repeat(50_000);
+            int[] stored = {0};
+            // A burst may get OOM until the next grant, but not for good.
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                while (stored[0] < 3000
+                        && client.command("SET", tag + stored[0], value).equals(Reply.status("OK"))) {
+                    stored[0]++;
+                }
+                return stored[0] == 3000;
+            });
+            assertNoHeapRanOut(cluster);
+        }
+    }
+
+    @Test
     void aPrimaryWritesNoMoreThanItsSmallerReplicaHolds() {
         try (RondoCluster cluster = RondoCluster.startWithHeaps(List.of("1g", "128m"), "--commit-mode", "async")) {
             List<ServerProcess> large = List.of(cluster.node(0));

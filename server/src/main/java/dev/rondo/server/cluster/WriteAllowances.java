@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       That memory is not free.
  *   <li>A grant is a limit for the primary's {@linkplain MemoryUse#growthBytes growth}: its reported growth plus a
  *       share. So a report may be lost or repeated.
+ *   <li>A replica can't evict its copies. So it tells its primaries when it is overfull, and they evict keys.
  *   <li>A node that is gone or silent holds nobody back.
  * </ul>
  *
@@ -66,8 +67,9 @@ final class WriteAllowances {
             long grantee,
             long grantedBytes,
             long shareBytes,
+            boolean isOverfull,
             boolean wantsAnswer) {
-        static final int BYTES = 6 * Long.BYTES + Integer.BYTES + 1;
+        static final int BYTES = 6 * Long.BYTES + Integer.BYTES + 2;
 
         static Report read(ByteBuffer in) {
             return new Report(
@@ -77,6 +79,7 @@ final class WriteAllowances {
                     in.getLong(),
                     in.getLong(),
                     in.getLong(),
+                    in.get() != 0,
                     in.get() != 0);
         }
 
@@ -89,6 +92,7 @@ final class WriteAllowances {
                     .putLong(grantee)
                     .putLong(grantedBytes)
                     .putLong(shareBytes)
+                    .put((byte) (isOverfull ? 1 : 0))
                     .put((byte) (wantsAnswer ? 1 : 0))
                     .flip();
         }
@@ -232,6 +236,7 @@ final class WriteAllowances {
                         peer == null ? 0 : peer.report.incarnation,
                         peer == null ? 0 : peer.report.growthBytes + shareBytes,
                         shareBytes,
+                        memory.isOverfull(),
                         wantsAnswer)
                 .encoded();
     }
@@ -257,6 +262,9 @@ final class WriteAllowances {
 
     /** Limits the writes of this node by the smallest grant. The node gets a share of its own heap, like the others. */
     private void applyGrants(long ownShareBytes) {
+        memory.replicaOverfull(last.replicated.keySet().stream()
+                .map(this::grantOf)
+                .anyMatch(grant -> grant != null && grant.isOverfull));
         if (last.replicated.isEmpty() && last.followed.isEmpty()) {
             memory.allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
             return;

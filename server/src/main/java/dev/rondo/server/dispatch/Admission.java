@@ -78,7 +78,14 @@ final class Admission {
     }
 
     /** Evicts keys, which takes time. No slot may be locked. */
-    void makeRoom() {
+    void makeRoom(CommandSpec spec, byte[][] arguments) {
+        if (spec.hasKeys() && !spec.is(Flag.READONLY)) { // scripts too
+            evictor.keepPace(Effects.sizeBytes(arguments));
+        }
+        makeRoom();
+    }
+
+    private void makeRoom() {
         outOfMemory = !evictor.makeRoom() || !memory.isAllowed(0);
     }
 

@@ -440,15 +440,15 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         if (admission.isHeldBack(client, spec, arguments)) {
             return;
         }
+        if (admission.needsRoom()) {
+            lockedSlot.release();
+            laps.otherWork();
+            admission.makeRoom(spec, arguments);
+        }
         String tooLarge = admission.refusalOfSize(client, spec, arguments);
         if (tooLarge != null) {
             execution.reject(client, spec, reply, tooLarge);
             return;
-        }
-        if (admission.needsRoom()) {
-            lockedSlot.release();
-            laps.otherWork();
-            admission.makeRoom();
         }
         if (client.isInTransaction() && !spec.isNotQueued()) {
             transactions.enqueue(client, spec, arguments, reply);

@@ -13,6 +13,7 @@ import dev.rondo.server.keyspace.SlotSampler;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,11 @@ public final class Evictor {
 
     private static final int VAIN_ATTEMPTS_WITH_A_LIST = 8;
 
+    /** A write evicts this many times its size, so that a heap that is too full gets emptier. */
+    private static final int PACE = 2;
+    /** About what a new key takes besides its name and value. */
+    private static final int KEY_OVERHEAD_BYTES = 64;
+
     private final Databases databases;
     private final MemoryUse memory;
     private final Node node;
@@ -60,6 +66,8 @@ public final class Evictor {
     private final EvictionPool pool = new EvictionPool();
     private EvictionRules rules = EvictionRules.NONE;
     private long nowMs;
+    private long evictedBytes;
+    private long aheadBytes; // what keepPace has evicted beyond its aim
 
     public Evictor(Node node) {
         this.node = node;
@@ -72,7 +80,25 @@ public final class Evictor {
 
     /** Whether room must be made before a request. */
     boolean isNecessary() {
-        return memory.isOver();
+        return memory.isOver() || memory.evictsForReplica();
+    }
+
+    /**
+     * Evicts in proportion to a write, while the heap of this node or of a replica is full. The usual time for a
+     * request is too short if large values replace small ones. Unlike maxmemory, a heap can't be exceeded for a while.
+     */
+    void keepPace(long writtenBytes) {
+        if (!lacksHeap() || !node.mayRemoveKeys()) {
+            return;
+        }
+        aheadBytes -= Math.min(PACE * (writtenBytes + KEY_OVERHEAD_BYTES), memory.clientLimitBytes());
+        long aimBytes = evictedBytes - aheadBytes;
+        evictWhile(() -> evictedBytes < aimBytes && lacksHeap(), MAX_NS);
+        aheadBytes = Math.max(0, evictedBytes - aimBytes);
+    }
+
+    private boolean lacksHeap() {
+        return memory.evictsForReplica() || memory.isHeapFull();
     }
 
     /** Makes room before a request. Returns false if memory is exhausted and no key may be evicted. */
@@ -85,7 +111,7 @@ public final class Evictor {
      * this regularly. Returns false if memory is exhausted and no key may be evicted.
      */
     public boolean makeRoom(long budgetNs) {
-        Outcome outcome = node.mayRemoveKeys() ? evict(budgetNs) : Outcome.DONE;
+        Outcome outcome = node.mayRemoveKeys() ? evictWhile(memory::isOver, budgetNs) : Outcome.DONE;
         memory.exceeds(outcome != Outcome.DONE);
         return outcome != Outcome.FAILED;
     }
@@ -98,8 +124,8 @@ public final class Evictor {
         return tenacity <= LOW_TENACITY ? NS_PER_LOW_TENACITY * tenacity : Math.min(MAX_NS, (long) most);
     }
 
-    private Outcome evict(long budgetNs) {
-        if (!memory.isOver()) {
+    private Outcome evictWhile(BooleanSupplier lacksRoom, long budgetNs) {
+        if (!lacksRoom.getAsBoolean()) {
             return Outcome.DONE;
         }
         if (!memory.rules().equals(rules)) {
@@ -118,7 +144,7 @@ public final class Evictor {
             }
             sampler.prepare(rules.policy().isVolatileOnly(), vain == VAIN_ATTEMPTS_WITH_A_LIST);
             vain = evictOne() ? 0 : vain + 1;
-            if (!memory.isOver()) {
+            if (!lacksRoom.getAsBoolean()) {
                 return Outcome.DONE;
             }
         } while (vain < MAX_VAIN_ATTEMPTS && System.nanoTime() - startNs < budgetNs);
@@ -171,7 +197,9 @@ public final class Evictor {
             call.begin(null, databases.get(slot.database()), noReply, nowMs);
             call.locked(slot, slot);
             return call.commitAfter(() -> {
+                long beforeBytes = slot.bytes();
                 call.maintenance().evict(slot, entry);
+                evictedBytes += beforeBytes - slot.bytes();
                 return true;
             });
         } finally {

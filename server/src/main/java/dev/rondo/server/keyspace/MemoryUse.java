@@ -38,6 +38,7 @@ public final class MemoryUse implements MemoryBudget {
     private volatile long headroomBytes;
     private volatile long maxGrowthBytes = Long.MAX_VALUE;
     private volatile long maxWriteBytes = Long.MAX_VALUE;
+    private volatile boolean isReplicaOverfull;
     private volatile boolean hasRunOut;
     private volatile long peakBytes;
     private volatile long logBytes;
@@ -151,6 +152,21 @@ public final class MemoryUse implements MemoryBudget {
     /** Whether the heap is full, regardless of the configured limit. */
     public boolean isHeapFull() {
         return isAbove(heapBytes, true);
+    }
+
+    /** Whether the data takes more than half of the headroom. Then the evictions of this node are not enough. */
+    public boolean isOverfull() {
+        return freeBytes() < headroomBytes / 2;
+    }
+
+    /** Records whether a replica of this node is {@linkplain #isOverfull overfull}. */
+    public void replicaOverfull(boolean yes) {
+        isReplicaOverfull = yes;
+    }
+
+    /** Whether writes must evict keys to make room on a replica. */
+    public boolean evictsForReplica() {
+        return isReplicaOverfull && rules.policy().evicts();
     }
 
     /** What the stored data leaves of the heap and its headroom. Negative if it takes more. */

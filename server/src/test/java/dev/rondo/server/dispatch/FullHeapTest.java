@@ -51,6 +51,33 @@ class FullHeapTest {
         }
     }
 
+    @Test
+    void evictionKeepsPaceWhenLargeValuesReplaceSmallOnes() throws IOException, InterruptedException {
+        run(GrowingValues.class, "96m");
+    }
+
+    /** With the lowest tenacity, the usual time of a request is enough for only one key. */
+    public static final class GrowingValues {
+        private GrowingValues() {}
+
+        public static void main(String[] arguments) {
+            try (PlainNode node = new PlainNode()) {
+                WireClient client = node.connect();
+                assertEquals("OK", client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random"));
+                assertEquals("OK", client.call("CONFIG", "SET", "maxmemory-eviction-tenacity", "0"));
+                for (int i = 0; i < 6000; i++) {
+                    assertEquals(10_000L, client.call("SETRANGE", "{a}small" + i, "9999", "x"));
+                }
+                String value = "x".repeat(500_000);
+                for (int i = 0; i < 100; i++) {
+                    client.call("MULTI");
+                    client.call("SET", "{a}large" + i, value);
+                    assertEquals(List.of("OK"), client.call("EXEC"));
+                }
+            }
+        }
+    }
+
     private static boolean hasShenandoah() throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process trial = new ProcessBuilder(java, "-XX:+UseShenandoahGC", "-version")

@@ -59,6 +59,29 @@ class MultipliedWorkTest {
         assertRefused("SORT set STORE target " + option + " *" + "x".repeat(1_000_000));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "COMMAND DOCS, client",
+        "COMMAND INFO, client",
+        "LATENCY HISTOGRAM, client",
+        "CLIENT LIST ID, %d",
+        "CONFIG GET, *a*"
+    })
+    void aDescriptionCanBeAskedForSeveralTimesButNotWithoutEnd(String command, String name) {
+        String argument = " " + name.formatted(call("CLIENT ID"));
+        assertRefused(command + argument.repeat(2000));
+        assertFalse(call(command + argument.repeat(12)) instanceof WireClient.Err);
+    }
+
+    /** Comparing them would take minutes, much longer than the client waits. */
+    @ParameterizedTest
+    @ValueSource(strings = {" ~key", " &channel", " >password", " +select|"})
+    void manyRulesAreNotComparedWithEachOther(String rule) {
+        String rules = IntStream.range(0, 2 * MANY).mapToObj(i -> rule + i).collect(Collectors.joining());
+        assertEquals("OK", call("ACL SETUSER many" + rules));
+        assertEquals(1L, call("ACL DELUSER many"));
+    }
+
     private static void assertRefused(String request) {
         call("DEL target");
         assertTrue(String.valueOf(call(request)).contains("ERR too much work"));

@@ -36,4 +36,9 @@ public interface Blocked {
      * @return whether this call has ended the wait
      */
     boolean unblock(boolean withError);
+
+    /** The memory of the wait, without that of the request. */
+    default long memoryBytes() {
+        return 0;
+    }
 }

@@ -53,6 +53,7 @@ public final class Client implements Receiver {
     private volatile int channels;
     private volatile int patterns;
     private volatile long subscribedBytes;
+    private volatile long prefixBytes;
     private volatile int shardChannels;
     private boolean authenticated;
     private boolean readOnly;
@@ -124,6 +125,7 @@ public final class Client implements Receiver {
 
     public void name(String newName) {
         name = newName;
+        stateResized();
     }
 
     public String libraryName() {
@@ -132,6 +134,7 @@ public final class Client implements Receiver {
 
     public void libraryName(String newName) {
         libraryName = newName;
+        stateResized();
     }
 
     public String libraryVersion() {
@@ -140,6 +143,7 @@ public final class Client implements Receiver {
 
     public void libraryVersion(String newVersion) {
         libraryVersion = newVersion;
+        stateResized();
     }
 
     /** The account that the client is logged in to. */
@@ -304,6 +308,12 @@ public final class Client implements Receiver {
         cache = newCache;
     }
 
+    /** Sets the memory of the prefixes that the client tracks. */
+    public void prefixBytes(long bytes) {
+        prefixBytes = bytes;
+        stateResized();
+    }
+
     /** Stops client-side caching if it is active. */
     public void endCaching() {
         ClientCache present = cache;
@@ -382,11 +392,18 @@ public final class Client implements Receiver {
 
     /** The memory without input and output. {@link #stateResized} must follow each change of one of its terms. */
     long stateBytes() {
+        Blocked wait = blocked;
         return CLIENT_BYTES
                 + (connection.usesTls() ? TLS_BYTES : 0)
                 + transaction.bytes()
                 + (long) SUBSCRIPTION_BYTES * (channels + patterns + shardChannels)
-                + subscribedBytes;
+                + subscribedBytes
+                + prefixBytes
+                + name.length()
+                + libraryName.length()
+                + libraryVersion.length()
+                + connection.suspendedBytes()
+                + (wait == null ? 0 : wait.memoryBytes());
     }
 
     private void stateResized() {
@@ -401,6 +418,7 @@ public final class Client implements Receiver {
     /** Sets or clears the wait. Called when a wait begins and, on the client's event loop, when the reply is sent. */
     public void blocked(@Nullable Blocked newBlocked) {
         blocked = newBlocked;
+        stateResized();
     }
 
     /** Whether the client's command still waits. False if only the reply is on its way. Any thread may call it. */
@@ -458,9 +476,9 @@ public final class Client implements Receiver {
         return headers == null ? connection.remoteAddress() : headers.address();
     }
 
-    /** The name of the client at {@link #originAddress}. */
+    /** The name of the client at {@link #originAddress}, cut for logs. */
     public String originName() {
-        return headers == null ? name : headers.name();
+        return headers == null ? ClientLine.shown(name) : headers.name();
     }
 
     /** Whether the present request comes from this machine. A gateway here does not make its clients local. */

@@ -4,6 +4,8 @@ import dev.rondo.server.net.Connection;
 
 /** Formats a client as a line of CLIENT LIST. */
 public final class ClientLine {
+    private static final int MAX_NAME_BYTES = 1024;
+
     private ClientLine() {}
 
     /**
@@ -11,7 +13,7 @@ public final class ClientLine {
      * clients. As in Redis, {@code events} contains "r" even for a blocked client.
      */
     public static String of(Client client, long nowMs) {
-        return of(client, client.connection().remoteAddress(), client.name(), nowMs);
+        return of(client, client.connection().remoteAddress(), shown(client.name()), nowMs);
     }
 
     /** The line for a log of requests. On a gateway's link, it has the address and name of its client. */
@@ -48,8 +50,13 @@ public final class ClientLine {
                 + " user=" + client.account().name()
                 + " redir=" + redirect(client)
                 + " resp=" + client.protocol()
-                + " lib-name=" + client.libraryName()
-                + " lib-ver=" + client.libraryVersion();
+                + " lib-name=" + shown(client.libraryName())
+                + " lib-ver=" + shown(client.libraryVersion());
+    }
+
+    /** Cuts a name that a client has chosen. Lists copy it, and logs keep it after the client has gone. */
+    static String shown(String name) {
+        return name.substring(0, Math.min(name.length(), MAX_NAME_BYTES));
     }
 
     private static long seconds(long ms) {

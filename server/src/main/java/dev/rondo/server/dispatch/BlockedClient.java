@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class BlockedClient implements KeyWaiter, Blocked {
+    /** About what the queue for one key takes. */
+    private static final int QUEUE_BYTES = 256;
+
     private final KeyWaits home;
     private final DeferredCommand late;
     private final Client client;
@@ -82,6 +85,11 @@ final class BlockedClient implements KeyWaiter, Blocked {
     @Override
     public boolean isOver() {
         return over.get();
+    }
+
+    @Override
+    public long memoryBytes() {
+        return (long) QUEUE_BYTES * wait.keys().length;
     }
 
     @Override

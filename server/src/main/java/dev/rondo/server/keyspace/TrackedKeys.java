@@ -21,11 +21,16 @@ final class TrackedKeys {
     private static final int KEYS_PER_MESSAGE = 512;
     /** Maximum number of readers that are kept in an array. */
     private static final int FEW = 8;
+    /** About what a key takes besides its bytes. */
+    private static final int KEY_BYTES = 64;
+    /** About what each reader of a key takes. */
+    private static final int READER_BYTES = 24;
 
     private static final KeyTracker[] NOBODY = {};
 
     private final HashTable<Readers> byKey = new HashTable<>();
     private final TrackingTable table;
+    private long bytes;
     private long items; // pairs of a key and a reader
 
     TrackedKeys(TrackingTable table) {
@@ -77,21 +82,27 @@ final class TrackedKeys {
     }
 
     void add(byte[] key, KeyTracker tracker) {
+        if (!table.hasRoomFor(key)) {
+            tracker.untracked(List.of(key.clone()));
+            return;
+        }
         int hash = HashTable.hash(key);
         Readers readers = byKey.find(key, hash);
         if (readers == null) {
             readers = new Readers(key.clone(), hash); // later requests may overwrite the array
             byKey.add(readers);
-            count(1, 0);
+            count(key, 1, 0);
         }
         if (readers.add(tracker)) {
-            count(0, 1);
+            count(key, 0, 1);
         }
     }
 
-    private void count(int newKeys, long newItems) {
+    private void count(byte[] key, int newKeys, long newItems) {
+        long newBytes = (long) newKeys * (KEY_BYTES + key.length) + newItems * READER_BYTES;
+        bytes += newBytes;
         items += newItems;
-        table.added(newKeys, newItems);
+        table.added(newKeys, newItems, newBytes);
     }
 
     /**
@@ -102,7 +113,7 @@ final class TrackedKeys {
     void changed(byte[] key, @Nullable Object by) {
         Readers readers = byKey.remove(key);
         if (readers != null) {
-            count(-1, -readers.size());
+            count(key, -1, -readers.size());
             readers.all().forEach(reader -> reader.changed(key, by));
         }
     }
@@ -115,7 +126,7 @@ final class TrackedKeys {
                 return;
             }
             byKey.remove(victim.key(), victim.hash());
-            count(-1, -victim.size());
+            count(victim.key(), -1, -victim.size());
             List<byte[]> key = List.of(victim.key());
             victim.all().forEach(reader -> reader.untracked(key));
         }
@@ -123,7 +134,7 @@ final class TrackedKeys {
 
     /** Subtracts these keys from the node's counters. Must be called when the slot gives this object up. */
     void detached() {
-        table.added(-byKey.size(), -items);
+        table.added(-byKey.size(), -items, -bytes);
     }
 
     /** Notifies the readers of all keys. Must be called after {@link #detached}, by any thread. */

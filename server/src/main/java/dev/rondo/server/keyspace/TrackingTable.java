@@ -13,15 +13,27 @@ import org.jspecify.annotations.Nullable;
 public final class TrackingTable {
     /** Expected number of readers per key. If there are more on average, fewer keys are tracked. */
     private static final int READERS_PER_KEY = 16;
+    /** Tracked keys may take the heap divided by this number. A client that may only read chooses their lengths. */
+    private static final int HEAP_DIVISOR = 16;
 
     private final Set<KeyTracker> trackers = ConcurrentHashMap.newKeySet();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong items = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    private final long maxBytes;
     private volatile int cursor; // the slot at which the next eviction starts
     private volatile long maxKeys;
     private volatile @Nullable ChangeListener listener;
     private volatile int prefixes;
     private volatile Executor messenger = Runnable::run;
+
+    public TrackingTable() {
+        this(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    }
+
+    TrackingTable(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
 
     /**
      * Sets the maximum number of tracked keys; 0 = no limit. The number of pairs of a key and its reader is limited to
@@ -83,7 +95,8 @@ public final class TrackingTable {
         return items.get();
     }
 
-    void added(long newKeys, long newItems) {
+    void added(long newKeys, long newItems, long newBytes) {
+        bytes.addAndGet(newBytes);
         if (newKeys != 0) {
             keys.addAndGet(newKeys);
         }
@@ -96,10 +109,15 @@ public final class TrackingTable {
         messenger.execute(gone::tellAll);
     }
 
-    /** Whether more keys or readers are tracked than allowed. */
+    /** False if eviction lags far behind. It runs between requests, and a single script can read any number of keys. */
+    boolean hasRoomFor(byte[] key) {
+        return bytes.get() + key.length <= 2 * maxBytes;
+    }
+
+    /** Whether more keys, readers or bytes are tracked than allowed. */
     public boolean isOverfull() {
         long most = maxKeys;
-        return most > 0 && (keys.get() > most || items.get() / READERS_PER_KEY > most);
+        return bytes.get() > maxBytes || most > 0 && (keys.get() > most || items.get() / READERS_PER_KEY > most);
     }
 
     /**

@@ -312,6 +312,7 @@ final class ClientInput {
                 isWritable = channel.isWritable();
             }
             if (client.isSuspended() || client.isClosing() || !isWritable) {
+                client.countIfSuspended(request);
                 batch.stopBehind(i, decoder);
                 return false;
             }

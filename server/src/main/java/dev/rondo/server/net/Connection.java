@@ -33,6 +33,11 @@ import org.slf4j.LoggerFactory;
  * <p>The class is long because commands reach a connection only through it, so it has a short method for each need.
  */
 public final class Connection extends ChannelInboundHandlerAdapter {
+    /** About what an argument takes besides its bytes. */
+    private static final int WAITING_ARGUMENT_BYTES = 24;
+    /** A suspended request up to this size is not worth a new measurement of its client. */
+    private static final int SMALL_REQUEST_BYTES = 1024;
+
     private static final Logger log = LoggerFactory.getLogger(Connection.class);
     /** At the limit of waiting input, a client is disconnected after this time without reading. */
     private static final long STANDSTILL_MS = 5000;
@@ -49,6 +54,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private Object session;
     private boolean processing; // between beginBatch and endBatch
     private boolean suspended;
+    private volatile long suspendedBytes;
     private boolean isBlocked; // it is suspended, and nothing says that this will end
     private boolean awaitsStop; // it is suspended, and gets no reply
     private boolean mustStay; // it was suspended, and objects of its event loop may still have tasks for it
@@ -394,6 +400,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void giveUpRequest() {
         Runnable forget = whenGone;
         endSuspension();
+        suspendedBytes(0);
         if (forget != null) {
             forget.run();
         }
@@ -403,6 +410,29 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         suspended = false;
         isBlocked = false;
         whenGone = null;
+    }
+
+    /** Called after the handler has got {@code request}. A request that waits keeps its memory. */
+    void countIfSuspended(byte[][] request) {
+        if (suspended) {
+            long bytes = 0;
+            for (byte[] argument : request) {
+                bytes += WAITING_ARGUMENT_BYTES + argument.length;
+            }
+            suspendedBytes(bytes > SMALL_REQUEST_BYTES ? bytes : 0);
+        }
+    }
+
+    private void suspendedBytes(long bytes) {
+        if (bytes != suspendedBytes) {
+            suspendedBytes = bytes;
+            activity.note();
+        }
+    }
+
+    /** The memory of the suspended request; 0 if there is none, or a small one. */
+    public long suspendedBytes() {
+        return suspendedBytes;
     }
 
     public boolean isSuspended() {
@@ -444,6 +474,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             late.accept(reply);
         } finally {
             endBatch();
+        }
+        if (!suspended) {
+            suspendedBytes(0);
         }
         send(reply);
         if (pushesWait && !suspended) {

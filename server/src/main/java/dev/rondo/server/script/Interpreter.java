@@ -73,7 +73,7 @@ public final class Interpreter {
         globals.metatable(whenMissing.readOnly(true));
         globals.readOnly(true);
         this.memory = new ScriptMemory(maxBytes, MemoryGauge.measure(globals));
-        this.libraryGlobals = new LibraryGlobals(globals, RedisLibrary.loadingModule(registration::register));
+        this.libraryGlobals = new LibraryGlobals(globals, redis.loadingModule(registration::register));
     }
 
     private void addModules() {

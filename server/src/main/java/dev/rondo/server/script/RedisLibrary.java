@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The module redis, with which scripts use the server. Each interpreter has its own instance. */
 final class RedisLibrary {
@@ -26,7 +27,9 @@ final class RedisLibrary {
     private static final int REPL_REPLICA = 2;
     private static final int REPL_ALL = REPL_AOF | REPL_REPLICA;
     private static final String[] LEVELS = {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"};
+    private static final Level[] LOG_LEVELS = {Level.TRACE, Level.DEBUG, Level.INFO, Level.WARN};
 
+    private final ScriptLog scriptLog = new ScriptLog(System::nanoTime);
     private final ReplyWriter reply = new ReplyWriter(1024);
     private @Nullable ScriptHost host; // null while no script runs
 
@@ -78,14 +81,14 @@ final class RedisLibrary {
     }
 
     /** Creates the module for the code of a library while it is loaded. */
-    static LuaTable loadingModule(HostFunction registerFunction) {
+    LuaTable loadingModule(HostFunction registerFunction) {
         return withLog(new Module(0))
                 .function("register_function", registerFunction)
                 .table();
     }
 
-    private static Module withLog(Module module) {
-        module.function("log", RedisLibrary::log);
+    private Module withLog(Module module) {
+        module.function("log", this::log);
         for (int level = 0; level < LEVELS.length; level++) {
             module.constant(LEVELS[level], level);
         }
@@ -230,7 +233,7 @@ final class RedisLibrary {
         }
     }
 
-    private static @Nullable Object[] log(Arguments call) {
+    private @Nullable Object[] log(Arguments call) {
         if (call.count() < 2) {
             throw ErrorTable.raised("redis.log() requires two arguments or more.");
         }
@@ -242,22 +245,16 @@ final class RedisLibrary {
             throw ErrorTable.raised("Invalid debug level.");
         }
         StringBuilder text = new StringBuilder();
-        for (int i = 2; i <= call.count(); i++) {
+        for (int i = 2; i <= call.count() && text.length() < ScriptLog.MAX_MESSAGE_CHARS; i++) {
             LuaString piece = Machine.toLuaString(call.get(i));
             if (piece != null) {
                 text.append(i == 2 ? "" : " ").append(piece);
             }
         }
-        log(level, text.toString());
-        return Arguments.nothing();
-    }
-
-    private static void log(int level, String text) {
-        switch (level) {
-            case 0 -> log.trace("{}", text);
-            case 1 -> log.debug("{}", text);
-            case 2 -> log.info("{}", text);
-            default -> log.warn("{}", text);
+        String line = log.isEnabledForLevel(LOG_LEVELS[level]) ? scriptLog.line(text) : null;
+        if (line != null) {
+            log.atLevel(LOG_LEVELS[level]).log("{}", line);
         }
+        return Arguments.nothing();
     }
 }

@@ -3,8 +3,10 @@ package dev.rondo.server.security;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * One set of permissions of a user: commands, keys and channels. A request may run if one selector of its user allows
@@ -25,10 +27,11 @@ final class Selector {
         futureCommands = rules.futureCommands;
         allowed = rules.allowed.clone();
         allCommands = isFull(allowed);
-        firstArguments = Map.copyOf(rules.firstArguments);
+        firstArguments = rules.firstArguments.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> List.copyOf(each.getValue())));
         commandRules = List.copyOf(rules.commandRules);
         allKeys = rules.allKeys;
-        keys = List.copyOf(rules.keys);
+        keys = List.copyOf(rules.keys.values());
         allChannels = rules.allChannels;
         channels = List.copyOf(rules.channels);
     }
@@ -47,10 +50,10 @@ final class Selector {
         SelectorRules rules = new SelectorRules(allChannels);
         rules.futureCommands = futureCommands;
         System.arraycopy(allowed, 0, rules.allowed, 0, allowed.length);
-        rules.firstArguments.putAll(firstArguments);
-        rules.commandRules.addAll(commandRules);
+        firstArguments.forEach((id, words) -> rules.firstArguments.put(id, new LinkedHashSet<>(words)));
+        commandRules.forEach(rule -> rules.note(rule.substring(1), rule.startsWith("+")));
         rules.allKeys = allKeys;
-        rules.keys.addAll(keys);
+        keys.forEach(rules::add);
         rules.channels.addAll(channels);
         return rules;
     }

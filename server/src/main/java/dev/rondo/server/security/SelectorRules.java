@@ -2,12 +2,16 @@ package dev.rondo.server.security;
 
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.type.Glob;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The rules of a selector while they are being changed. Confined to one thread.
@@ -19,14 +23,16 @@ final class SelectorRules {
     boolean futureCommands;
 
     final long[] allowed = new long[CommandCatalog.MAX_COMMANDS / Long.SIZE];
-    final Map<Integer, List<String>> firstArguments = new HashMap<>();
+    final Map<Integer, Set<String>> firstArguments = new HashMap<>();
     /** The later rules for commands, without those that newer rules have replaced. */
-    final List<String> commandRules = new ArrayList<>();
+    final Set<String> commandRules = new LinkedHashSet<>();
+    /** The same rules by what follows their sign. The parts of a command are next to each other here. */
+    private final NavigableMap<String, String> rulesByOperand = new TreeMap<>();
 
     boolean allKeys;
-    final List<KeyPattern> keys = new ArrayList<>();
+    final Map<GlobPattern, KeyPattern> keys = new LinkedHashMap<>();
     boolean allChannels;
-    final List<GlobPattern> channels = new ArrayList<>();
+    final Set<GlobPattern> channels = new LinkedHashSet<>();
 
     SelectorRules(boolean allChannels) {
         this.allChannels = allChannels;
@@ -120,18 +126,11 @@ final class SelectorRules {
         add(new KeyPattern(pattern(rule.substring(at)), reads, writes));
     }
 
-    private void add(KeyPattern added) {
-        for (int i = 0; i < keys.size(); i++) {
-            KeyPattern present = keys.get(i);
-            if (present.glob().equals(added.glob())) {
-                keys.set(
-                        i,
-                        new KeyPattern(
-                                present.glob(), present.reads() || added.reads(), present.writes() || added.writes()));
-                return;
-            }
-        }
-        keys.add(added);
+    void add(KeyPattern added) {
+        keys.merge(
+                added.glob(),
+                added,
+                (a, b) -> new KeyPattern(a.glob(), a.reads() || b.reads(), a.writes() || b.writes()));
     }
 
     private void addChannels(String glob) throws RuleException {
@@ -139,10 +138,7 @@ final class SelectorRules {
             throw new RuleException("Adding a pattern after the * pattern (or the 'allchannels' flag) is not valid and"
                     + " does not have any effect. Try 'resetchannels' to start with an empty list of channels");
         }
-        GlobPattern added = pattern(glob);
-        if (!channels.contains(added)) {
-            channels.add(added);
-        }
+        channels.add(pattern(glob));
     }
 
     private static GlobPattern pattern(String glob) throws RuleException {
@@ -168,6 +164,7 @@ final class SelectorRules {
         Arrays.fill(allowed, all ? -1 : 0);
         firstArguments.clear();
         commandRules.clear();
+        rulesByOperand.clear();
     }
 
     private static CommandFacts find(String name, CommandCatalog catalog) throws RuleException {
@@ -221,20 +218,16 @@ final class SelectorRules {
     }
 
     private void allowFirstArgument(int id, String argument) {
-        List<String> present = firstArguments.getOrDefault(id, List.of());
-        if (!present.contains(argument)) {
-            List<String> more = new ArrayList<>(present);
-            more.add(argument);
-            firstArguments.put(id, List.copyOf(more));
-        }
+        firstArguments.computeIfAbsent(id, none -> new LinkedHashSet<>()).add(argument);
     }
 
     /** Adds a rule to the description. Removes older rules for the same command or category, or for a part of it. */
-    private void note(String operand, boolean allow) {
-        commandRules.removeIf(rule -> {
-            String older = rule.substring(1);
-            return older.equals(operand) || older.startsWith(operand + "|");
-        });
-        commandRules.add((allow ? "+" : "-") + operand);
+    void note(String operand, boolean allow) {
+        Map<String, String> parts = rulesByOperand.subMap(operand + '|', operand + (char) ('|' + 1));
+        parts.values().forEach(commandRules::remove);
+        parts.clear();
+        String rule = (allow ? "+" : "-") + operand;
+        commandRules.remove(rulesByOperand.put(operand, rule));
+        commandRules.add(rule);
     }
 }

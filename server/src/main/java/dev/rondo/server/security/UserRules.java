@@ -4,8 +4,10 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.InlineParser;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** The rules of a user while they are being changed. Confined to one thread. */
 final class UserRules {
@@ -13,7 +15,7 @@ final class UserRules {
     boolean enabled;
     boolean needsNoPassword;
     boolean skipsSanitizing;
-    final List<String> passwordHashes = new ArrayList<>();
+    final Set<String> passwordHashes = new LinkedHashSet<>();
     final SelectorRules root;
     final List<Selector> selectors = new ArrayList<>();
 
@@ -90,9 +92,7 @@ final class UserRules {
     }
 
     private void addPassword(String hash) {
-        if (!passwordHashes.contains(hash)) {
-            passwordHashes.add(hash);
-        }
+        passwordHashes.add(hash);
         needsNoPassword = false;
     }
 

@@ -37,6 +37,8 @@ public final class ConfigCommands {
     private static final String CONFIG = "config";
     private static final byte[][] CONFIG_SET = {Ascii.bytes(CONFIG), Ascii.bytes("set")};
     private static final String FAILED = "ERR CONFIG SET failed ";
+    /** More than there are directives. Each pattern is compared with all of them. */
+    private static final int MAX_PATTERNS = 1024;
 
     private static final Logger log = LoggerFactory.getLogger(ConfigCommands.class);
 
@@ -84,6 +86,9 @@ public final class ConfigCommands {
     /** As in Redis, an exact name is shown as the client wrote it, and patterns also match older names. */
     private void get(Call call) {
         List<byte[]> patterns = Arrays.asList(call.arguments()).subList(2, call.count());
+        if (patterns.size() > MAX_PATTERNS) {
+            throw new CommandException("ERR too much work: more than " + MAX_PATTERNS + " patterns");
+        }
         patterns.forEach(Arguments::toGlob); // the thread of the reports can't refuse a request
         Node node = parts.node().get();
         CommandSpec set = Objects.requireNonNull(node.commands().named(CONFIG_SET));

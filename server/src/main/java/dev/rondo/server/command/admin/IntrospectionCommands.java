@@ -11,6 +11,7 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.RepeatedNames;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
@@ -97,6 +98,7 @@ public final class IntrospectionCommands {
             describeAll(call);
             return;
         }
+        RepeatedNames.check(named(call));
         reply.array(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
             CommandSpec spec = table().findFull(Ascii.string(call.argument(i)));
@@ -108,17 +110,21 @@ public final class IntrospectionCommands {
         }
     }
 
-    private void docs(Call call) {
-        List<CommandSpec> documented = new ArrayList<>();
-        if (call.count() == 2) {
-            documented.addAll(table().commands());
-        }
+    /** The known commands among the arguments. */
+    private List<CommandSpec> named(Call call) {
+        List<CommandSpec> named = new ArrayList<>();
         for (int i = 2; i < call.count(); i++) {
             CommandSpec spec = table().findFull(Ascii.string(call.argument(i)));
             if (spec != null) {
-                documented.add(spec);
+                named.add(spec);
             }
         }
+        return named;
+    }
+
+    private void docs(Call call) {
+        List<CommandSpec> documented = call.count() == 2 ? List.copyOf(table().commands()) : named(call);
+        RepeatedNames.check(documented);
         parts.reports().answer(call, reply -> {
             reply.map(documented.size());
             for (CommandSpec spec : documented) {

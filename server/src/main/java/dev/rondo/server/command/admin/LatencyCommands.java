@@ -8,6 +8,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.RepeatedNames;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
@@ -18,6 +19,7 @@ import dev.rondo.server.stats.LatencyMonitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** LATENCY and its subcommands: slow events and the durations of commands. */
 public final class LatencyCommands {
@@ -148,16 +150,16 @@ public final class LatencyCommands {
 
     private void histogram(Call call) {
         Node node = parts.node().get();
-        List<CommandSpec> asked = new ArrayList<>();
-        if (call.count() == 2) {
-            asked.addAll(node.commands().all());
-        }
-        for (int i = 2; i < call.count(); i++) {
-            CommandSpec spec = node.commands().findFull(Ascii.string(call.argument(i)));
-            if (spec != null) {
-                asked.add(spec);
-                asked.addAll(spec.subcommands().values());
-            }
+        List<CommandSpec> named = Stream.of(call.arguments())
+                .skip(2)
+                .flatMap(name -> Stream.ofNullable(node.commands().findFull(Ascii.string(name))))
+                .toList();
+        RepeatedNames.check(named);
+        List<CommandSpec> asked =
+                new ArrayList<>(call.count() == 2 ? node.commands().all() : List.of());
+        for (CommandSpec spec : named) {
+            asked.add(spec);
+            asked.addAll(spec.subcommands().values());
         }
         parts.reports().answer(call, reply -> writeAll(reply, asked, node.commandStats()));
     }

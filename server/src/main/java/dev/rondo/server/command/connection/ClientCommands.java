@@ -13,6 +13,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.RepeatedNames;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
@@ -178,8 +179,12 @@ public final class ClientCommands {
         if (call.count() == 4 && Arguments.is(call.argument(2), "type")) {
             report(call, ClientFilter.Type.of(call.argument(3))::includes);
         } else if (call.count() > 3 && Arguments.is(call.argument(2), "id")) {
-            Stream<Client> named = Stream.of(call.arguments()).skip(3).flatMap(this::clientOfId);
-            writeLines(named.map(client -> ClientLine.of(client, call.nowMs())), call.reply());
+            List<Client> named = Stream.of(call.arguments())
+                    .skip(3)
+                    .flatMap(this::clientOfId)
+                    .toList();
+            RepeatedNames.check(named);
+            writeLines(named.stream().map(client -> ClientLine.of(client, call.nowMs())), call.reply());
         } else if (call.count() == 2) {
             report(call, client -> true);
         } else {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the client's event loop, apart from the methods of {@link KeyTracker}, {@link #tell} and the getters.
  */
 final class ClientTracking implements ClientCache, KeyTracker {
+    /** About what a tracked prefix takes besides its bytes. */
+    private static final int PREFIX_BYTES = 400;
+
     private final Clients clients;
     private final TrackingTable table;
     private final Broadcast broadcast;
@@ -35,6 +38,7 @@ final class ClientTracking implements ClientCache, KeyTracker {
     private volatile @Nullable TrackingOptions options;
     private volatile boolean redirectionBroken;
     private boolean cachingGiven;
+    private long prefixBytes;
     /**
      * Keys that the client itself changed in the current request; a null element means all keys. Used by the thread
      * that runs the client's command.
@@ -85,6 +89,15 @@ final class ClientTracking implements ClientCache, KeyTracker {
     void listen(byte[] prefix) {
         if (prefixes.add(prefix)) {
             broadcast.add(this, prefix);
+            countPrefixes(prefixBytes + PREFIX_BYTES + prefix.length);
+        }
+    }
+
+    private void countPrefixes(long bytes) {
+        prefixBytes = bytes;
+        Client self = client;
+        if (self != null) {
+            self.prefixBytes(bytes);
         }
     }
 
@@ -104,6 +117,7 @@ final class ClientTracking implements ClientCache, KeyTracker {
     public void stop() {
         prefixes.forEach(prefix -> broadcast.remove(this, prefix));
         prefixes.clear();
+        countPrefixes(0);
         table.remove(this);
         options = null;
         redirectionBroken = false;

@@ -43,8 +43,14 @@ import org.jspecify.annotations.Nullable;
  *       it up. Otherwise it waits without a primary until a member with its data returns.</td></tr>
  * </table>
  *
- * <p>Rule 1 has one more exception if writes need a confirmation: a member that has made the newest table alone yields
- * to {@linkplain #overtakesLoneServer a copy from the other side}.
+ * <p>If writes need a confirmation, a member that was cut off must not win against acknowledged writes:
+ *
+ * <ul>
+ *   <li>A table that it has made alone gives its data no precedence in rules 1, 2 and 5. The number of acknowledged
+ *       writes decides, and this {@linkplain #needsAllReports needs all reports}.
+ *   <li>Rule 2 also applies while an owner is silent, because that owner may have such a copy.
+ *   <li>Rule 1 may not apply to a member that {@linkplain #yieldsCopyFromDisk serves a copy from its disk}.
+ * </ul>
  *
  * <p>Rules 5 to 8 wait until all members have reported, unless the copy is in sync. If members write an append-only
  * log, a slot without a copy in sync also waits for its last owners, but not forever. One of them may have newer data
@@ -109,6 +115,8 @@ public final class Succession {
     private final boolean[] isKnown;
     /** For each member, an array with only its index. */
     private final int[][] alone;
+    /** Whether writes need a confirmation, and the newest table has only one member. */
+    private final boolean isLoneTable;
 
     /**
      * Takes the reports and the newest table.
@@ -142,6 +150,7 @@ public final class Succession {
         this.lostSlots = lostSlots;
         this.isComplete = isComplete;
         this.isPatient = isPatient;
+        this.isLoneTable = needsAllReports(newest, reports);
         this.reports = reports.stream()
                 .sorted(Comparator.comparing(report -> report.member().id()))
                 .toList();
@@ -157,6 +166,15 @@ public final class Succession {
         for (int i = 0; i < isKnown.length; i++) {
             isKnown[i] = sameIncarnation(newest.member(members.get(i).id())) == i;
         }
+    }
+
+    /**
+     * Whether no table may be planned while a member is silent. This is so if writes need a confirmation, and the
+     * newest table has only one member. Such a table does not tell which members have acknowledged writes.
+     */
+    public static boolean needsAllReports(SlotTable newest, Collection<SlotReport> reports) {
+        return newest.members().size() == 1
+                && reports.stream().anyMatch(report -> report.holdings().countsOnlyAcknowledged());
     }
 
     /** The live members by index. */
@@ -217,14 +235,13 @@ public final class Succession {
             servers += each.isPrimary(slot) ? 1 : 0;
         }
         int claims = 0;
-        int server = server(slot);
-        int claimants = server == NOBODY ? holdings.length : 0; // claims are costly, and only count then
+        int claimants = server(slot) == NOBODY ? holdings.length : 0; // claims are costly, and only count then
         for (int i = 0; i < claimants; i++) {
             claims += claim(i, slot) == Claim.NONE ? 0 : 1;
         }
         return servers > 1
                 || claims > 1
-                || IntStream.range(0, holdings.length).anyMatch(i -> rivalsLoneServer(i, server, slot));
+                || IntStream.range(0, holdings.length).anyMatch(i -> isLoneTable && wasComplete(i, slot));
     }
 
     /**
@@ -357,7 +374,9 @@ public final class Succession {
         } else if (i == handedTo(slot) && named != NOBODY && i != named) {
             return Claim.HANDED_TO;
         } else if (wasComplete(i, slot)) {
-            return isCopyOfLine(i, slot) && !isFromEarlierTerm(i, slot) ? Claim.COPY_OF_LINE : Claim.COPY;
+            return !isLoneTable && isCopyOfLine(i, slot) && !isFromEarlierTerm(i, slot)
+                    ? Claim.COPY_OF_LINE
+                    : Claim.COPY;
         }
         if (holdings[i].isUnmerged(slot)) {
             return Claim.UNMERGED;
@@ -410,11 +429,31 @@ public final class Succession {
     private int server(int slot) {
         int best = NOBODY;
         for (int i = 0; i < reports.size(); i++) {
-            if (holdings[i].isPrimary(slot) && (best == NOBODY || outranks(i, best, slot))) {
+            if (holdings[i].isPrimary(slot)
+                    && !yieldsCopyFromDisk(i, slot)
+                    && (best == NOBODY || outranks(i, best, slot))) {
                 best = i;
             }
         }
         return best == NOBODY || isOverruled(best, slot) ? NOBODY : best;
+    }
+
+    /**
+     * Whether a server has only served its copy from disk alone, while several other members have kept the slot. Its
+     * position can't be compared with theirs, because its log may end with writes that were never acknowledged.
+     */
+    private boolean yieldsCopyFromDisk(int server, int slot) {
+        if (!holdings[server].restored().has(slot)) {
+            return false;
+        }
+        List<Holdings> otherSide = IntStream.range(0, holdings.length)
+                .filter(i -> isKnown[i] != isKnown[server] && hasTable(i))
+                .mapToObj(this::holdings)
+                .toList();
+        return otherSide.size() > 1
+                && otherSide.stream()
+                        .anyMatch(
+                                each -> each.isPrimary(slot) && !each.restored().has(slot) || each.isInSync(slot));
     }
 
     /** Whether server {@code i} goes before {@code other}, which has the lower id. */
@@ -451,25 +490,20 @@ public final class Succession {
         return order == 0 ? Boolean.compare(wasAlone(other), wasAlone(i)) : order;
     }
 
-    /** Whether the newest table has only this member. */
+    /** Whether writes need a confirmation, and the newest table has only this member. */
     private boolean wasAlone(int i) {
-        return isKnown[i] && newest.members().size() == 1;
+        return isKnown[i] && isLoneTable;
     }
 
     /**
      * Whether a member's copy goes before a server that was alone, because it has all acknowledged writes of that
-     * server, and perhaps more. The primary of the copy is dead or silent.
+     * server, and perhaps more. The primary of the copy is dead, or is handing the slot over.
      */
     private boolean overtakesLoneServer(int i, int server, int slot) {
-        return rivalsLoneServer(i, server, slot) && bySequence(i, server, slot) >= (holdings[i].isInSync(slot) ? 0 : 1);
-    }
-
-    private boolean rivalsLoneServer(int i, int server, int slot) {
-        return server != NOBODY
-                && wasAlone(server)
-                && holdings[server].countsOnlyAcknowledged()
+        return wasAlone(server)
                 && wasComplete(i, slot)
-                && !incarnations[server].equals(holdings[i].origin(slot));
+                && !incarnations[server].equals(holdings[i].origin(slot))
+                && bySequence(i, server, slot) >= (holdings[i].isInSync(slot) ? 0 : 1);
     }
 
     /** The report of a member that has not seen the newest table may come from the other side of a split. */
@@ -501,11 +535,21 @@ public final class Succession {
         if (hasTakenOver || named != NOBODY && holdings[named].isPrimary(slot)) {
             return false;
         }
+        if (holdings[server].countsOnlyAcknowledged() && hasSilentRival(server, slot)) {
+            return true;
+        }
         int copies = 0;
         for (int i = 0; i < reports.size(); i++) {
             copies += (isLost ? isWaitingCopy(i, server, slot) : isCopyOfSuccessor(i, named, slot)) ? 1 : 0;
         }
         return copies > (isKnown[server] ? 0 : followers(server, slot));
+    }
+
+    /** Whether the report of another owner than the server may be missing. */
+    private boolean hasSilentRival(int server, int slot) {
+        return newest.lastOwners(slot).ids().stream()
+                .mapToInt(this::indexOf)
+                .anyMatch(i -> i != NOBODY && i != server && mayBeSilent(i));
     }
 
     /** An outdated copy of a member that the newest table does not know may be from before a split. */
@@ -516,7 +560,10 @@ public final class Succession {
 
     /** Whether a member has a copy of a lost slot that does not come from the server. */
     private boolean isWaitingCopy(int i, int server, int slot) {
-        return isKnown[i] && wasComplete(i, slot) && !incarnations[server].equals(holdings[i].origin(slot));
+        return isKnown[i]
+                && wasComplete(i, slot)
+                && !incarnations[server].equals(holdings[i].origin(slot))
+                && (!wasAlone(i) || bySequence(i, server, slot) > 0);
     }
 
     /** The member that was the last primary of the slot, even if it has restarted; {@link #NOBODY} if it is gone. */

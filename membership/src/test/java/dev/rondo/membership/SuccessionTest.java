@@ -40,6 +40,8 @@ class SuccessionTest {
     private List<Member> owners = List.of(a, b);
     private List<Member> target = List.of();
     private boolean isComplete = true;
+    private boolean isLost;
+    private boolean needsConfirmation;
     private Set<NodeId> withdrawn = Set.of();
 
     /**
@@ -55,12 +57,13 @@ class SuccessionTest {
         BitSet none = new BitSet();
         Identity life = origin == null ? null : Identity.of(origin);
         Holdings holdings = Holdings.of(
-                how == Held.PRIMARY ? slot : none,
-                how == Held.COPY ? slot : none,
-                how == Held.OUTDATED ? slot : none,
-                how == Held.UNMERGED ? slot : none,
-                each -> seq,
-                SlotMap.all(life));
+                        how == Held.PRIMARY ? slot : none,
+                        how == Held.COPY ? slot : none,
+                        how == Held.OUTDATED ? slot : none,
+                        how == Held.UNMERGED ? slot : none,
+                        each -> seq,
+                        SlotMap.all(life))
+                .withOnlyAcknowledged(needsConfirmation);
         Map<Identity, BitSet> copies = new HashMap<>();
         for (Member follower : followers) {
             copies.put(Identity.of(follower), slot);
@@ -83,7 +86,9 @@ class SuccessionTest {
     private Succession succession() {
         SlotTable.Builder table = SlotTable.builder(EPOCH, known);
         List<NodeId> present = owners.stream().map(Member::id).toList();
-        if (target.isEmpty()) {
+        if (isLost) {
+            table.lost(SLOT, LastOwners.of(owners, owners));
+        } else if (target.isEmpty()) {
             table.owners(SLOT, present);
         } else {
             table.owners(SLOT, present, target.stream().map(Member::id).toList());
@@ -351,5 +356,48 @@ class SuccessionTest {
 
         report(c, EPOCH, Held.COPY, 9, a);
         assertPrimary(c);
+    }
+
+    // ---- writes need a confirmation ----
+
+    @Test
+    void aNodeThatReturnsDoesNotWinTheSlotOfSilentOwners() {
+        needsConfirmation = true;
+        isComplete = false;
+        known = List.of(a, b, c);
+        report(a, 0, Held.NOTHING, 0, null);
+        report(b, 0, Held.NOTHING, 0, null);
+        report(c, EPOCH, Held.NOTHING, 0, null);
+        report(d, EPOCH - 1, Held.PRIMARY, 7, null);
+        assertPrimary(a);
+
+        reports.remove(0); // the primary dies, so the slot waits for its replica
+        assertPrimary();
+    }
+
+    @Test
+    void aCopyThatWaitsOnALoneNodeOverrulesAServerOnlyWithMoreWrites() {
+        waitOnLoneNode(7);
+        report(c, EPOCH - 1, Held.PRIMARY, 7, null);
+        assertPrimary(c);
+
+        reports.remove(0);
+        waitOnLoneNode(8);
+        assertPrimary(b);
+    }
+
+    @Test
+    void theTableOfALoneNodeGivesItsCopyNoPrecedence() {
+        waitOnLoneNode(7);
+        report(c, EPOCH - 1, Held.COPY, 9, d);
+        assertPrimary(c);
+    }
+
+    /** Member b has made the newest table alone, and does not serve its outdated copy. */
+    private void waitOnLoneNode(long seq) {
+        needsConfirmation = true;
+        isLost = true;
+        known = List.of(b);
+        report(b, EPOCH, Held.OUTDATED, seq, a);
     }
 }

@@ -10,6 +10,7 @@ import dev.rondo.membership.PlanSchedule;
 import dev.rondo.membership.RestoredCopies;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.Succession;
 import dev.rondo.membership.TablePlanner;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -217,9 +218,12 @@ final class Coordinator {
 
     /** Whether a node has just started with the table of another cluster than the one that runs here. */
     private boolean isStranger(SlotReport report) {
-        long runningId =
-                new ClusterIds(reports.values().stream().map(Entry::report).toList(), SlotTable.NONE).winner();
+        long runningId = new ClusterIds(lastReports(), SlotTable.NONE).winner();
         return report.epoch() == 0 && report.clusterId() != 0 && runningId != 0 && report.clusterId() != runningId;
+    }
+
+    private List<SlotReport> lastReports() {
+        return reports.values().stream().map(Entry::report).toList();
     }
 
     /** Returns what to do now, and assumes that the caller does it. */
@@ -322,6 +326,9 @@ final class Coordinator {
             long patienceNs =
                     unborn || newest.members().size() == 1 ? SILENT_ROUNDS * reportTimeoutNs : reportTimeoutNs;
             long nextAskNs = lastAskNs + reportTimeoutNs - nowNs;
+            if (Succession.needsAllReports(newest, lastReports())) {
+                return Math.max(1, nextAskNs);
+            }
             if (inViewNs < patienceNs) {
                 return Math.max(1, Math.min(patienceNs - inViewNs, nextAskNs));
             }

@@ -111,6 +111,26 @@ class CoordinatorTest extends CoordinatorFixture {
     }
 
     @Test
+    void ifWritesNeedAConfirmationANodeThatWasAloneWaitsForEveryReport() {
+        SlotTable own =
+                SlotTable.builder(500, List.of(a)).owners(0, List.of(a.id())).build();
+        Coordinator coordinator = coordinator(alone(), own);
+        coordinator.lead(9, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 0);
+        SlotReport report = new SlotReport(a, own.epoch(), own, Holdings.NONE.withOnlyAcknowledged(true));
+        coordinator.report(Identity.of(a), report, coordinator.round(), 1, 0);
+        answer(coordinator, b, SlotTable.NONE, 0);
+        long lateNs = 100L * alone().reportTimeoutMs() * MS;
+
+        Coordinator.Step step = coordinator.step(lateNs);
+        assertNull(step.publish());
+        assertEquals(List.of(Identity.of(c)), step.ask());
+        assertEquals(alone().reportTimeoutMs() * MS, step.waitNs());
+
+        answer(coordinator, c, SlotTable.NONE, lateNs);
+        published(coordinator.step(lateNs));
+    }
+
+    @Test
     void whoStoodStillTakesNobodyForSilentMeanwhile() {
         BusConfig config = alone().withReplicas(0);
         Coordinator coordinator = coordinator(config, halves());

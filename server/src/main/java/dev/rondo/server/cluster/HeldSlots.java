@@ -79,6 +79,7 @@ final class HeldSlots {
                         followers.add(slot);
                         if (onlyAcknowledged) {
                             origins.from(i, isAlone && !state.hasAcknowledgedOwnWrite() ? state.origin() : null);
+                            restored.set(i, state.isOnlyFromDisk());
                         }
                     }
                     case HANDING_OVER, IN_SYNC, ORPHANED -> holdCopy(inSync, state); // the new primary may serve it

@@ -148,7 +148,7 @@ final class Merges {
     private void beginEntries(RecordWriter record, Slot slot) {
         record.begin(RecordKind.MERGE_ENTRIES).number(slot.index());
         if (requiresConfirmation.getAsBoolean()) {
-            long sequence = slot.acknowledgedSequence();
+            long sequence = states.of(slot).isOnlyFromDisk() ? 0 : slot.acknowledgedSequence();
             record.put((byte) 1)
                     .fixed(states.of(slot).lineage().branchOf(sequence))
                     .number(sequence);

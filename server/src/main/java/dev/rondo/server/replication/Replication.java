@@ -398,6 +398,9 @@ public final class Replication implements SlotHistory, AutoCloseable {
     /** Ends the feeds of the (locked) slot to all nodes except {@code owners}. */
     public void retainFollowers(Slot slot, List<Member> owners) {
         feeds.retain(slot.index(), owners);
+        if (!isAlone()) {
+            states.of(slot).chosenAmongMembers();
+        }
         if (requiresConfirmation() && !slot.isOccupied()) {
             journal.completed(slot); // termOf changes when this node becomes alone, and when that ends
         }
@@ -408,7 +411,8 @@ public final class Replication implements SlotHistory, AutoCloseable {
      */
     public void promote(Slot slot, long epoch) {
         states.of(slot)
-                .serveNewBranch(new Term(epoch, self), settings.nanoTime().getAsLong());
+                .serveNewBranch(
+                        new Term(epoch, self), isAlone(), settings.nanoTime().getAsLong());
         journal.completed(slot);
     }
 

@@ -118,6 +118,7 @@ public final class SlotState {
     private Lineage lineage = Lineage.NONE;
     private long inheritedSequence; // where the slot stood when this node became its primary
     private boolean isRestored; // the copy is from the disk, and was not compared with any other
+    private boolean isServedFromDisk; // this node began to serve such a copy, and has been alone since
     private @Nullable Term nextTerm; // the new primary's term, during a handover
     private volatile @Nullable RecentChanges changes; // null unless this node serves the slot
     private volatile long servedSinceNs;
@@ -284,6 +285,7 @@ public final class SlotState {
         lineage = descent;
         begin(of);
         isRestored = false;
+        isServedFromDisk = false;
         slot.reset(sequence, version);
     }
 
@@ -307,8 +309,22 @@ public final class SlotState {
         return slot.acknowledgedSequence() > inheritedSequence;
     }
 
+    /**
+     * Whether this node has served a copy from its disk only alone, and has acknowledged no write to it. Such a copy
+     * still counts as {@linkplain #isRestored restored}: the log can't tell which of its last writes were acknowledged.
+     */
+    public boolean isOnlyFromDisk() {
+        return isServedFromDisk && !hasAcknowledgedOwnWrite();
+    }
+
+    /** Notes that a table of several members has chosen this node's contents. */
+    void chosenAmongMembers() {
+        isServedFromDisk = false;
+    }
+
     /** As {@link #serve}, without the consent of the old primary, which may go on writing. */
-    void serveNewBranch(Term own, long nowNs) {
+    void serveNewBranch(Term own, boolean isAlone, long nowNs) {
+        isServedFromDisk = isRestored && isAlone;
         lineage = lineage.fork(own.branch(), slot.sequence());
         serve(own, nowNs);
     }

@@ -14,15 +14,12 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,13 +66,6 @@ final class CommitSimulation {
     private boolean staysAway;
     /** Whether confirmed writes may be only on nodes that must still merge them. */
     private boolean awaitsMerges;
-
-    /**
-     * Slots that were planned from the table of a lone node, although that node did not report or did not serve them.
-     * The wrong copy may win then, and the keys are merged one by one. The real coordinator avoids both cases: it waits
-     * for the report, and gives such tables low epochs.
-     */
-    private final Set<Integer> plannedBlindly = new HashSet<>();
 
     private long nowNs = 1;
     private int writes;
@@ -248,17 +238,10 @@ final class CommitSimulation {
         }
         for (SimulatedNode node : members()) {
             if (node.getsNoTables && random.nextInt(4) == 0) {
-                noteBlindPlan(slot -> true);
                 return cluster.planWithout(node, members());
             }
         }
         return cluster.plan(move, members());
-    }
-
-    private void noteBlindPlan(IntPredicate slots) {
-        if (cluster.newest.members().size() == 1) {
-            IntStream.of(SLOTS).filter(slots).forEach(plannedBlindly::add);
-        }
     }
 
     private void viewChanged() {
@@ -408,7 +391,6 @@ final class CommitSimulation {
 
     private void takeBack() {
         cluster.adoptTableOf(odd);
-        noteBlindPlan(slot -> cluster.newest.primary(slot) == null);
         cluster.note(SimulatedMembers.number(odd) + " is taken back");
         odd.getsNoTables = random.nextBoolean();
         trouble = Trouble.NONE;
@@ -464,9 +446,7 @@ final class CommitSimulation {
                     for (String key : deleted.get(index)) {
                         assertNull(slot.find(Ascii.bytes(key)), () -> key + " was deleted and is back," + where);
                     }
-                    if (!plannedBlindly.contains(index)) {
-                        checkTransactions(slot, where);
-                    }
+                    checkTransactions(slot, where);
                 } finally {
                     slot.unlock();
                 }

@@ -5,6 +5,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.Succession;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.replication.SyncFigures;
 import java.util.ArrayList;
@@ -167,7 +168,8 @@ final class SimulatedMembers {
             }
         }
         reports.remove(silent.id());
-        return publish(planner.plan(++epoch, newest, known, false, false), members);
+        return !Succession.needsAllReports(newest, known)
+                && publish(planner.plan(++epoch, newest, known, false, false), members);
     }
 
     /** Lets an excluded node notice that it is alone, and make a table for itself, as one side of a split does. */

@@ -64,6 +64,13 @@ class UnconfirmedWritesTest {
         regroup();
     }
 
+    private SimulatedNode restartAlone(SimulatedNode node) {
+        kill(node);
+        SimulatedNode again = start(SimulatedMembers.number(node), node.disk);
+        cluster.planAlone(again);
+        return again;
+    }
+
     private void regroup() {
         cluster.viewChanged(members);
         settle();
@@ -204,13 +211,69 @@ class UnconfirmedWritesTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void theyAreDiscardedIfTheNodeHasRestartedAndServedAlone(int place) {
-        SimulatedNode lone = diverge(place);
-        kill(lone);
-        SimulatedNode again = start(SimulatedMembers.number(lone), lone.disk);
-        cluster.planAlone(again);
+        SimulatedNode again = restartAlone(diverge(place));
         write(again, HOUR_MS, "APPEND list again");
 
         takeBack(again);
+
+        expect(ACKNOWLEDGED);
+    }
+
+    @ParameterizedTest(name = "{0} restarts")
+    @ValueSource(ints = {1, 2})
+    void theyAreDiscardedIfTheNodeHasCrashedBeforeItNoticedTheCut(int restarts) {
+        begin(3);
+        SimulatedNode lone = cutOff(0);
+        acknowledge("APPEND list 2");
+        for (int i = 0; i < restarts; i++) {
+            write(lone, HOUR_MS, "APPEND list refused");
+            write(lone, HOUR_MS, "SET new refused");
+            lone = restartAlone(lone);
+        }
+
+        takeBack(lone);
+
+        expect(ACKNOWLEDGED);
+    }
+
+    @ParameterizedTest(name = "without owner {0}")
+    @ValueSource(ints = {0, 1})
+    void aLongerLogDoesNotWinWhileTheOthersLackACopy(int missing) {
+        begin(4);
+        SimulatedNode lone = cutOff(0);
+        acknowledge("APPEND list 2");
+        write(lone, HOUR_MS, "APPEND list refused");
+        write(lone, HOUR_MS, "SET new refused");
+        kill(owner(missing));
+
+        takeBack(restartAlone(lone));
+
+        expect(ACKNOWLEDGED);
+    }
+
+    @Test
+    void writesThatARestartedNodeHasAcknowledgedAloneAreMerged() {
+        begin(3);
+        SimulatedNode lone = restartAlone(cutOff(0));
+        acknowledge("APPEND list 2");
+        rules.withoutReplicas = WithoutReplicas.CONTINUE;
+        write(lone, 0, "SET new 1");
+        rules.withoutReplicas = WithoutReplicas.REFUSE;
+
+        takeBack(lone);
+
+        expect(Map.of("old", "1", "list", "12", "new", "1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aRestartedNodeWithTheLastCopyOfAcknowledgedWritesKeepsThem(int place) {
+        SimulatedNode lone = diverge(place);
+        SimulatedNode last = owner(0);
+        kill(owner(1));
+        members.add(restartAlone(last));
+
+        takeBack(lone);
 
         expect(ACKNOWLEDGED);
     }

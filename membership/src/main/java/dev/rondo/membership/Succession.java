@@ -46,8 +46,9 @@ import org.jspecify.annotations.Nullable;
  * <p>If writes need a confirmation, a member that was cut off must not win against acknowledged writes:
  *
  * <ul>
- *   <li>A table that it has made alone gives its data no precedence in rules 1, 2 and 5. The number of acknowledged
- *       writes decides, and this {@linkplain #needsAllReports needs all reports}.
+ *   <li>If it has made the newest table alone, the plan {@linkplain #needsAllReports needs all reports}, and
+ *       {@linkplain #base starts from the table of the others}. If they have none, the number of acknowledged writes
+ *       decides in rules 1, 2 and 5.
  *   <li>Rule 2 also applies while an owner is silent, because that owner may have such a copy.
  *   <li>Rule 1 may not apply to a member that {@linkplain #yieldsCopyFromDisk serves a copy from its disk}.
  * </ul>
@@ -175,6 +176,25 @@ public final class Succession {
     public static boolean needsAllReports(SlotTable newest, Collection<SlotReport> reports) {
         return newest.members().size() == 1
                 && reports.stream().anyMatch(report -> report.holdings().countsOnlyAcknowledged());
+    }
+
+    /**
+     * The table that the next plan starts from. This is the newest one, unless a node has made it alone while other
+     * members went on without that node and could confirm writes. Only their table knows of the failovers and
+     * handovers that are under way.
+     *
+     * @param shared the newest table of several members
+     */
+    public static SlotTable base(SlotTable newest, SlotTable shared, Collection<SlotReport> reports) {
+        boolean wasCutOff = needsAllReports(newest, reports)
+                && shared.clusterId() == newest.clusterId()
+                && shared.member(newest.members().get(0).id()) == null;
+        return wasCutOff && reports.stream().anyMatch(report -> contains(shared, report.member())) ? shared : newest;
+    }
+
+    private static boolean contains(SlotTable table, Member member) {
+        Member named = table.member(member.id());
+        return named != null && named.incarnation() == member.incarnation();
     }
 
     /** The live members by index. */
@@ -528,7 +548,7 @@ public final class Succession {
         int named = isLost ? lastPrimary(slot) : sameIncarnation(newest.primary(slot));
         // A replaced server gives the slot up when it sees a table that names another primary. Only the target of a
         // handover may keep old data, so its term decides.
-        boolean hasSeenTable = !isLost && hasSeenNewest(server);
+        boolean hasSeenTable = !isLost && reports.get(server).epoch() == newest.epoch();
         boolean isPlanned =
                 isLost ? newest.lastOwners(slot).primaries().contains(incarnations[server]) : server == handedTo(slot);
         boolean hasTakenOver = (hasSeenTable || isPlanned) && !isFromBeforeHandover(server, incarnations[server], slot);

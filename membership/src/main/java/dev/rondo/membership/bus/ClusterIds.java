@@ -87,10 +87,12 @@ final class ClusterIds {
         return awaited(report).anyMatch(ofOthers::get);
     }
 
-    /** The slots of which a node has a copy from disk, and which its own cluster does not serve. */
+    /** The slots of which a node has a copy from disk, and which no other node of its own cluster serves. */
     private IntStream awaited(SlotReport report) {
         RestoredCopies copies = report.holdings().restored();
         BitSet merged = served.getOrDefault(idOf(report), new BitSet());
-        return IntStream.range(0, SlotTable.SLOTS).filter(slot -> copies.has(slot) && !merged.get(slot));
+        return IntStream.range(0, SlotTable.SLOTS)
+                .filter(slot -> copies.has(slot)
+                        && (!merged.get(slot) || report.holdings().isPrimary(slot)));
     }
 }

@@ -100,6 +100,7 @@ final class Coordinator {
     private final Set<Identity> answered = new HashSet<>();
     private final Set<Identity> refused = new HashSet<>();
     private SlotTable newest;
+    private SlotTable shared = SlotTable.NONE; // the newest table of several members
     private boolean isAwaiting; // whether the newest table has slots that wait for their last owners
 
     /**
@@ -114,6 +115,7 @@ final class Coordinator {
         this.random = random;
         this.newest = known;
         this.epochs = new Epochs(known.epoch(), random);
+        adopt(known);
     }
 
     /** The number of the current round of questions. Answers must carry it. */
@@ -126,11 +128,19 @@ final class Coordinator {
         return newest;
     }
 
+    /** Members must send their table if it has a higher epoch. It may be {@linkplain Succession#base needed}. */
+    long knownEpoch() {
+        return shared.epoch();
+    }
+
     /** Remembers a table from any source if it is the newest one. */
     void adopt(SlotTable table) {
         epochs.saw(table.epoch());
         if (table.epoch() > newest.epoch()) {
             newest = table;
+        }
+        if (table.members().size() > 1 && table.epoch() > shared.epoch()) {
+            shared = table;
         }
     }
 
@@ -247,10 +257,11 @@ final class Coordinator {
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
         boolean complete = answered.size() == view.size();
         boolean isPatient = nowNs - viewNs < diskPatienceNs;
+        SlotTable base = Succession.base(newest, shared, admitted);
         SlotTable plan = settings.isRaft()
                 ? SlotTable.builder(0, admitted.stream().map(SlotReport::member).toList())
                         .build()
-                : TablePlanner.plan(0, newest, admitted, config.planning(settings, complete, isPatient, withdrawn));
+                : TablePlanner.plan(0, base, admitted, config.planning(settings, complete, isPatient, withdrawn));
         long epoch = epochs.next(viewId, plan, settings.waitsForReplicas() && answered.size() <= 1);
         SlotTable next = plan.numbered(ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epoch)
                 .with(settings);

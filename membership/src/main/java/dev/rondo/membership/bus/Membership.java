@@ -504,8 +504,7 @@ final class Membership implements AutoCloseable {
             return 0; // another node may have become the coordinator while this thread was stuck
         }
         Coordinator.Step step = coordinator.step(nowNs);
-        byte[] question = Mail.request(
-                new Mail.Request(coordinator.round(), coordinator.newest().epoch()));
+        byte[] question = Mail.request(new Mail.Request(coordinator.round(), coordinator.knownEpoch()));
         for (Identity member : step.ask()) {
             if (member.equals(identity)) {
                 reportToMyself();

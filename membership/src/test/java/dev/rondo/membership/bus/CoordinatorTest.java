@@ -13,6 +13,7 @@ import dev.rondo.membership.LostSlots;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.RestoredCopies;
 import dev.rondo.membership.Samples;
+import dev.rondo.membership.SlotMap;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
 import java.util.BitSet;
@@ -128,6 +129,53 @@ class CoordinatorTest extends CoordinatorFixture {
 
         answer(coordinator, c, SlotTable.NONE, lateNs);
         published(coordinator.step(lateNs));
+    }
+
+    /** The others have just promoted c, and no report shows that yet. */
+    @Test
+    void ifWritesNeedAConfirmationThePlanStartsFromTheTableOfTheOthers() {
+        SlotTable own =
+                SlotTable.builder(500, List.of(a)).owners(0, List.of(a.id())).build();
+        SlotTable others = SlotTable.builder(400, List.of(b, c))
+                .owners(0, List.of(c.id(), b.id()))
+                .build();
+        Coordinator coordinator = coordinator(alone(), own);
+        coordinator.lead(9, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 0);
+        assertTrue(coordinator.knownEpoch() < others.epoch(), "the others must send their table");
+
+        Stream.of(
+                        new SlotReport(a, 500, own, firstSlot(true)),
+                        new SlotReport(b, 400, others, Holdings.NONE),
+                        new SlotReport(c, 300, SlotTable.NONE, firstSlot(false)))
+                .forEach(each -> coordinator.report(Identity.of(each.member()), each, coordinator.round(), 1, 0));
+
+        SlotTable next = published(coordinator.step(0));
+        assertEquals(c, next.primary(0));
+        assertTrue(next.epoch() > own.epoch());
+    }
+
+    @Test
+    void anotherClusterDoesNotEraseWhatANodeServesOnlyFromItsDisk() {
+        Holdings served = firstSlot(true);
+        Holdings fromDisk = served.withRestored(RestoredCopies.of(served.primary(), slot -> 1, slot -> 1));
+        SlotReport lone = new SlotReport(a, 5, SlotTable.NONE, fromDisk, ClusterSettings.NONE, 2);
+        SlotReport other = new SlotReport(b, 6, SlotTable.NONE, served, ClusterSettings.NONE, 1);
+
+        assertTrue(new ClusterIds(List.of(lone, other), SlotTable.NONE).isForeign(lone));
+    }
+
+    /** Slot 0 as primary or as a copy from a, while writes need a confirmation. */
+    private Holdings firstSlot(boolean isServed) {
+        BitSet first = BitSet.valueOf(new long[] {1});
+        BitSet none = new BitSet();
+        return Holdings.of(
+                        isServed ? first : none,
+                        isServed ? none : first,
+                        none,
+                        none,
+                        slot -> 1,
+                        SlotMap.all(isServed ? null : Identity.of(a)))
+                .withOnlyAcknowledged(true);
     }
 
     @Test

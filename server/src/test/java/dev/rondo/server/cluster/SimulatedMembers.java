@@ -36,6 +36,7 @@ final class SimulatedMembers {
     final Map<NodeId, SimulatedNode> nodes = new TreeMap<>();
     final SimulatedBus bus;
     SlotTable newest = SlotTable.NONE;
+    private SlotTable shared = SlotTable.NONE; // the newest table of several members
     private final Random random;
     private final int[] slots;
     private final SimulatedPlanner planner;
@@ -147,7 +148,8 @@ final class SimulatedMembers {
         members.stream().filter(node -> !reports.containsKey(node.id())).forEach(this::report);
         List<SlotReport> ofMembers =
                 members.stream().map(node -> reports.get(node.id())).toList();
-        return publish(planner.plan(++epoch, newest, ofMembers, move, true), members);
+        SlotTable base = Succession.base(newest, shared, ofMembers);
+        return publish(planner.plan(++epoch, base, ofMembers, move, true), members);
     }
 
     /**
@@ -199,6 +201,7 @@ final class SimulatedMembers {
         }
         if (!same) {
             newest = next;
+            shared = next.members().size() > 1 ? next : shared;
             members.forEach(node -> node.nextTable = next);
             note(describe(next));
         }

@@ -47,13 +47,12 @@ final class ChaosRun {
     private final History history = new History();
     private final Recording recording = new Recording();
     private final List<Fault> faults = new ArrayList<>();
-    private long startNs;
 
     /**
      * A part of the run with the same clients.
      *
      * @param checkKeys checks the keys of the workers and the probes
-     * @param untilMs no fault begins later than this after the start of the run
+     * @param untilMs no fault begins later than this after the start of the phase
      */
     private record Phase(Workload workload, Scenarios scenarios, Runnable checkKeys, long untilMs) {}
 
@@ -145,7 +144,7 @@ final class ChaosRun {
         Scenarios scenarios = Scenarios.concurrent(settings, cluster, verdict);
         Workload workload = new Workload(settings, cluster, history, recording, scenarios);
         Agenda agenda = plan.agenda(cluster, workload.probes());
-        startNs = System.nanoTime();
+        long startNs = System.nanoTime();
         long untilMs = settings.durationMs() - settings.flushingMs();
         boolean isWhole = runPhase(
                 new Phase(workload, scenarios, () -> checker.check(faults), untilMs), agenda, cluster, verdict);
@@ -157,7 +156,7 @@ final class ChaosRun {
             out.println("from now on, the only client is the one that sends FLUSHALL");
             Scenarios flushing = Scenarios.flushing(settings, cluster, verdict);
             runPhase(
-                    new Phase(new Workload(flushing), flushing, () -> {}, settings.durationMs()),
+                    new Phase(new Workload(flushing), flushing, () -> {}, settings.flushingMs()),
                     agenda,
                     cluster,
                     verdict);
@@ -165,7 +164,7 @@ final class ChaosRun {
         return new Report(
                 settings,
                 network.cutting(),
-                elapsedMs(),
+                elapsedMs(startNs),
                 history,
                 probed,
                 verdict,
@@ -175,13 +174,14 @@ final class ChaosRun {
 
     /** Returns whether the cluster is whole at the end. */
     private boolean runPhase(Phase phase, Agenda agenda, ChaosCluster cluster, Verdict verdict) {
+        long startNs = System.nanoTime();
         try (Scenarios scenarios = phase.scenarios()) {
             String failure = null;
             try (Workload workload = phase.workload()) {
                 workload.start();
                 pause(WARM_UP_MS);
                 check(cluster, phase, verdict);
-                while (failure == null && elapsedMs() < phase.untilMs()) {
+                while (failure == null && elapsedMs(startNs) < phase.untilMs()) {
                     pause(agenda.pauseMs());
                     Fault fault = agenda.next();
                     if (fault == null) {
@@ -200,7 +200,7 @@ final class ChaosRun {
         }
     }
 
-    private long elapsedMs() {
+    private static long elapsedMs(long startNs) {
         return (System.nanoTime() - startNs) / 1_000_000;
     }
 

@@ -459,11 +459,6 @@ public final class ReplyWriter {
         insertHeader(mark, resp3 ? '%' : '*', resp3 ? pairs : 2L * pairs);
     }
 
-    /** Like {@link #arrayAt}, for a set. */
-    public void setAt(int mark, int count) {
-        insertHeader(mark, resp3 ? '~' : '*', count);
-    }
-
     /** Writes bytes that are already encoded. */
     public void raw(byte[] bytes) {
         if (refers && bytes.length >= LARGE_BYTES) {

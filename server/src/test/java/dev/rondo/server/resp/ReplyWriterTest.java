@@ -88,11 +88,6 @@ class ReplyWriterTest {
             reply.simple("b");
             reply.mapAt(mark, 1);
         });
-        assertWritten("*1\r\n+a\r\n", "~1\r\n+a\r\n", reply -> {
-            int mark = reply.mark();
-            reply.simple("a");
-            reply.setAt(mark, 1);
-        });
     }
 
     @Test

@@ -116,6 +116,9 @@ class ClusterHeapBudgetIT {
             for (int i = 0; i < 10_000; i++) {
                 assertEquals(Reply.status("OK"), client.command("SET", "key" + i, value));
             }
+            for (int i = 0; i < 40; i++) {
+                assertEquals(Reply.status("OK"), client.command("SET", "large" + i, value.repeat(100 + 2 * i)));
+            }
             assertNoHeapRanOut(cluster);
         }
     }
@@ -127,15 +130,9 @@ class ClusterHeapBudgetIT {
                 RespConnection client = cluster.node(0).connect(TIMEOUT_MS)) {
             String tag = tagOf(cluster, cluster.node(0));
             String value = "x".repeat(50_000);
-            int[] stored = {0};
-            // A burst may get OOM until the next grant, but not for good.
-            await().atMost(Duration.ofMinutes(1)).until(() -> {
-                while (stored[0] < 3000
-                        && client.command("SET", tag + stored[0], value).equals(Reply.status("OK"))) {
-                    stored[0]++;
-                }
-                return stored[0] == 3000;
-            });
+            for (int i = 0; i < 3000; i++) {
+                assertEquals(Reply.status("OK"), client.command("SET", tag + i, value));
+            }
             assertNoHeapRanOut(cluster);
         }
     }

@@ -76,6 +76,7 @@ public final class Client implements Receiver {
     private final UnconfirmedReads unconfirmedReads = new UnconfirmedReads(this);
     private @Nullable RequestSlots suspendedRequest;
     private @Nullable KeyspacePass keyspacePass;
+    private long lacksAllowanceSinceNs;
     private volatile @Nullable ClientCache cache;
     private volatile @Nullable Runnable endMonitoring; // null unless the client monitors
 
@@ -511,6 +512,15 @@ public final class Client implements Receiver {
 
     public void keyspacePass(@Nullable KeyspacePass pass) {
         keyspacePass = pass;
+    }
+
+    /** The {@link System#nanoTime} since which no write has fitted into the memory of the replicas; otherwise 0. */
+    public long lacksAllowanceSinceNs() {
+        return lacksAllowanceSinceNs;
+    }
+
+    public void lacksAllowanceSinceNs(long atNs) {
+        lacksAllowanceSinceNs = atNs;
     }
 
     /** The replies that can still become redirections. */

@@ -48,6 +48,7 @@ final class Admission {
     private final Storage storage;
     private final Execution execution;
     private final Evictor evictor;
+    private final AllowanceGate allowance;
     private final MemoryUse memory;
     private boolean outOfMemory;
     private long admittedAtNs;
@@ -61,6 +62,7 @@ final class Admission {
         this.execution = execution;
         this.evictor = new Evictor(node);
         this.memory = node.databases().memory();
+        this.allowance = new AllowanceGate(memory, evictor);
     }
 
     /** Evicts keys if necessary. Each request needs this or its two halves first. No slot may be locked. */
@@ -87,6 +89,11 @@ final class Admission {
 
     private void makeRoom() {
         outOfMemory = !evictor.makeRoom() || !memory.isAllowed(0);
+    }
+
+    /** See {@link AllowanceGate#holdsBack}. */
+    boolean awaitsAllowance(Client client, CommandSpec spec, byte[][] arguments) {
+        return AllowanceGate.needsMemory(client, spec) && allowance.holdsBack(client, arguments);
     }
 
     /** Whether memory was exhausted when the present request began, also after any eviction. */

@@ -440,14 +440,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         if (admission.isHeldBack(client, spec, arguments)) {
             return;
         }
-        if (admission.needsRoom()) {
-            lockedSlot.release();
-            laps.otherWork();
-            admission.makeRoom(spec, arguments);
-        }
-        String tooLarge = admission.refusalOfSize(client, spec, arguments);
-        if (tooLarge != null) {
-            execution.reject(client, spec, reply, tooLarge);
+        if (admitToMemory(client, spec, arguments, reply) != Verdict.RUNS) {
             return;
         }
         if (client.isInTransaction() && !spec.isNotQueued()) {
@@ -483,6 +476,29 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             transaction.close();
         }
         return isRefused;
+    }
+
+    /** Makes room for a request, or lets it wait for room. A small write without room is refused by a later gate. */
+    private Verdict admitToMemory(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        if (admission.needsRoom()) {
+            lockedSlot.release();
+            laps.otherWork();
+            admission.makeRoom(spec, arguments);
+        }
+        String tooLarge = admission.refusalOfSize(client, spec, arguments);
+        if (admission.isOutOfMemory() || Errors.OUT_OF_MEMORY.equals(tooLarge)) {
+            lockedSlot.release();
+            if (admission.awaitsAllowance(client, spec, arguments)) {
+                return Verdict.SUSPENDED;
+            }
+        } else if (client.lacksAllowanceSinceNs() != 0 && AllowanceGate.needsMemory(client, spec)) {
+            client.lacksAllowanceSinceNs(0);
+        }
+        if (tooLarge == null) {
+            return Verdict.RUNS;
+        }
+        execution.reject(client, spec, reply, tooLarge);
+        return Verdict.ANSWERED;
     }
 
     // ---- scripts ----

@@ -97,6 +97,12 @@ public final class Evictor {
         aheadBytes = Math.max(0, evictedBytes - aimBytes);
     }
 
+    /** Evicts so many bytes, also if memory is not exhausted, as far as the time for a request allows. */
+    void evictBytes(long bytes) {
+        long aimBytes = evictedBytes + bytes;
+        evictWhile(() -> evictedBytes < aimBytes && node.mayRemoveKeys(), MAX_NS);
+    }
+
     private boolean lacksHeap() {
         return memory.evictsForReplica() || memory.isHeapFull();
     }

@@ -129,6 +129,11 @@ public final class MemoryUse implements MemoryBudget {
         return served.exact() + copies.exact();
     }
 
+    /** Bytes of the entries in the slots that this node serves. */
+    public long servedBytes() {
+        return served.exact();
+    }
+
     /** Bytes in use: entries and all other memory that counts. */
     public long usedBytes() {
         return dataBytes() + otherBytes + clientBytes.getAsLong();
@@ -232,6 +237,11 @@ public final class MemoryUse implements MemoryBudget {
         maxWriteBytes = Math.max(0, atOnceBytes);
     }
 
+    /** The size of the largest write that a renewed allowance would cover. */
+    public long maxWriteBytes() {
+        return maxWriteBytes;
+    }
+
     /** Whether this node and its replicas can store {@code bytes} more for a request that was admitted. */
     public boolean mayGrowBy(long bytes) {
         return isAllowed(bytes - OVERDRAFT_BYTES) && !isAbove(hardLimitBytes() - bytes, true);
@@ -271,8 +281,13 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Whether memory use exceeds the limit and no key may be evicted, or the allowance is used up. */
     public boolean isExhausted() {
+        return !isAllowed(0) || isOver() && !mayEvict();
+    }
+
+    /** Whether there are keys that the policy evicts. */
+    public boolean mayEvict() {
         EvictionPolicy policy = rules.policy();
-        return !isAllowed(0) || isOver() && !(policy.evicts() && hasKeys(policy.isVolatileOnly()));
+        return policy.evicts() && hasKeys(policy.isVolatileOnly());
     }
 
     /** Records whether memory use still exceeds the limit after evictions. */

@@ -249,6 +249,12 @@ public final class Differences {
             "of slots that it does not serve, the one redis-server has neither copies nor another node to name",
             (command, model, candidate) -> model.equals(Reply.error("CLUSTERDOWN Hash slot not served")));
 
+    private static final Known WATCH_AND_ALL_KEYS = new Known(
+            "mode raft can't reserve all slots, so it refuses a transaction that could write after a failed WATCH",
+            (command, model, candidate) -> command.name().equals("EXEC")
+                    && candidate.isError()
+                    && candidate.asText().startsWith("CROSSSLOT In commit mode raft, a transaction with MIGRATE"));
+
     private static String withoutCommandRules(Reply reply) {
         return texts(reply)
                 .collect(Collectors.joining("\n"))
@@ -274,6 +280,7 @@ public final class Differences {
             SORTED,
             ZERO_BYTES,
             OTHER_SLOTS,
+            WATCH_AND_ALL_KEYS,
             ORDER_IN_SCRIPTS,
             LONG_INDEXES,
             CORRUPT_COUNTERS,
@@ -299,7 +306,9 @@ public final class Differences {
 
     /** Whether the difference with this reason means that only one of the servers has changed its data. */
     static boolean leavesOtherData(String reason) {
-        return reason.equals(CORRUPT_COUNTERS.reason()) || reason.equals(LONG_INDEXES.reason());
+        return reason.equals(CORRUPT_COUNTERS.reason())
+                || reason.equals(LONG_INDEXES.reason())
+                || reason.equals(WATCH_AND_ALL_KEYS.reason());
     }
 
     /** Returns the reason for this difference if it is intended. */

@@ -280,7 +280,7 @@ final class Admission {
         if (!isPrimary && !mayUseCopy(client, use, slot)) {
             return redirect(client, slot, arguments, reply);
         }
-        if ((isPrimary || client.isAtReplicaPort()) && isInDoubt(client, arguments)) {
+        if (isInDoubt(client, arguments)) { // a replica that the others have excluded is outdated too
             return Verdict.SUSPENDED;
         }
         Verdict growth = admitGrowth(client, spec, use.grows(), reply);

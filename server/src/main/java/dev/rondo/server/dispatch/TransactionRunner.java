@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * a transaction has one slot. Not thread-safe: each event loop and each {@link ScriptRunner} has its own instance.
  */
 final class TransactionRunner {
+    private static final String UNRESERVABLE = "CROSSSLOT In commit mode raft, a transaction with MIGRATE or a command"
+            + " on all keys can write only to the slot that it watches";
+
     private final Databases databases;
     private final AccessControl access;
     private final boolean cluster;
@@ -263,7 +266,7 @@ final class TransactionRunner {
         }
         if (writesBesideWatchedKeys(transaction)) { // its slots could not be reserved
             execution.refused(exec);
-            call.reply().error(Errors.CROSS_SLOT);
+            call.reply().error(UNRESERVABLE);
             return Verdict.ANSWERED;
         }
         if (cluster && home != null) {

@@ -231,7 +231,7 @@ final class Guest {
             request.alone();
         }
         Link link = request.isAbandoned() ? null : peers.linkFor(request, client.connection());
-        if (link == null || !mayUse(link)) {
+        if (link == null || !(request.isBroadcast() ? link.isReady() : mayUse(link))) {
             return false;
         }
         isAlone |= request.letsNobodyPass();
@@ -320,7 +320,7 @@ final class Guest {
 
     /** Sends the next requests, if there are any. */
     void goOn() {
-        if (underWay > 0) {
+        if (underWay > 0 && (waiting.isEmpty() || !waiting.element().isBroadcast())) {
             return;
         }
         if (!waiting.isEmpty()) {

@@ -55,6 +55,12 @@ class WatchedSlotsTest {
     }
 
     @Test
+    void aWatchDoesNotLimitScriptsOutsideTheTransaction() {
+        client.call("WATCH", "lock");
+        assertEquals("OK", client.call("EVAL", "return redis.call('FLUSHALL')", "0"));
+    }
+
+    @Test
     void aScriptDoesNotWriteAfterItHasReadAnotherSlot() {
         String script = "if not redis.call('GET', 'lock') then redis.call('SET', 'data', 1) end";
         String reply = String.valueOf(client.call("EVAL", script, "1", "data"));

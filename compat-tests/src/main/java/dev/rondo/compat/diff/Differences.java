@@ -249,11 +249,14 @@ public final class Differences {
             "of slots that it does not serve, the one redis-server has neither copies nor another node to name",
             (command, model, candidate) -> model.equals(Reply.error("CLUSTERDOWN Hash slot not served")));
 
+    /** Only mode raft has these errors. */
+    private static final Pattern UNRESERVED_SLOTS = Pattern.compile(
+            "In commit mode raft, a (transaction with MIGRATE|write can't depend)|cript with keys in several slots");
+
     private static final Known WATCH_AND_ALL_KEYS = new Known(
-            "mode raft can't reserve all slots, so it refuses a transaction that could write after a failed WATCH",
-            (command, model, candidate) -> command.name().equals("EXEC")
-                    && candidate.isError()
-                    && candidate.asText().startsWith("CROSSSLOT In commit mode raft, a transaction with MIGRATE"));
+            "mode raft reserves only named slots, and refuses a write that could outlive a failed WATCH of another one",
+            (command, model, candidate) -> command.name().matches("EXEC|(EVAL|FCALL).*")
+                    && texts(candidate).anyMatch(UNRESERVED_SLOTS.asPredicate()));
 
     private static String withoutCommandRules(Reply reply) {
         return texts(reply)

@@ -42,6 +42,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private static final String ONE_NODE =
             "This command would reach only one node from a script. Send it to the gateway directly";
     private static final String OTHER_SLOT = "Script attempted to access keys that do not hash to the same slot";
+    private static final String STRAY_WRITE =
+            OTHER_SLOT + ". In commit mode raft, a write can't depend on a slot that is not reserved";
     /** Not TRYAGAIN, because many clients would repeat a script that has already written. */
     private static final String TAKEN =
             "-BUSY another script keeps a slot that this one needs, or the slot changes its primary";
@@ -318,8 +320,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (spec.isWholeKeyspace()
                 && spec.is(Flag.WRITE)
                 && request.client().transaction().isWatching()
+                && request.client().isInTransaction()
                 && !runner.allowsStrayWrites()) {
-            return OTHER_SLOT;
+            return STRAY_WRITE;
         }
         if (spec.isWholeKeyspace()
                 && spec.is(Flag.WRITE)
@@ -417,8 +420,10 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
             }
             boolean crosses = home != null && home != first;
             boolean isStrayWrite = spec.is(Flag.WRITE) && (crosses || !isLocal);
-            if (crosses && !mayCrossSlots || isStrayWrite && !runner.allowsStrayWrites()) {
+            if (crosses && !mayCrossSlots) {
                 return OTHER_SLOT;
+            } else if (isStrayWrite && !runner.allowsStrayWrites()) {
+                return STRAY_WRITE;
             }
             if (crosses && request.client().fence().error(first.index()) != null) {
                 return NOT_HERE; // the gates have checked only the slot that the request names

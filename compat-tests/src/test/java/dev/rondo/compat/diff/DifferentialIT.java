@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.rondo.compat.process.RedisServers;
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.compat.process.ServerProcess;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
@@ -63,7 +66,34 @@ class DifferentialIT {
 
     @Property(tries = EPISODES_WITH_RAFT, shrinking = ShrinkingMode.OFF)
     void anAnswerThatWaitsForTheLogIsThatOfARedisCluster(@ForAll("onOneHashTag") List<Step> episode) {
-        new EpisodeRunner(clusterOfOneRedis.port(), raftRondo.port(), Differences.ofRondo()).assertSame(episode);
+        new EpisodeRunner(clusterOfOneRedis.port(), raftRondo.port(), Differences.ofRondo())
+                .assertSame(withoutWatchedScripts(episode));
+    }
+
+    /**
+     * Leaves out the scripts of transactions that follow a WATCH. Mode raft refuses some of their commands on purpose,
+     * and a script can hide that error. {@code WatchedSlotsTest} covers them.
+     */
+    private static List<Step> withoutWatchedScripts(List<Step> episode) {
+        Set<Integer> watching = new HashSet<>();
+        Set<Integer> queueing = new HashSet<>();
+        List<Step> kept = new ArrayList<>();
+        for (Step step : episode) {
+            int client = step.connection();
+            String name = step.command().name();
+            boolean isBare = step.command().args().size() == 1;
+            if (name.equals("WATCH")) {
+                watching.add(client);
+            } else if (name.equals("MULTI") && isBare) {
+                queueing.add(client);
+            } else if ((name.equals("EXEC") || name.matches("DISCARD|RESET") && isBare) && queueing.remove(client)) {
+                watching.remove(client);
+            }
+            if (!(name.matches("(EVAL|FCALL).*") && watching.contains(client) && queueing.contains(client))) {
+                kept.add(step);
+            }
+        }
+        return kept;
     }
 
     @Property(tries = EPISODES_OF_ONE_FAMILY, shrinking = ShrinkingMode.OFF)

@@ -163,15 +163,24 @@ class HeapBudgetIT {
         assertEquals(OOM, client.command("DUMP", "k"));
     }
 
+    /**
+     * The node is new, because the garbage of other tests can lower the limit for the data. The data leaves 18 MB, and
+     * scripts could otherwise have 33 MB. A script is measured every 5 MB, so this one takes 30.
+     */
     @Test
     void aScriptGetsOnlyTheMemoryThatTheDataLeaves() {
-        for (int i = 0; i < 1150; i++) {
-            client.command("SET", "k" + i, VALUE);
+        try (ServerProcess full = RondoNodes.plainWithHeap("128m");
+                RespConnection writer = full.connect(TIMEOUT_MS)) {
+            for (int i = 0; i < 1150; i++) {
+                assertEquals(Reply.status("OK"), writer.command("SET", "k" + i, VALUE));
+            }
+            String hoard = "local t = {} for i = 1, 500 do t[i] = ARGV[1] .. i end return #t";
+            String reply = writer.command("EVAL", hoard, "0", VALUE).toString();
+            assertTrue(reply.contains("not enough memory"), reply);
+            String effects = "while true do redis.call('EXPIRE', 'k0', 1000) end";
+            assertTrue(writer.command("EVAL", effects, "0").toString().startsWith("-OOM"));
+            assertFalse(full.output().contains("OutOfMemoryError"), full::tail);
         }
-        String hoard = "local t = {} for i = 1, 400 do t[i] = ARGV[1] .. i end return #t";
-        assertTrue(client.command("EVAL", hoard, "0", VALUE).toString().contains("not enough memory"));
-        String effects = "while true do redis.call('EXPIRE', 'v', 1000) end";
-        assertTrue(client.command("EVAL", effects, "0").toString().startsWith("-OOM"));
     }
 
     @Test

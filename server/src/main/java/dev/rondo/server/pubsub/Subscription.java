@@ -38,7 +38,7 @@ final class Subscription {
     }
 
     void send(Message message) {
-        if (receiver.isConnected()) { // otherwise the message would be encoded in vain, for each of its patterns
+        if (receiver.isConnected()) { // otherwise the message would be encoded once for each of its patterns
             receiver.push(message.bytes(receiver.isResp3()), this::isWanted);
         }
     }

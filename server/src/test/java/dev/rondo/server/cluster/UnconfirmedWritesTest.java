@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What becomes of the writes of a node that was cut off in commit mode {@code replica}. Its clock is an hour ahead, and
+ * How merges treat writes of a node that was cut off in commit mode {@code replica}. Its clock is an hour ahead, and
  * it returns with the newest slot table. The parameter is its place among the owners: 0 for the primary, 1 for the
  * replica.
  */

@@ -1,4 +1,4 @@
-# A cluster of three nodes. server/docs/installing.md says how to make the image and the Secret.
+# A cluster of three nodes. server/docs/start/installing.md says how to make the image and the Secret.
 apiVersion: v1
 kind: Service
 metadata:

@@ -59,7 +59,7 @@ open_to_all() {
 # With the folders of the repository, because the documents refer to one another.
 copy_documents() {
     mkdir -p "$1/server" "$1/examples"
-    cp README.md CHANGELOG.md SECURITY.md "$1"
+    cp README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md "$1"
     cp -r server/ARCHITECTURE.md server/docs "$1/server"
     cp -r examples/docker examples/kubernetes examples/monitoring "$1/examples"
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The list of promises names only tests that exist, and has no promise without a proof. */
 class PromisesTest {
-    private static final Path PAGE = Path.of("docs/promises.md");
+    private static final Path PAGE = Path.of("docs/reference/promises.md");
     private static final List<String> MODULES = List.of("membership", "server", "compat-tests");
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*(?:Test|IT))\\.(\\w+)`");
 

@@ -127,7 +127,7 @@ final class Pauses implements Callable<Integer> {
         return clients;
     }
 
-    /** Uses the settings of server/docs/clients.md. */
+    /** Uses the settings of server/docs/start/clients.md. */
     private static WritingClient jedis(List<HostAndPort> nodes) {
         redis.clients.jedis.RedisClusterClient client = redis.clients.jedis.RedisClusterClient.builder()
                 .nodes(java.util.Set.copyOf(nodes))
@@ -136,7 +136,7 @@ final class Pauses implements Callable<Integer> {
         return new WritingThreads("jedis", client::set, client::close);
     }
 
-    /** Uses the settings of server/docs/clients.md. */
+    /** Uses the settings of server/docs/start/clients.md. */
     private static WritingClient lettuce(List<HostAndPort> nodes) {
         RedisClusterClient client = RedisClusterClient.create(nodes.stream()
                 .map(node -> RedisURI.create("redis://" + node + "?timeout=2s"))

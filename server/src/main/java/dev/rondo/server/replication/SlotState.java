@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>The class is long because most of the state changes together with the phase.
  */
 public final class SlotState {
-    /** The phases of a slot on one node. See the diagram in {@code server/docs/slots.md}. */
+    /** The phases of a slot on one node. See the diagram in {@code server/docs/internals/slots.md}. */
     public enum Phase {
         /** Other nodes have the slot. Old entries may be kept for a later comparison. */
         ABSENT(Slot.Role.ABSENT, false),

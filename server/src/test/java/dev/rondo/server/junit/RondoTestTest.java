@@ -25,7 +25,7 @@ class RondoTestTest {
         this.cluster = cluster;
     }
 
-    /** The example in docs/testing.md. */
+    /** The example in docs/start/testing.md. */
     @Test
     void visitsSurviveTheirNode() throws StartException {
         try (RedisClusterClient redis = RedisClusterClient.create(HostAndPort.from(cluster.address()))) {

@@ -4,7 +4,7 @@
  *
  * <p>A node coordinates the requests of its own clients ({@code Coordinator}). The leaders of the groups reserve slots
  * for it and apply its decisions ({@code Participant}). {@code Finisher} tells them the decisions until all have them.
- * The protocol and its reasons are in {@code server/docs/consensus.md}.
+ * The protocol and its reasons are in {@code server/docs/internals/consensus.md}.
  */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.consensus.transaction;

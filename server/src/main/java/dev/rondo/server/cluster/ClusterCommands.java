@@ -9,6 +9,7 @@ import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.bus.LinkStats;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
+import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -135,11 +136,12 @@ public final class ClusterCommands {
     }
 
     private ClusterTopology topology(Call call) {
-        return new ClusterTopology(service(), call.client());
+        return new ClusterTopology(service(), Client.of(call));
     }
 
     private void myId(Call call) {
-        call.reply().bulk(ClusterTopology.idOf(service().self(), call.client()).hex());
+        call.reply()
+                .bulk(ClusterTopology.idOf(service().self(), Client.of(call)).hex());
     }
 
     private void replicas(Call call) {
@@ -151,7 +153,7 @@ public final class ClusterCommands {
     private void readOnly(Call call, boolean yes) {
         service();
         if (!call.isInScript()) { // a script ends before it could matter
-            call.client().readOnly(yes);
+            Client.of(call).readOnly(yes);
         }
         call.reply().ok();
     }
@@ -249,7 +251,7 @@ public final class ClusterCommands {
 
     /** Whether the client sees the keys of a locked slot. A single command waits for the slot like any other read. */
     private static boolean isShown(Call call, Slot slot) {
-        if (call.client().isAtReplicaPort()) {
+        if (Client.of(call).isAtReplicaPort()) {
             return slot.role() == Slot.Role.REPLICA && slot.isInSync();
         }
         if (slot.isServed() && call.mayWait()) {

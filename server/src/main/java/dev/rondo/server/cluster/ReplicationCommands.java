@@ -159,7 +159,7 @@ public final class ReplicationCommands {
 
     /** Replies as a master, because every node is the primary of its slots, except at the replica port. */
     private void role(Call call) {
-        if (cluster != null && call.client().isAtReplicaPort()) {
+        if (cluster != null && Client.of(call).isAtReplicaPort()) {
             roleOfReplica(call.reply(), cluster.clientRouting().ownPrimary(), cluster.reachable());
             return;
         }
@@ -189,7 +189,7 @@ public final class ReplicationCommands {
     }
 
     private static void refuseAtReplicaPort(Call call, String command) {
-        if (call.client().isAtReplicaPort()) {
+        if (Client.of(call).isAtReplicaPort()) {
             throw new CommandException("ERR " + command + " cannot be used with replica instances.");
         }
     }
@@ -198,7 +198,7 @@ public final class ReplicationCommands {
         refuseAtReplicaPort(call, "WAIT");
         long replicas = call.longArgument(1);
         long timeoutMs = timeoutMs(call.argument(2));
-        BitSet written = call.client().writtenSlots();
+        BitSet written = Client.of(call).writtenSlots();
         int copies = cluster == null ? 0 : cluster.copiesElsewhere().ofWrites();
         Progress progress = cluster == null || copies >= 0
                 ? null
@@ -242,7 +242,7 @@ public final class ReplicationCommands {
     }
 
     private void await(Call call, Goal goal, long timeoutMs, Consumer<ReplyWriter> answer) {
-        Client client = call.client();
+        Client client = Client.of(call);
         if (isReached(goal) || !call.mayWait()) {
             answer.accept(call.reply());
             return;

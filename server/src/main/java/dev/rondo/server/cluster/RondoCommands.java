@@ -9,6 +9,7 @@ import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.bus.LinkCut;
 import dev.rondo.membership.bus.LinkStats;
 import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -68,7 +69,7 @@ public final class RondoCommands {
         return subcommand("rondo", name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
                 .runs(call -> {
-                    if (!config.allows(Config.ADMIN_COMMAND, call.client().isFromThisHost())) {
+                    if (!config.allows(Config.ADMIN_COMMAND, Client.of(call).isFromThisHost())) {
                         throw new CommandException(NOT_ALLOWED);
                     }
                     service();
@@ -93,7 +94,7 @@ public final class RondoCommands {
         for (Member member : members.values()) {
             reply.map(9);
             field(reply, "id", member.id().hex());
-            field(reply, "address", member.address(call.client().connection().usesTls()));
+            field(reply, "address", member.address(Client.of(call).connection().usesTls()));
             field(reply, "bus-port", member.busPort());
             field(reply, "zone", member.zone());
             field(reply, "weight", member.weight());
@@ -217,7 +218,7 @@ public final class RondoCommands {
         if (!call.mayWait()) {
             throw new CommandException("ERR RONDO DIGEST takes a while, which a transaction can't wait for");
         }
-        Connection connection = call.client().connection();
+        Connection connection = Client.of(call).connection();
         service()
                 .replication()
                 .takeInventory()

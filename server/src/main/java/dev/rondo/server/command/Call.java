@@ -103,13 +103,13 @@ public final class Call extends Invocation {
     }
 
     /** Starts a command, or a transaction of several commands. */
-    public void begin(@Nullable Client newClient, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs) {
-        begin(newClient, newKeyspace, newReply, newNowMs, false);
+    public void begin(@Nullable Caller newCaller, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs) {
+        begin(newCaller, newKeyspace, newReply, newNowMs, false);
     }
 
     private void begin(
-            @Nullable Client newClient, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
-        askedBy(newClient, newKeyspace, newReply, newNowMs, isReplay);
+            @Nullable Caller newCaller, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
+        askedBy(newCaller, newKeyspace, newReply, newNowMs, isReplay);
         slot = null;
         hashedKey = null;
         effectSlot = null;
@@ -312,9 +312,9 @@ public final class Call extends Invocation {
         }
         stats().changes += effects.size();
         commitPath.commit(effects, atMs);
-        Client client = clientOrNull();
-        if (client != null) { // last, because it can fail for lack of memory
-            client.wrote(effects.slot().index());
+        Caller caller = callerOrNull();
+        if (caller != null) { // last, because it can fail for lack of memory
+            caller.wrote(effects.slot().index());
         }
     }
 
@@ -362,7 +362,7 @@ public final class Call extends Invocation {
     /** Notifies clients that cache keys that every key is gone. */
     public void flushed() {
         if (!isApplying()) {
-            databases().tracking().flushed(clientOrNull());
+            databases().tracking().flushed(callerOrNull());
         }
     }
 
@@ -424,8 +424,8 @@ public final class Call extends Invocation {
     }
 
     private void used(Entry entry) {
-        Client client = clientOrNull();
-        if (client == null || !client.isNoTouch()) {
+        Caller caller = callerOrNull();
+        if (caller == null || !caller.isNoTouch()) {
             touch(entry);
         }
     }
@@ -598,7 +598,7 @@ public final class Call extends Invocation {
         }
         long at = stamp(home);
         home.remove(key, at);
-        home.touched(key, clientOrNull());
+        home.touched(key, callerOrNull());
         dirty = true;
         return true;
     }
@@ -645,13 +645,13 @@ public final class Call extends Invocation {
 
     /** Notifies clients that watch a key, although the command has not changed the value. */
     public void touched(Entry entry) {
-        slotOf(entry).touched(entry, clientOrNull());
+        slotOf(entry).touched(entry, callerOrNull());
     }
 
     /** Sets the version of a changed entry and sends all notifications. The slot already contains the change. */
     private void written(Slot home, Entry entry) {
         home.setVersion(entry, stamp(home));
-        home.touched(entry, clientOrNull());
+        home.touched(entry, callerOrNull());
         dirty = true;
     }
 
@@ -691,7 +691,7 @@ public final class Call extends Invocation {
 
     /** Declares that the command replies later, through the returned object. The caller must suspend the client. */
     public DeferredCommand deferReply() {
-        DeferredCommand command = new DeferredCommand(client(), spec(), arguments());
+        DeferredCommand command = new DeferredCommand(caller(), spec(), arguments());
         late = command;
         return command;
     }

@@ -5,12 +5,14 @@ import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Kind;
 import dev.rondo.server.pubsub.Receiver;
 import dev.rondo.server.pubsub.Subscriber;
+import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.security.Account;
 import dev.rondo.server.security.User;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The class is long because many commands leave some state with the client. Most methods only read or set a field.
  */
 @Contended
-public final class Client implements Receiver {
+public final class Client implements Caller, Receiver {
     /** The modes of CLIENT REPLY. */
     public enum Replies {
         ON,
@@ -90,6 +92,21 @@ public final class Client implements Receiver {
         this.authenticated = authenticated;
     }
 
+    /** The client of a command that only clients can send. */
+    public static Client of(Call call) {
+        return of(call.caller());
+    }
+
+    /** On a node, every caller is a client. */
+    public static Client of(Caller caller) {
+        return (Client) caller;
+    }
+
+    /** The client of a command; null in a replay. */
+    public static @Nullable Client orNull(Call call) {
+        return (Client) call.callerOrNull();
+    }
+
     public long id() {
         return id;
     }
@@ -106,6 +123,7 @@ public final class Client implements Receiver {
         return transaction;
     }
 
+    @Override
     public boolean isInTransaction() {
         return transaction.isOpen();
     }
@@ -174,6 +192,7 @@ public final class Client implements Receiver {
         return database;
     }
 
+    @Override
     public void database(int number) {
         database = number;
     }
@@ -332,7 +351,7 @@ public final class Client implements Receiver {
         connection.authenticated(yes);
     }
 
-    /** Whether the client has sent READONLY, which allows it to read from replicas. */
+    @Override
     public boolean isReadOnly() {
         return readOnly;
     }
@@ -341,7 +360,7 @@ public final class Client implements Receiver {
         readOnly = yes;
     }
 
-    /** Whether the client uses the port at which this node is a replica, and serves only its copies. */
+    @Override
     public boolean isAtReplicaPort() {
         return isAtReplicaPort;
     }
@@ -359,6 +378,7 @@ public final class Client implements Receiver {
         noEvict = yes;
     }
 
+    @Override
     public boolean isNoTouch() {
         return noTouch;
     }
@@ -433,6 +453,11 @@ public final class Client implements Receiver {
         return Objects.requireNonNull(home);
     }
 
+    @Override
+    public void answerLate(DeferredCommand command, ReplyWriter reply, Consumer<ReplyWriter> answer) {
+        home().answerLate(command, reply, answer);
+    }
+
     public void home(ClientHome newHome) {
         home = newHome;
     }
@@ -466,6 +491,11 @@ public final class Client implements Receiver {
     /** What a gateway has said about the present request; null unless this is the link of a gateway. */
     public @Nullable LinkHeaders headers() {
         return headers;
+    }
+
+    @Override
+    public @Nullable SlotScope slotScope() {
+        return headers == null ? null : headers.scope();
     }
 
     void headers(LinkHeaders first) {
@@ -505,7 +535,7 @@ public final class Client implements Receiver {
         return fence;
     }
 
-    /** The progress of the present request if it is a single command on all keys; otherwise null. */
+    @Override
     public @Nullable KeyspacePass keyspacePass() {
         return keyspacePass;
     }
@@ -583,8 +613,8 @@ public final class Client implements Receiver {
         unfinished = state;
     }
 
-    /** Records for WAIT that the client has written to a slot. */
-    void wrote(int slot) {
+    @Override
+    public void wrote(int slot) {
         if (writtenSlots == null) {
             writtenSlots = new WrittenSlots();
         }

@@ -9,21 +9,21 @@ import java.util.function.Consumer;
  * work.
  */
 public final class DeferredCommand {
-    private final Client client;
+    private final Caller caller;
     private final CommandSpec spec;
     private final byte[][] arguments;
     private long tookNs;
     private long elsewhereNs;
     private boolean refused;
 
-    DeferredCommand(Client client, CommandSpec spec, byte[][] arguments) {
-        this.client = client;
+    DeferredCommand(Caller caller, CommandSpec spec, byte[][] arguments) {
+        this.caller = caller;
         this.spec = spec;
         this.arguments = arguments;
     }
 
-    public Client client() {
-        return client;
+    public Caller caller() {
+        return caller;
     }
 
     public CommandSpec spec() {
@@ -68,6 +68,6 @@ public final class DeferredCommand {
      * this command.
      */
     public void answer(ReplyWriter reply, Consumer<ReplyWriter> answer) {
-        client.home().answerLate(this, reply, answer);
+        caller.answerLate(this, reply, answer);
     }
 }

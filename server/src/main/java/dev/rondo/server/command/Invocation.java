@@ -3,7 +3,6 @@ package dev.rondo.server.command;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.security.User;
 import dev.rondo.server.stats.CommandStats;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -21,7 +20,7 @@ public abstract sealed class Invocation permits Call {
     private final RandomGenerator random;
     private final boolean cluster;
 
-    private @Nullable Client client;
+    private @Nullable Caller caller;
     private CommandSpec spec;
     private byte[][] arguments;
     private ReplyWriter reply;
@@ -33,10 +32,10 @@ public abstract sealed class Invocation permits Call {
     private @Nullable CommandGroup group; // the script or transaction that the commands belong to
     private @Nullable KeyReadRule anyKey;
 
-    /** Decides whether a user may read keys that a request does not name. */
+    /** Decides whether a client may read keys that a request does not name. */
     @FunctionalInterface
     public interface KeyReadRule {
-        boolean mayReadAnyKeyWith(User user, CommandSpec spec, byte[][] arguments);
+        boolean mayReadAnyKeyWith(Caller caller, CommandSpec spec, byte[][] arguments);
     }
 
     Invocation(Databases databases, CommandStats.Shard stats, RandomGenerator random, boolean cluster) {
@@ -57,11 +56,11 @@ public abstract sealed class Invocation permits Call {
     /**
      * Sets the source of the next commands.
      *
-     * @param newClient null if the commands are the replay of a primary's effects, or come from the node itself
+     * @param newCaller null if the commands are the replay of a primary's effects, or come from the node itself
      */
     void askedBy(
-            @Nullable Client newClient, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
-        client = newClient;
+            @Nullable Caller newCaller, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
+        caller = newCaller;
         keyspace = newKeyspace;
         reply = newReply;
         nowMs = newNowMs;
@@ -96,20 +95,20 @@ public abstract sealed class Invocation permits Call {
     public void select(int number) {
         keyspace = keyspace.database() == number ? keyspace : databases.get(number); // it may have copies of keys
         if (!isInScript()) {
-            client().database(number);
+            caller().database(number);
         }
     }
 
     // ---- request ----
 
     /** The client; null if the command does not come from a client, as in a replay. */
-    public @Nullable Client clientOrNull() {
-        return client;
+    public @Nullable Caller callerOrNull() {
+        return caller;
     }
 
     /** The client of a command that only clients can send. */
-    public Client client() {
-        return Objects.requireNonNull(client);
+    public Caller caller() {
+        return Objects.requireNonNull(caller);
     }
 
     public CommandSpec spec() {
@@ -230,20 +229,18 @@ public abstract sealed class Invocation permits Call {
 
     /** Whether the command belongs to a transaction or a script. */
     boolean isInGroup() {
-        return group != null || client != null && client.isInTransaction();
+        return group != null || caller != null && caller.isInTransaction();
     }
 
     /** Whether the command may block its client. False without a client, in a transaction and in a script. */
     public boolean mayWait() {
-        return client != null && !isInGroup();
+        return caller != null && !isInGroup();
     }
 
     /**
      * Whether the client may read keys that its request does not name. Always true without a client, as in a replay.
      */
     public boolean mayReadAnyKey() {
-        return client == null
-                || client.user().isUnrestricted()
-                || anyKey != null && anyKey.mayReadAnyKeyWith(client.user(), spec, arguments);
+        return caller == null || anyKey != null && anyKey.mayReadAnyKeyWith(caller, spec, arguments);
     }
 }

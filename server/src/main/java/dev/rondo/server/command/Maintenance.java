@@ -46,7 +46,7 @@ public final class Maintenance {
         byte[] key = entry.key();
         call.changing(home);
         home.remove(key, entry.version());
-        home.expired(key, call.clientOrNull());
+        home.expired(key, call.callerOrNull());
         call.stats().expired++;
         call.event(EventClass.EXPIRED, "expired", home, key);
         call.addMaintenance(home, entry, DEL, key);
@@ -70,7 +70,7 @@ public final class Maintenance {
     public void completed(Entry entry) {
         Slot home = call.slotOf(entry);
         home.changed(entry);
-        home.touched(entry.key(), call.clientOrNull());
+        home.touched(entry.key(), call.callerOrNull());
         if (!call.isApplying()) {
             call.addMaintenance(home, entry, call.arguments());
         }
@@ -127,7 +127,7 @@ public final class Maintenance {
                 home.remove(entry.key(), entry.version());
                 call.event(EventClass.GENERIC, "del", home, entry.key());
             }
-            home.touched(entry.key(), call.clientOrNull());
+            home.touched(entry.key(), call.callerOrNull());
         }
         return hash.size() > 0;
     }

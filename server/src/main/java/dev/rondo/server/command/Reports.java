@@ -54,7 +54,7 @@ public final class Reports implements AutoCloseable {
         }
         Job job = new Job(call.deferReply(), call.reply().isResp3(), report);
         thread.execute(job);
-        call.client().connection().suspendMovable(job::cancel);
+        Client.of(call).connection().suspendMovable(job::cancel);
     }
 
     private static boolean isLong(Call call) {
@@ -94,7 +94,7 @@ public final class Reports implements AutoCloseable {
             Consumer<ReplyWriter> answer = Faults.replyOf(late.arguments(), this::write);
             long tookNs = System.nanoTime() - startNs;
             try {
-                late.client().connection().execute(() -> deliver(answer, tookNs));
+                Client.of(late.caller()).connection().execute(() -> deliver(answer, tookNs));
             } catch (RejectedExecutionException e) {
                 log.debug("The node stops, and its clients are gone", e);
             }
@@ -111,7 +111,7 @@ public final class Reports implements AutoCloseable {
         private void deliver(Consumer<ReplyWriter> answer, long tookNs) {
             if (!isCancelled) {
                 late.tookElsewhere(tookNs);
-                late.client().connection().resume(reply -> late.answer(reply, answer));
+                Client.of(late.caller()).connection().resume(reply -> late.answer(reply, answer));
             }
         }
     }

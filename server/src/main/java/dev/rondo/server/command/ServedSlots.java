@@ -99,8 +99,8 @@ public final class ServedSlots {
     }
 
     private @Nullable KeyspacePass pass() {
-        Client client = call.clientOrNull();
-        return client == null ? null : client.keyspacePass();
+        Caller caller = call.callerOrNull();
+        return caller == null ? null : caller.keyspacePass();
     }
 
     /** Returns false if this node does not serve the slot. */

@@ -21,9 +21,8 @@ public final class SlotScope {
 
     /** The scope of a call; null if the call is for all slots of this node. */
     static @Nullable SlotScope of(Call call) {
-        Client client = call.clientOrNull();
-        LinkHeaders headers = client == null ? null : client.headers();
-        return headers == null ? null : headers.scope();
+        Caller caller = call.callerOrNull();
+        return caller == null ? null : caller.slotScope();
     }
 
     /** Lets a command report what it has covered. It must find its slots through {@link ServedSlots}. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Caller;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.ClientLine;
 import dev.rondo.server.command.CommandException;
@@ -67,7 +68,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
      * @throws CommandException WRONGPASS; the state of the client is unchanged
      */
     public void logIn(Call call, byte[] name, byte[] password) {
-        Client client = call.client();
+        Client client = Client.of(call);
         Account account = users.find(Ascii.string(name));
         if (account == null || !account.user().admits(password)) {
             log.add(
@@ -101,8 +102,9 @@ public final class AccessControl implements Invocation.KeyReadRule {
 
     /** Whether a user may run a request that reads keys which its arguments don't name (SORT with BY or GET). */
     @Override
-    public boolean mayReadAnyKeyWith(User user, CommandSpec spec, byte[][] arguments) {
-        return user.mayReadAnyKeyWith(catalog.of(spec.id()), arguments);
+    public boolean mayReadAnyKeyWith(Caller caller, CommandSpec spec, byte[][] arguments) {
+        User user = Client.of(caller).user();
+        return user.isUnrestricted() || user.mayReadAnyKeyWith(catalog.of(spec.id()), arguments);
     }
 
     public CommandFacts facts(CommandSpec spec) {

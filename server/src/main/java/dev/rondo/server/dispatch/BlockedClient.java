@@ -39,7 +39,7 @@ final class BlockedClient implements KeyWaiter, Blocked {
     BlockedClient(KeyWaits home, DeferredCommand late, Keyspace keyspace, KeyWait wait) {
         this.home = home;
         this.late = late;
-        this.client = late.client();
+        this.client = Client.of(late.caller());
         this.keyspace = keyspace;
         this.wait = wait;
     }

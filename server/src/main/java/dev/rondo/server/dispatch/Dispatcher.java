@@ -376,7 +376,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             ReplyWriter reply,
             CommitLedger.@Nullable Parcel commits,
             Consumer<ReplyWriter> answer) {
-        answerLate(late.client(), reply, commits, writer -> {
+        answerLate(Client.of(late.caller()), reply, commits, writer -> {
             int start = writer.size();
             answer.accept(writer);
             execution.finished(late, writer, start);

@@ -163,7 +163,7 @@ final class Execution {
             return endNs;
         }
         try {
-            Client client = call.clientOrNull();
+            Client client = Client.orNull(call);
             count(client, spec, arguments, tookNs, reply);
             if (client != null && !call.isInScript()) {
                 observers.served(client, call.keyspace(), spec, arguments, tookNs, reply.size() - replyStart);
@@ -207,7 +207,7 @@ final class Execution {
         if (late.isRefused()) {
             stats.countRejection(late.spec().id());
         } else {
-            Client client = late.client();
+            Client client = Client.of(late.caller());
             count(client, late.spec(), late.arguments(), late.tookNs(), reply);
             stats.elsewhereNs += late.elsewhereNs();
             observers.served(
@@ -248,7 +248,7 @@ final class Execution {
      * scripts, because each command in a script is remembered by itself.
      */
     private void remember(CommandSpec spec) {
-        Client client = call.clientOrNull();
+        Client client = Client.orNull(call);
         ClientCache cache = client == null ? null : client.cache();
         if (cache != null && !spec.categories().contains(Category.SCRIPTING)) {
             cache.remember(call);

@@ -80,7 +80,7 @@ final class KeyWaits {
 
     /** Blocks the client of the present call. The slots of all its keys are locked. */
     void block(KeyWait wait) {
-        Client client = call.client();
+        Client client = Client.of(call);
         BlockedClient blocked = new BlockedClient(this, call.deferReply(), call.keyspace(), wait);
         client.connection().block(blocked::leave);
         client.blocked(blocked);

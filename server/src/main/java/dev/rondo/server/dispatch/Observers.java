@@ -146,7 +146,7 @@ public final class Observers {
      * disconnected. The command must not fail, because its changes are made but not committed yet.
      */
     void show(Call call, CommandSpec spec, byte[][] arguments, boolean inScript) {
-        Client client = call.clientOrNull();
+        Client client = Client.orNull(call);
         if (monitors.isPresent() && client != null && !spec.is(Flag.ADMIN)) {
             String origin = inScript ? "lua" : client.originAddress();
             int database = inScript ? call.keyspace().database() : client.database();

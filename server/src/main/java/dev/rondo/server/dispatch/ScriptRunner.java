@@ -538,7 +538,7 @@ public final class ScriptRunner {
         }
         if (writes && isOutOfMemory() && !flags.contains(ScriptFlag.ALLOW_OOM)) {
             throw new CommandException(
-                    call.client().isInTransaction() ? Errors.SCRIPT_WITHOUT_ALLOW_OOM : Errors.OUT_OF_MEMORY);
+                    Client.of(call).isInTransaction() ? Errors.SCRIPT_WITHOUT_ALLOW_OOM : Errors.OUT_OF_MEMORY);
         }
     }
 
@@ -563,12 +563,12 @@ public final class ScriptRunner {
 
     /** Whether the client of the script may run a command. */
     boolean mayRun(CommandSpec spec, byte[][] command) {
-        return node.access().mayRun(call.client().user(), spec, command);
+        return node.access().mayRun(Client.of(call).user(), spec, command);
     }
 
     /** Returns the error if the client of the script may not run a command; null if it may. */
     @Nullable String refusal(CommandSpec spec, byte[][] command) {
-        return node.access().refusalInScript(call.client(), spec, command, execution.nowMs());
+        return node.access().refusalInScript(Client.of(call), spec, command, execution.nowMs());
     }
 
     boolean isCluster() {

@@ -202,7 +202,7 @@ final class TransactionRunner {
     }
 
     private void runQueued(ScriptRun run, ReplyWriter reply) {
-        runQueued(call.client(), reply, queued -> {
+        runQueued(Client.of(call), reply, queued -> {
             call.keyspace(run.request().keyspace(databases)); // an earlier command may be SELECT
             if (queued.spec().lane() != CommandSpec.Lane.EVENT_LOOP) {
                 execution.run(queued.spec(), queued.arguments(), System.nanoTime());
@@ -246,7 +246,7 @@ final class TransactionRunner {
             return -1;
         }
         if (transaction.isBroken()) {
-            if (admission.admitGrowth(call.client(), exec, transaction.grows(), call.reply()) == Verdict.RUNS) {
+            if (admission.admitGrowth(Client.of(call), exec, transaction.grows(), call.reply()) == Verdict.RUNS) {
                 call.reply().error("EXECABORT Transaction discarded because of previous errors.");
                 execution.executed(exec, arguments);
             }

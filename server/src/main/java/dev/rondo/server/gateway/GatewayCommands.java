@@ -55,7 +55,7 @@ final class GatewayCommands {
     /** RONDO PASS pass COMMON|OWN: logs in the gateway of a node, for requests of many clients or of one at a time. */
     private void pass(Call call) {
         byte[] pass = call.argument(2);
-        Client client = call.client();
+        Client client = Client.of(call);
         boolean isCommon = Arguments.is(call.argument(3), "common");
         Consumer<ReplyWriter> letIn = reply -> {
             client.becomesGateway(isCommon);
@@ -80,10 +80,10 @@ final class GatewayCommands {
     }
 
     private static Client gateway(Call call) {
-        if (!call.client().isGateway()) {
+        if (!Client.of(call).isGateway()) {
             throw new CommandException(NO_GATEWAY);
         }
-        return call.client();
+        return Client.of(call);
     }
 
     /** RONDO ACT user protocol: the next requests are those of this user, in this protocol. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.lua;
 
-import dev.rondo.server.resp.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /** The arguments of a call to a host function. Argument numbers start at 1, as in error messages. */
@@ -108,7 +107,7 @@ public final class Arguments {
 
     /** Returns a string argument up to its first zero byte. */
     public String text(int number) {
-        return Ascii.cString(bytes(number));
+        return LuaString.cString(bytes(number));
     }
 
     /** Returns a number argument. A numeric string is converted to a number. */

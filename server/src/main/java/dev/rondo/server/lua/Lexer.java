@@ -1,6 +1,5 @@
 package dev.rondo.server.lua;
 
-import dev.rondo.server.resp.Ascii;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +92,7 @@ final class Lexer {
     private SyntaxError error(String message, Token near, int nearSingle) {
         String shown =
                 switch (near) {
-                    case NAME, STRING, NUMBER -> Ascii.cString(text.toByteArray());
+                    case NAME, STRING, NUMBER -> LuaString.cString(text.toByteArray());
                     case SINGLE -> name(nearSingle);
                     default -> near.text;
                 };

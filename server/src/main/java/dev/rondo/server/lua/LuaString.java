@@ -1,6 +1,7 @@
 package dev.rondo.server.lua;
 
-import dev.rondo.server.resp.Ascii;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.Arrays;
 
 /** A Lua string, which can contain any bytes. Immutable, so nobody may change its array. */
@@ -20,7 +21,7 @@ public final class LuaString implements Comparable<LuaString> {
 
     /** Creates a string with one byte for each char. */
     public static LuaString of(String latin1) {
-        return new LuaString(Ascii.bytes(latin1));
+        return new LuaString(latin1.getBytes(ISO_8859_1));
     }
 
     /** Returns the bytes. Callers must not change them. */
@@ -62,6 +63,13 @@ public final class LuaString implements Comparable<LuaString> {
     /** Returns a string with one char for each byte. */
     @Override
     public String toString() {
-        return Ascii.string(bytes);
+        return new String(bytes, ISO_8859_1);
+    }
+
+    /** The text as C sees it: up to the first zero byte, with one char for each byte. */
+    public static String cString(byte[] text) {
+        String whole = new String(text, ISO_8859_1);
+        int end = whole.indexOf(0);
+        return end < 0 ? whole : whole.substring(0, end);
     }
 }

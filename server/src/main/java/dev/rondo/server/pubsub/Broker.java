@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * one thread keep their order. Thread-safe. Publishing takes no lock and never blocks: each receiver's connection has a
  * queue, and the output limit bounds it.
  */
-public final class Broker {
+public final class Broker implements KeyspaceEvents.Channels {
     private final Topics channels = new Topics();
     private final Topics patterns = new Topics();
     private final AtomicReferenceArray<@Nullable Topics> shards = new AtomicReferenceArray<>(KeySlot.SLOTS);
@@ -64,12 +64,13 @@ public final class Broker {
         return receivers;
     }
 
-    /** Whether this node has no subscriber to any channel or pattern. */
-    boolean isUnheard() {
+    @Override
+    public boolean isUnheard() {
         return channels.isEmpty() && patterns.isEmpty();
     }
 
     /** Delivers a message from this or another node to the receivers on this node. */
+    @Override
     public int deliver(byte[] channel, byte[] message) {
         return deliver(channel, message, receiver -> true);
     }

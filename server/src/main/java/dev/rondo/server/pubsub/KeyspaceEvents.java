@@ -16,13 +16,22 @@ public final class KeyspaceEvents {
     /** The classes of "A": all but new keys, which have another event too, and misses, which are no changes. */
     private static final String ALL = "g$lshzxetd";
 
-    private final Broker broker;
+    /** The channels of this node. */
+    public interface Channels {
+        /** Whether nobody has subscribed to any channel or pattern. */
+        boolean isUnheard();
+
+        /** Delivers a message to the subscribers on this node, and returns their number. */
+        int deliver(byte[] channel, byte[] message);
+    }
+
+    private final Channels channels;
     private volatile int chosen; // one bit for each class; 0 if neither channel is enabled
     private volatile boolean onKeyChannel;
     private volatile boolean onEventChannel;
 
-    public KeyspaceEvents(Broker broker) {
-        this.broker = broker;
+    public KeyspaceEvents(Channels channels) {
+        this.channels = channels;
     }
 
     /** Enables classes and channels (K, E) by the letters of {@code notify-keyspace-events}. */
@@ -48,15 +57,15 @@ public final class KeyspaceEvents {
 
     /** Publishes an event. Its class must be {@linkplain #isChosen enabled}. */
     public void publish(String event, int database, byte[] key) {
-        if (broker.isUnheard()) {
+        if (channels.isUnheard()) {
             return;
         }
         byte[] name = Ascii.bytes(event);
         if (onKeyChannel) {
-            broker.deliver(channel("__keyspace@", database, key), name);
+            channels.deliver(channel("__keyspace@", database, key), name);
         }
         if (onEventChannel) {
-            broker.deliver(channel("__keyevent@", database, name), key);
+            channels.deliver(channel("__keyevent@", database, name), key);
         }
     }
 

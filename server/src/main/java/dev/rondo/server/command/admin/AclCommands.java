@@ -4,6 +4,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
+import dev.rondo.server.command.Client;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
@@ -56,7 +57,7 @@ public final class AclCommands {
                         forAllNodes("setuser", -3).runs(this::setUser),
                         admin("users", 2).runs(this::users),
                         sub("whoami", 2).runs(call -> call.reply()
-                                .bulk(call.client().account().name())))
+                                .bulk(Client.of(call).account().name())))
                 .container());
     }
 
@@ -241,8 +242,8 @@ public final class AclCommands {
                 removed.add(account);
             }
         }
-        parts.node().get().clients().disconnect(removed, call.client());
-        Clients.closeIfDeleted(call.client());
+        parts.node().get().clients().disconnect(removed, Client.of(call));
+        Clients.closeIfDeleted(Client.of(call));
         call.reply().integer(removed.size());
     }
 

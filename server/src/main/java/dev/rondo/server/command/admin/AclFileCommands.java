@@ -29,7 +29,7 @@ final class AclFileCommands {
 
     void load(Call call) {
         AclFile file = file();
-        Client caller = call.client();
+        Client caller = Client.of(call);
         answer(call, "acl-load", () -> load(file, caller));
     }
 
@@ -50,7 +50,7 @@ final class AclFileCommands {
 
     /** Runs {@code work} and answers the client with its error message, or with OK if that is null. */
     private static void answer(Call call, String threadName, Supplier<@Nullable String> work) {
-        Client client = call.client();
+        Client client = Client.of(call);
         DiskWork.answer(call, threadName, () -> {
             String error = work.get();
             return reply -> {

@@ -5,6 +5,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
+import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -92,7 +93,7 @@ public final class ConfigCommands {
         patterns.forEach(Arguments::toGlob); // the thread of the reports can't refuse a request
         Node node = parts.node().get();
         CommandSpec set = Objects.requireNonNull(node.commands().named(CONFIG_SET));
-        boolean maySet = node.access().mayRun(call.client().user(), set, CONFIG_SET);
+        boolean maySet = node.access().mayRun(Client.of(call).user(), set, CONFIG_SET);
         parts.reports().answer(call, reply -> show(patterns, maySet, reply));
     }
 
@@ -139,7 +140,7 @@ public final class ConfigCommands {
         List<String> effectless = new ArrayList<>();
         boolean readsFiles = false;
         boolean mayChangeProtected =
-                parts.config().allows(Config.PROTECTED_CONFIGS, call.client().isFromThisHost());
+                parts.config().allows(Config.PROTECTED_CONFIGS, Client.of(call).isFromThisHost());
         for (int i = 2; i < call.count(); i += 2) {
             String name = Ascii.string(call.argument(i));
             Directive<?> directive = Config.find(name);

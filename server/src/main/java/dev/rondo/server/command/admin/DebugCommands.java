@@ -4,6 +4,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
@@ -79,7 +80,7 @@ public final class DebugCommands {
     }
 
     private void debug(Call call) {
-        if (!parts.config().allows(Config.DEBUG_COMMAND, call.client().isFromThisHost())) {
+        if (!parts.config().allows(Config.DEBUG_COMMAND, Client.of(call).isFromThisHost())) {
             throw new CommandException("ERR DEBUG command not allowed. If the enable-debug-command option is set to"
                     + " \"local\", you can run it from a local connection, otherwise you need to set this option in the"
                     + " configuration file, and then restart the server.");
@@ -247,7 +248,7 @@ public final class DebugCommands {
     private void sleep(Call call) {
         long durationMs = (long) (seconds(call.argument(2)) * MS_PER_SECOND);
         Node node = parts.node().get();
-        Connection connection = call.client().connection();
+        Connection connection = Client.of(call).connection();
         if (durationMs > 0) {
             node.pauseGate()
                     .pause(
@@ -255,7 +256,7 @@ public final class DebugCommands {
                             PauseGate.Mode.ALL,
                             node.clock().nowMs() + durationMs);
         }
-        if (durationMs == 0 || call.client().isInTransaction()) {
+        if (durationMs == 0 || Client.of(call).isInTransaction()) {
             call.reply().ok();
             return;
         }

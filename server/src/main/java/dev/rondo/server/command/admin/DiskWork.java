@@ -18,7 +18,7 @@ final class DiskWork {
 
     /** Runs {@code work} and answers the client with the result. */
     static void answer(Call call, String threadName, Supplier<Consumer<ReplyWriter>> work) {
-        Client client = call.client();
+        Client client = Client.of(call);
         if (client.isInTransaction()) {
             work.get().accept(call.reply());
             return;

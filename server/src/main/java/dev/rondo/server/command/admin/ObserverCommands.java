@@ -33,7 +33,7 @@ public final class ObserverCommands {
 
     /** As in Redis, a client that monitors already gets no reply. */
     private void monitor(Call call) {
-        Client client = call.client();
+        Client client = Client.of(call);
         if (client.isInTransaction()) {
             throw new CommandException("ERR MONITOR isn't allowed for DENY BLOCKING client");
         }

@@ -5,6 +5,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
+import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -56,7 +57,7 @@ public final class ServerCommands {
         for (int i = 1; i < call.count(); i++) {
             sections.add(Ascii.string(call.argument(i)).toLowerCase(Locale.ROOT));
         }
-        boolean isAtReplicaPort = call.client().isAtReplicaPort();
+        boolean isAtReplicaPort = Client.of(call).isAtReplicaPort();
         Info info = parts.info();
         parts.reports().answer(call, reply -> {
             String text = isAtReplicaPort ? info.textAtReplicaPort(sections) : info.text(sections);
@@ -103,7 +104,7 @@ public final class ServerCommands {
         if (words.contains("abort")) {
             throw new CommandException("ERR No shutdown in progress.");
         }
-        log.info("SHUTDOWN asked for by {}", call.client().connection().remoteAddress());
+        log.info("SHUTDOWN asked for by {}", Client.of(call).connection().remoteAddress());
         Runnable stop = words.contains("now") ? parts.stopNow() : parts.stop();
         boolean saves = words.contains("save")
                 || !words.contains("nosave") && parts.config().savesKeys();
@@ -114,7 +115,7 @@ public final class ServerCommands {
         if (words.contains("nosave")) {
             parts.node().get().storage().endWithoutSaving();
         }
-        call.client().connection().suspendUntilStop();
+        Client.of(call).connection().suspendUntilStop();
         stop.run();
     }
 

@@ -5,6 +5,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
+import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -66,7 +67,7 @@ public final class SnapshotCommands {
         if (appendLog.rewrites().isRunning()) {
             throw new CommandException("ERR Background append only file rewriting already in progress");
         }
-        if (call.client().isInTransaction()) {
+        if (Client.of(call).isInTransaction()) {
             appendLog.rewrites().schedule();
         } else if (appendLog.rewrites().runInBackground()) {
             call.reply().simple("Background append only file rewriting started");
@@ -80,7 +81,7 @@ public final class SnapshotCommands {
             throw CommandException.syntax();
         }
         checkPlain(call);
-        boolean isInTransaction = call.client().isInTransaction();
+        boolean isInTransaction = Client.of(call).isInTransaction();
         if (!isInTransaction && snapshots().saveInBackground()) {
             call.reply().simple("Background saving started");
         } else if (snapshots().isSaving()) {

@@ -44,8 +44,8 @@ public final class ClientCommands {
                 .subcommands(
                         own("getname", 2).runs(ClientCommands::getName),
                         help(),
-                        own("id", 2)
-                                .runs(call -> call.reply().integer(call.client().id())),
+                        own("id", 2).runs(call -> call.reply()
+                                .integer(Client.of(call).id())),
                         own("info", 2).tips("nondeterministic_output").runs(ClientCommands::info),
                         admin("kill", -3).runs(this::kill),
                         admin("list", -2).tips("nondeterministic_output").runs(this::list),
@@ -122,7 +122,7 @@ public final class ClientCommands {
     }
 
     private static void getName(Call call) {
-        String name = call.client().name();
+        String name = Client.of(call).name();
         if (name.isEmpty()) {
             call.reply().nullBulk();
         } else {
@@ -131,7 +131,7 @@ public final class ClientCommands {
     }
 
     private static void setName(Call call) {
-        call.client().name(validName(call.argument(2)));
+        Client.of(call).name(validName(call.argument(2)));
         call.reply().ok();
     }
 
@@ -163,15 +163,15 @@ public final class ClientCommands {
         }
         String value = Ascii.string(call.argument(3));
         if (isName) {
-            call.client().libraryName(value);
+            Client.of(call).libraryName(value);
         } else {
-            call.client().libraryVersion(value);
+            Client.of(call).libraryVersion(value);
         }
         call.reply().ok();
     }
 
     private static void info(Call call) {
-        String line = ClientLine.of(call.client(), call.nowMs()) + "\n";
+        String line = ClientLine.of(Client.of(call), call.nowMs()) + "\n";
         call.reply().verbatim("txt", Ascii.bytes(line));
     }
 
@@ -194,7 +194,7 @@ public final class ClientCommands {
 
     /** Lists clients on the thread for reports. The caller's line is made now, while its buffers have this request. */
     private void report(Call call, Predicate<Client> isListed) {
-        Client caller = call.client();
+        Client caller = Client.of(call);
         long nowMs = call.nowMs();
         String ownLine = ClientLine.of(caller, nowMs);
         parts.reports().answer(call, reply -> {
@@ -223,7 +223,7 @@ public final class ClientCommands {
     }
 
     private void kill(Call call) {
-        Client caller = call.client();
+        Client caller = Client.of(call);
         boolean oldForm = call.count() == 3;
         ClientFilter filter = oldForm
                 ? ClientFilter.ofAddress(call.argument(2))
@@ -279,7 +279,7 @@ public final class ClientCommands {
     }
 
     private static void reply(Call call) {
-        Client client = call.client();
+        Client client = Client.of(call);
         if (Arguments.is(call.argument(2), "on")) {
             client.replies(Client.Replies.ON);
             call.reply().ok();
@@ -302,20 +302,20 @@ public final class ClientCommands {
         if (on && !parts.node().get().ownership().isCluster()) {
             throw new CommandException("ERR This instance has cluster support disabled");
         }
-        if (on && call.client().protocol() != 3) {
+        if (on && Client.of(call).protocol() != 3) {
             throw new CommandException("ERR CLIENT MAINT_NOTIFICATIONS needs RESP3. Send HELLO 3 first.");
         }
-        clients().hearsMoves(call.client(), on);
+        clients().hearsMoves(Client.of(call), on);
         call.reply().ok();
     }
 
     private static void noEvict(Call call) {
-        call.client().noEvict(onOrOff(call.argument(2)));
+        Client.of(call).noEvict(onOrOff(call.argument(2)));
         call.reply().ok();
     }
 
     private static void noTouch(Call call) {
-        call.client().noTouch(onOrOff(call.argument(2)));
+        Client.of(call).noTouch(onOrOff(call.argument(2)));
         call.reply().ok();
     }
 

@@ -85,7 +85,7 @@ public final class ConnectionCommands {
         if (call.count() > 2) {
             throw CommandException.wrongArity("ping");
         }
-        Client client = call.client();
+        Client client = Client.of(call);
         ReplyWriter reply = call.reply();
         if (client.isSubscribed() && client.protocol() == 2) {
             reply.array(2);
@@ -99,7 +99,7 @@ public final class ConnectionCommands {
     }
 
     private void hello(Call call) {
-        Client client = call.client();
+        Client client = Client.of(call);
         long protocol = client.protocol();
         if (call.count() > 1) {
             protocol = Arguments.toLong(
@@ -175,12 +175,12 @@ public final class ConnectionCommands {
 
     private static void quit(Call call) {
         call.reply().ok();
-        call.client().connection().closeAfterReply();
+        Client.of(call).connection().closeAfterReply();
     }
 
     /** Resets the client to the state of a new connection. Only its id stays. */
     private void reset(Call call) {
-        Client client = call.client();
+        Client client = Client.of(call);
         client.transaction().close();
         client.endSubscriptions();
         client.endCaching();

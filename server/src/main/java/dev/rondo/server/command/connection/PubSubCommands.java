@@ -112,13 +112,13 @@ public final class PubSubCommands {
         if (kind == Kind.PATTERN) {
             checkPatterns(call);
         }
-        Subscriber subscriber = call.client().subscriber(parts.broker());
+        Subscriber subscriber = Client.of(call).subscriber(parts.broker());
         ReplyWriter confirmations = confirmations(call);
         for (int i = 1; i < call.count(); i++) {
             subscriber.subscribe(kind, call.argument(i));
             confirm(confirmations, kind.subscribed(), call.argument(i), subscriber.count(kind));
         }
-        outputPolicy.apply(call.client());
+        outputPolicy.apply(Client.of(call));
         send(call, confirmations);
     }
 
@@ -134,7 +134,7 @@ public final class PubSubCommands {
     }
 
     private void unsubscribe(Call call, Kind kind) {
-        Client client = call.client();
+        Client client = Client.of(call);
         Subscriber subscriber = client.subscriber(parts.broker());
         ReplyWriter confirmations = confirmations(call);
         if (!client.isInTransaction()) {
@@ -156,7 +156,7 @@ public final class PubSubCommands {
 
     /** Confirmations are pushes: CLIENT REPLY OFF and SKIP do not suppress them. */
     private static ReplyWriter confirmations(Call call) {
-        if (call.client().replies() == Client.Replies.ON) {
+        if (Client.of(call).replies() == Client.Replies.ON) {
             return call.reply();
         }
         ReplyWriter apart = new ReplyWriter(256);
@@ -166,7 +166,7 @@ public final class PubSubCommands {
 
     private static void send(Call call, ReplyWriter confirmations) {
         if (confirmations != call.reply()) {
-            call.client().push(confirmations.toByteArray(), () -> true);
+            Client.of(call).push(confirmations.toByteArray(), () -> true);
         }
     }
 

@@ -54,7 +54,7 @@ final class TrackingCommands {
     // ---- TRACKING ----
 
     private void tracking(Call call) {
-        Client client = call.client();
+        Client client = Client.of(call);
         List<byte[]> prefixes = new ArrayList<>();
         TrackingOptions options = parse(call, prefixes);
         if (Arguments.is(call.argument(2), "on")) {
@@ -167,7 +167,7 @@ final class TrackingCommands {
     // ---- CACHING, GETREDIR, TRACKINGINFO ----
 
     private static void caching(Call call) {
-        ClientTracking tracking = ClientTracking.of(call.client());
+        ClientTracking tracking = ClientTracking.of(Client.of(call));
         TrackingOptions options = tracking == null ? null : tracking.options();
         if (tracking == null || options == null) {
             throw new CommandException("ERR CLIENT CACHING can be called only when the client is in tracking mode with"
@@ -188,12 +188,12 @@ final class TrackingCommands {
     }
 
     private static void getRedirection(Call call) {
-        TrackingOptions options = optionsOf(call.client());
+        TrackingOptions options = optionsOf(Client.of(call));
         call.reply().integer(options == null ? -1 : options.redirect());
     }
 
     private static void info(Call call) {
-        Client client = call.client();
+        Client client = Client.of(call);
         TrackingOptions options = optionsOf(client);
         ReplyWriter reply = call.reply();
         reply.map(3);

@@ -4,6 +4,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
+import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -34,7 +35,7 @@ public final class TransactionCommands {
     }
 
     private static void multi(Call call) {
-        Transaction transaction = call.client().transaction();
+        Transaction transaction = Client.of(call).transaction();
         if (transaction.isOpen()) {
             throw new CommandException("ERR MULTI calls can not be nested");
         }
@@ -48,7 +49,7 @@ public final class TransactionCommands {
     }
 
     private static void discard(Call call) {
-        Transaction transaction = call.client().transaction();
+        Transaction transaction = Client.of(call).transaction();
         if (!transaction.isOpen()) {
             throw new CommandException("ERR DISCARD without MULTI");
         }
@@ -57,7 +58,7 @@ public final class TransactionCommands {
     }
 
     private static void watch(Call call) {
-        Transaction transaction = call.client().transaction();
+        Transaction transaction = Client.of(call).transaction();
         if (transaction.isOpen()) {
             throw new CommandException("ERR WATCH inside MULTI is not allowed");
         }
@@ -70,7 +71,7 @@ public final class TransactionCommands {
     }
 
     private static void unwatch(Call call) {
-        call.client().transaction().unwatch();
+        Client.of(call).transaction().unwatch();
         call.reply().ok();
     }
 }

@@ -77,7 +77,7 @@ public final class MigrateCommand {
     }
 
     private void migrate(Call call) {
-        Client client = call.client();
+        Client client = Client.of(call);
         Migration sent = client.takeUnfinished(Migration.class);
         if (sent != null && sent.isOf(call.arguments())) {
             finish(call, sent);

@@ -4,8 +4,8 @@ import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Caller;
 import dev.rondo.server.command.Category;
-import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
@@ -106,8 +106,8 @@ public final class ScanCommands {
      * are on other nodes.
      */
     private static void scan(Call call) {
-        Client client = call.clientOrNull();
-        if (client != null && client.isAtReplicaPort()) {
+        Caller caller = call.callerOrNull();
+        if (caller != null && caller.isAtReplicaPort()) {
             throw new CommandException(NOT_AT_REPLICA_PORT);
         }
         ScanCursor from = ScanCursor.of(ScanOptions.cursor(call.argument(1)));

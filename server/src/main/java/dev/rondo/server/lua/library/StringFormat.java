@@ -1,14 +1,14 @@
 package dev.rondo.server.lua.library;
 
 import static dev.rondo.server.lua.Arguments.results;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.server.lua.Arguments;
 import dev.rondo.server.lua.LuaError;
+import dev.rondo.server.lua.LuaString;
 import dev.rondo.server.lua.LuaStringBuilder;
 import dev.rondo.server.lua.Machine;
 import dev.rondo.server.lua.NumberText;
-import dev.rondo.server.resp.Ascii;
-import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ final class StringFormat {
         if (at - from > MAX_FLAGS) {
             throw LuaError.placed("invalid format (repeated flags)");
         }
-        flags = Ascii.string(Arrays.copyOfRange(format, from, at));
+        flags = new String(format, from, at - from, ISO_8859_1);
         width = twoDigits();
         precision = -1;
         if (peek() == '.') {
@@ -138,7 +138,7 @@ final class StringFormat {
         } else {
             filled = " ".repeat(missing) + sign + body;
         }
-        out.write(Ascii.bytes(filled));
+        out.write(filled.getBytes(ISO_8859_1));
     }
 
     private String sign(boolean isNegative) {
@@ -151,7 +151,7 @@ final class StringFormat {
         String blanks = " ".repeat(missing);
         boolean isZero = (code & 0xff) == 0;
         String one = isZero ? "" : String.valueOf((char) (code & 0xff));
-        out.write(Ascii.bytes(has('-') ? isZero ? "" : one + blanks : blanks + one));
+        out.write((has('-') ? isZero ? "" : one + blanks : blanks + one).getBytes(ISO_8859_1));
     }
 
     private void integer(long number) {
@@ -196,7 +196,7 @@ final class StringFormat {
             out.write(text);
             return;
         }
-        String shown = Ascii.cString(text);
+        String shown = LuaString.cString(text);
         pad("", precision >= 0 && precision < shown.length() ? shown.substring(0, precision) : shown, false);
     }
 
@@ -209,8 +209,8 @@ final class StringFormat {
                     out.write('\\');
                     out.write(b);
                 }
-                case '\r' -> out.write(Ascii.bytes("\\r"));
-                case 0 -> out.write(Ascii.bytes("\\000"));
+                case '\r' -> out.write("\\r".getBytes(ISO_8859_1));
+                case 0 -> out.write("\\000".getBytes(ISO_8859_1));
                 default -> out.write(b);
             }
         }

@@ -42,6 +42,9 @@
     <reactor.version>3.6.6</reactor.version>
     <gson.version>2.14.0</gson.version>
     <maven-artifact.version>3.9.6</maven-artifact.version>
+    <hash4j.version>0.31.0</hash4j.version>
+    <compress-lzf.version>1.2.1</compress-lzf.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
@@ -130,6 +133,21 @@
         <groupId>io.projectreactor</groupId>
         <artifactId>reactor-core</artifactId>
         <version>${reactor.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.ning</groupId>
+        <artifactId>compress-lzf</artifactId>
+        <version>${compress-lzf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -7,7 +7,7 @@ package dev.rondo.server.persistence;
  * values. Used by one thread at a time.
  */
 final class CompressionOdds {
-    /** Longer strings are always tried. They have more to gain, and {@link Lzf} skips through random bytes. */
+    /** Longer strings are always tried. They have more to gain. */
     static final int MAX_BYTES = 1023;
 
     static final int MAX_FAILURES = 256;

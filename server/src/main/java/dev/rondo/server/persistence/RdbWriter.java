@@ -20,6 +20,9 @@ public final class RdbWriter {
     private static final int VERSION_WITH_NEW_TYPES = 12;
 
     private static final int SHORTEST_COMPRESSED = 21;
+    /** Compression can make a string longer, and the result must fit into an array. */
+    private static final int LONGEST_COMPRESSED = 2_000_000_000;
+
     private static final int MIN_BYTES_SAVED = 4;
     /** A larger array for compressed bytes is not kept for shorter strings. */
     private static final int MAX_KEPT_BYTES = 1 << 20;
@@ -233,12 +236,15 @@ public final class RdbWriter {
     }
 
     private boolean writeCompressed(Lzf lzf, byte[] bytes, int from, int length) {
-        int maxBytes = length - MIN_BYTES_SAVED;
+        if (length > LONGEST_COMPRESSED) {
+            return false;
+        }
+        int maxBytes = (int) Lzf.maxCompressed(length);
         if (compressed.length < maxBytes || compressed.length > Math.max(maxBytes, MAX_KEPT_BYTES)) {
             compressed = new byte[maxBytes];
         }
-        int compressedLength = lzf.compress(bytes, from, from + length, compressed, maxBytes);
-        if (compressedLength == 0) {
+        int compressedLength = lzf.compress(bytes, from, from + length, compressed);
+        if (compressedLength > length - MIN_BYTES_SAVED) {
             return false;
         }
         odds.succeeded(length);

@@ -1,21 +1,18 @@
 package dev.rondo.server.stats;
 
+import org.HdrHistogram.Histogram;
+
 /**
- * A histogram of the durations of commands, up to a second. Durations in one bucket differ by less than a hundredth.
- * The buckets are those of HdrHistogram with two significant digits, so that percentiles and curves match Redis.
- * Written by one thread. Other threads may read slightly old counters.
- *
- * @see <a href="https://github.com/HdrHistogram/HdrHistogram">HdrHistogram</a>
+ * The durations of a command, up to a second. As in Redis, they are in an HdrHistogram with two significant digits,
+ * which takes 24 KB. Written by one thread. Other threads may only {@link #add} it to a histogram of their own. That
+ * reads slightly old counts, and is safe because the histogram never resizes.
  */
 public final class LatencyHistogram {
     private static final long MAX_NS = 1_000_000_000;
-    /** A value doubles within 128 buckets of equal width. */
-    private static final int STEP_BITS = 7;
-
-    private static final int BUCKETS = index(MAX_NS) + 1;
+    private static final int SIGNIFICANT_DIGITS = 2;
     private static final long FIRST_LEVEL_NS = 1024;
 
-    private final long[] counts = new long[BUCKETS];
+    private final Histogram durationsNs = new Histogram(MAX_NS, SIGNIFICANT_DIGITS);
 
     /** Receives the points of a cumulative curve. */
     @FunctionalInterface
@@ -25,48 +22,23 @@ public final class LatencyHistogram {
     }
 
     void record(long ns) {
-        counts[index(Math.min(MAX_NS, Math.max(1, ns)))]++;
+        durationsNs.recordValue(Math.min(MAX_NS, Math.max(1, ns)));
     }
 
     /** Adds the counts of another histogram. */
     public void add(LatencyHistogram other) {
-        for (int i = 0; i < BUCKETS; i++) {
-            counts[i] += other.counts[i];
-        }
-    }
-
-    private static int index(long ns) {
-        int doublings = Math.max(0, Long.SIZE - Long.numberOfLeadingZeros(ns) - STEP_BITS - 1);
-        return (doublings << STEP_BITS) + (int) (ns >> doublings);
-    }
-
-    /** The longest duration in a bucket. */
-    private static long highestNs(int index) {
-        int doublings = Math.max(0, (index >> STEP_BITS) - 1);
-        long step = index - ((long) doublings << STEP_BITS);
-        return (step + 1 << doublings) - 1;
+        durationsNs.add(other.durationsNs);
     }
 
     /** The number of commands counted. */
     public long total() {
-        long total = 0;
-        for (long count : counts) {
-            total += count;
-        }
-        return total;
+        return durationsNs.getTotalCount();
     }
 
     /** The duration in nanoseconds that {@code percent} percent of the commands did not exceed. */
     public long percentileNs(double percent) {
-        long wanted = Math.max(1, (long) (percent / 100 * total() + 0.5));
-        long seen = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            seen += counts[i];
-            if (seen >= wanted) {
-                return highestNs(i);
-            }
-        }
-        return 0;
+        long rank = Math.max(1, Math.round(percent / 100 * total())); // as in Redis; the library would round up
+        return total() == 0 ? 0 : durationsNs.getValueAtPercentile(100 * (rank - 0.5) / total());
     }
 
     /**
@@ -77,12 +49,11 @@ public final class LatencyHistogram {
      */
     public long[] counts(double[] boundsS) {
         long[] result = new long[boundsS.length];
-        int next = 0;
+        long fromNs = 0;
         for (int i = 0; i < boundsS.length; i++) {
-            int last = index((long) Math.min(MAX_NS, boundsS[i] * 1e9));
-            while (next <= last) {
-                result[i] += counts[next++];
-            }
+            long toNs = (long) Math.min(MAX_NS, boundsS[i] * 1e9);
+            result[i] = durationsNs.getCountBetweenValues(fromNs, toNs);
+            fromNs = durationsNs.nextNonEquivalentValue(toNs);
         }
         return result;
     }
@@ -90,16 +61,12 @@ public final class LatencyHistogram {
     /** Reports cumulative counts for durations that double from point to point. Skips points without an increase. */
     public void forEachDoubling(Curve curve) {
         long before = 0;
-        long sum = 0;
-        int next = 0;
-        for (long level = FIRST_LEVEL_NS; next < BUCKETS; level *= 2) {
-            int last = index(Math.min(level, MAX_NS));
-            while (next <= last) {
-                sum += counts[next++];
-            }
-            if (sum > before) {
-                curve.point(highestNs(last) / 1000, sum);
-                before = sum;
+        for (long levelNs = FIRST_LEVEL_NS; levelNs < 2 * MAX_NS; levelNs *= 2) {
+            long toNs = durationsNs.highestEquivalentValue(Math.min(levelNs, MAX_NS));
+            long commands = durationsNs.getCountBetweenValues(0, toNs);
+            if (commands > before) {
+                curve.point(toNs / 1000, commands);
+                before = commands;
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.type;
 
+import com.dynatrace.hash4j.hashing.Hashing;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -63,9 +64,9 @@ public final class StringValue {
         return length == bytes.length && Arrays.equals(array(string), 0, length, bytes, 0, length);
     }
 
-    /** The digest that DIGEST returns: the {@link Xxh3} hash of the bytes as 16 hexadecimal digits in lower case. */
+    /** The digest that DIGEST returns: the XXH3 hash of the bytes as 16 hexadecimal digits in lower case. */
     public static String digest(Object string) {
-        return HexFormat.of().toHexDigits(Xxh3.hash(array(string), length(string)));
+        return HexFormat.of().toHexDigits(Hashing.xxh3_64().hashBytesToLong(array(string), 0, length(string)));
     }
 
     /** Redis's name for the encoding: "int", "embstr" or "raw". */

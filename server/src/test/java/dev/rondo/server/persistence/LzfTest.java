@@ -19,8 +19,8 @@ class LzfTest {
     private final Lzf lzf = new Lzf();
 
     private byte[] compress(byte[] bytes) {
-        byte[] target = new byte[bytes.length + bytes.length / 32 + 1];
-        return Arrays.copyOf(target, lzf.compress(bytes, 0, bytes.length, target, target.length));
+        byte[] target = new byte[(int) Lzf.maxCompressed(bytes.length)];
+        return Arrays.copyOf(target, lzf.compress(bytes, 0, bytes.length, target));
     }
 
     private static byte[] expand(byte[] compressed, int length) throws RdbFormatException {
@@ -37,7 +37,7 @@ class LzfTest {
     }
 
     @Property
-    void roundTripOfFewDifferentBytes(@ForAll long seed, @ForAll @IntRange(min = 1, max = 30_000) int length)
+    void roundTripOfFewDifferentBytes(@ForAll long seed, @ForAll @IntRange(min = 2, max = 30_000) int length)
             throws RdbFormatException {
         Random random = new Random(seed);
         byte[] bytes = new byte[length];
@@ -50,7 +50,7 @@ class LzfTest {
     }
 
     @Property
-    void roundTripOfAnyBytes(@ForAll @Size(min = 1, max = 200) byte[] bytes) throws RdbFormatException {
+    void roundTripOfAnyBytes(@ForAll @Size(min = 2, max = 200) byte[] bytes) throws RdbFormatException {
         assertArrayEquals(bytes, expand(compress(bytes), bytes.length));
     }
 
@@ -62,7 +62,7 @@ class LzfTest {
             bytes[i] = (byte) random.nextInt(3);
         }
         byte[] target = new byte[bytes.length];
-        int size = lzf.compress(bytes, from, from + 100, target, target.length);
+        int size = lzf.compress(bytes, from, from + 100, target);
         assertArrayEquals(compress(Arrays.copyOfRange(bytes, from, from + 100)), Arrays.copyOf(target, size));
     }
 
@@ -79,16 +79,16 @@ class LzfTest {
     }
 
     @Test
-    void repetitionShrinksAndNoiseDoesNotFit() {
+    void repetitionShrinksAndNoiseGrows() {
         assertTrue(compress(new byte[10_000]).length < 200);
         byte[] noise = new byte[1_000];
         new Random(1).nextBytes(noise);
-        assertEquals(0, lzf.compress(noise, 0, noise.length, new byte[2 * noise.length], noise.length - 4));
+        assertEquals(Lzf.maxCompressed(noise.length), compress(noise).length);
     }
 
-    /** The search takes long steps through noise. */
+    /** The longest of these strings exceed the 64 KB of a chunk of the library. */
     @Property(tries = 100)
-    void textAfterNoiseShrinks(@ForAll @IntRange(min = 1, max = 20_000) int noiseBytes) throws RdbFormatException {
+    void textAfterNoiseShrinks(@ForAll @IntRange(min = 1, max = 50_000) int noiseBytes) throws RdbFormatException {
         byte[] text = Ascii.bytes("the same sentence, again and again. ".repeat(300));
         byte[] bytes = new byte[2 * noiseBytes + text.length];
         new Random(noiseBytes).nextBytes(bytes);

@@ -41,7 +41,6 @@ class Xxh3Test {
         "2367, cb37aeb9e5d361ed"
     })
     void publishedHashesAreReproduced(int length, String hash) {
-        assertEquals(Long.parseUnsignedLong(hash, 16), Xxh3.hash(testBytes(), length));
         assertEquals(hash, StringValue.digest(Arrays.copyOf(testBytes(), length)));
     }
 
@@ -51,7 +50,7 @@ class Xxh3Test {
         byte[] bytes = testBytes();
         long all = 0;
         for (int length = 0; length <= LONGEST; length++) {
-            all = all * 31 + Xxh3.hash(bytes, length);
+            all = all * 31 + Long.parseUnsignedLong(StringValue.digest(Arrays.copyOf(bytes, length)), 16);
         }
         assertEquals(0x7255fdb6d2d83463L, all);
     }

@@ -1,18 +1,14 @@
 package dev.rondo.compat.chaos.load;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.SynchronizedHistogram;
 
-/** A histogram of latencies, with 16 buckets per power of two. A percentile is at most 1/16 too high. Thread-safe. */
+/** A histogram of latencies. A percentile is at most a hundredth too high. Thread-safe. */
 final class Latencies {
-    private static final int STEPS = 16;
-    private static final int STEP_BITS = 4;
-    private static final int BUCKETS = (Long.SIZE - STEP_BITS) * STEPS;
-
-    private final AtomicLongArray counts = new AtomicLongArray(BUCKETS);
+    private final Histogram latenciesNs = new SynchronizedHistogram(2);
 
     void record(long ns) {
-        counts.incrementAndGet(bucket(TimeUnit.NANOSECONDS.toMicros(Math.max(0, ns))));
+        latenciesNs.recordValue(Math.max(0, ns));
     }
 
     /**
@@ -21,47 +17,15 @@ final class Latencies {
      * request ("coordinated omission").
      */
     void recordWithMissed(long ns, long intervalNs) {
-        record(ns);
-        for (long missedNs = ns - intervalNs; missedNs > 0; missedNs -= intervalNs) {
-            record(missedNs);
-        }
-    }
-
-    private static int bucket(long us) {
-        if (us < STEPS) {
-            return (int) us;
-        }
-        int doublings = Long.SIZE - 1 - Long.numberOfLeadingZeros(us) - STEP_BITS;
-        return (doublings + 1) * STEPS + (int) (us >>> doublings) - STEPS;
-    }
-
-    /** Upper end of a bucket in microseconds, exclusive. */
-    private static long endOf(int bucket) {
-        if (bucket < STEPS) {
-            return bucket + 1L;
-        }
-        int doublings = bucket / STEPS - 1;
-        return (long) (STEPS + bucket % STEPS + 1) << doublings;
+        latenciesNs.recordValueWithExpectedInterval(Math.max(0, ns), intervalNs);
     }
 
     long count() {
-        long sum = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            sum += counts.get(i);
-        }
-        return sum;
+        return latenciesNs.getTotalCount();
     }
 
     /** Returns a percentile in milliseconds, or 0 if nothing was recorded. */
     double percentileMs(double percent) {
-        long rank = (long) Math.ceil(percent / 100 * count());
-        long sum = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            sum += counts.get(i);
-            if (sum > 0 && sum >= rank) {
-                return endOf(i) / 1000.0;
-            }
-        }
-        return 0;
+        return latenciesNs.getValueAtPercentile(percent) / 1e6;
     }
 }

@@ -21,7 +21,7 @@ class LatenciesTest {
     }
 
     @Test
-    void percentilesAreNeverTooLowAndAtMostASixteenthTooHigh() {
+    void percentilesAreNeverTooLowAndAtMostAHundredthTooHigh() {
         Latencies latencies = new Latencies();
         for (int us = 1; us <= 1_000_000; us++) {
             latencies.record(TimeUnit.MICROSECONDS.toNanos(us));
@@ -31,7 +31,7 @@ class LatenciesTest {
         for (double percent : new double[] {0.001, 1, 50, 99, 99.9, 100}) {
             double exactMs = percent * 10;
             double toldMs = latencies.percentileMs(percent);
-            assertTrue(toldMs >= exactMs && toldMs <= exactMs * 17 / 16 + 0.002, percent + ": " + toldMs);
+            assertTrue(toldMs >= exactMs && toldMs <= exactMs * 1.01 + 0.002, percent + ": " + toldMs);
         }
     }
 

@@ -45,7 +45,7 @@ version=$(manifest Implementation-Version)
 
 copy_program() {
     mkdir -p "$1/lib"
-    cp rondo "$jar" "$1"
+    cp rondo server/packaging/jvm.options "$jar" "$1"
     for library in $(manifest Class-Path); do # the folder can hold older ones, too
         cp "$(dirname "$jar")/$library" "$1/lib"
     done
@@ -93,6 +93,9 @@ make_deb() {
     cp server/packaging/rondo.service "$tree/usr/lib/systemd/system"
     cp server/packaging/rondo.conf "$tree/etc/rondo"
     cp server/packaging/debian/default "$tree/etc/default/rondo"
+    # Not in /etc/rondo: the node may write there, and root runs the launcher too.
+    mv "$tree/usr/share/rondo/jvm.options" "$tree/etc/rondo-jvm.options"
+    ln -s /etc/rondo-jvm.options "$tree/usr/share/rondo/jvm.options"
     open_to_all "$tree"
     size=$(du -sk "$tree" | cut -f 1)
     for file in conffiles triggers postinst prerm postrm; do

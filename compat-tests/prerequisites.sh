@@ -1,0 +1,120 @@
+# shellcheck shell=sh
+# Finds or installs the programs that the tests use. The script "dev" reads this file.
+
+# Installs packages of the system, without starting any service of theirs.
+install_script='
+    set -e
+    export DEBIAN_FRONTEND=noninteractive
+    policy=/usr/sbin/policy-rc.d
+    if [ ! -e $policy ]; then
+        printf "#!/bin/sh\nexit 101\n" > $policy
+        chmod 755 $policy
+        trap "rm -f $policy" EXIT
+    fi
+    apt-get -qq update || true
+    apt-get install -y -qq --no-install-recommends "$@"
+'
+
+# Does nothing where that is not allowed: install_packages PACKAGE...
+install_packages() {
+    if command -v apt-get >/dev/null && [ "$(id -u)" -eq 0 ]; then
+        sh -c "$install_script" sh "$@" >&2 || true
+    elif command -v apt-get >/dev/null && sudo -n true 2>/dev/null; then
+        sudo -n sh -c "$install_script" sh "$@" >&2 || true
+    fi
+}
+
+require_redis() {
+    missing=
+    for program in redis-server redis-cli redis-benchmark; do
+        command -v "$program" >/dev/null || missing="$missing $program"
+    done
+    [ -n "$missing" ] || return 0
+    echo "Missing:$missing; installing them." >&2
+    install_packages redis-tools redis-server
+    for program in $missing; do
+        command -v "$program" >/dev/null ||
+            fail "The tests hold Rondo against the real Redis: install redis-server and redis-tools, 7.0 or newer (missing: $program)."
+    done
+}
+
+# Installs the clients that are tried in Node.js beside their scripts, from the registry that npm is configured for.
+# Whatever goes wrong says only why they are not tried: it sets $node_clients to that, or to nothing.
+install_node_clients() {
+    folder=$root/compat-tests/src/test/node
+    node_clients="Not tried: ioredis, node-redis, BullMQ and Spring Boot. For that, install Node.js, 20 or newer, and npm"
+    for program in node npm timeout; do
+        command -v "$program" >/dev/null || {
+            node_clients="$node_clients (missing: $program)."
+            return 0
+        }
+    done
+    node_version=$(node --version 2>/dev/null </dev/null) || node_version=unknown
+    node_major=${node_version#v}
+    [ "${node_major%%.*}" -ge 20 ] 2>/dev/null || {
+        node_clients="$node_clients (this is $node_version)."
+        return 0
+    }
+    if [ ! "$folder/node_modules/.package-lock.json" -nt "$folder/package-lock.json" ]; then
+        echo "Installing ioredis, node-redis and BullMQ with npm..." >&2
+        (cd "$folder" && timeout -k 5 120 npm ci --quiet --no-audit --no-fund --ignore-scripts --prefer-offline \
+            --fetch-retries=1 --fetch-retry-mintimeout=1000 --fetch-retry-maxtimeout=1000) \
+            >"$root/target/npm.log" 2>&1 </dev/null || {
+            node_clients="Not tried: ioredis, node-redis, BullMQ and Spring Boot. npm could not install them; see $root/target/npm.log"
+            return 0
+        }
+    fi
+    node_clients=
+}
+
+# Finds a Python that has redis-py and Celery, or installs them. It sets $python_client to why they are not tried, or to
+# nothing.
+install_python_client() {
+    python_client=
+    find_redis_py && return 0
+    echo "Missing: redis-py and Celery; installing them." >&2
+    install_packages python3-redis python3-celery
+    find_redis_py ||
+        python_client="Not tried: redis-py and Celery. For that, install python3-redis, 4.1 or newer, and python3-celery."
+}
+
+# The system's package is for the system's Python, which need not be the first in the path.
+find_redis_py() {
+    for RONDO_PYTHON in python3 /usr/bin/python3; do
+        export RONDO_PYTHON
+        ! "$RONDO_PYTHON" -c 'import redis.cluster, celery' 2>/dev/null || return 0
+    done
+    return 1
+}
+
+# Begins to build the example for Spring Boot, which is a project of its own.
+begin_spring_example() {
+    spring_build=
+    built=$root/examples/spring-boot/target/shop.jar
+    [ ! -f "$built" ] || [ -n "$(find "$root/examples/spring-boot/pom.xml" "$root/examples/spring-boot/src" -newer "$built")" ] ||
+        return 0
+    echo "Building the example for Spring Boot..." >&2
+    # shellcheck disable=SC2086
+    (cd "$root" && exec mvn -B -ntp ${RONDO_MVN_OPTS:-} -f examples/spring-boot/pom.xml package) \
+        >"$root/target/spring.log" 2>&1 &
+    spring_build=$!
+    trap 'kill "$spring_build" 2>/dev/null; exit 1' HUP INT TERM # Ctrl-C does not reach a job in the background
+}
+
+# Waits for that build. It sets $spring_example to why the example is not tried, or to nothing.
+await_spring_example() {
+    spring_example=
+    [ -z "$spring_build" ] || wait "$spring_build" ||
+        spring_example="Not tried: Spring Boot. Maven could not build the example; see $root/target/spring.log"
+    trap - HUP INT TERM
+}
+
+# Finds Chromium's driver, or installs both. Sets $browser to why the console is not tried in a browser, or to nothing.
+find_browser() {
+    browser=
+    command -v chromedriver >/dev/null && return 0
+    echo "Missing: Chromium and its driver; installing them." >&2
+    install_packages chromium chromium-driver
+    command -v chromedriver >/dev/null ||
+        browser="Not tried: the console in a browser. For that, install Chromium with its driver (Debian: chromium-driver)."
+}

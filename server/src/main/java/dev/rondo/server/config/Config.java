@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * {@link StockDirectives} has the others of redis.conf. Names and defaults match Redis where the concept is the same.
  * Thread-safe.
  *
- * <p>The class is long because it has a constant for each directive that has an effect.
+ * <p>The comments of the constants and the headings between them are written for users: the reference of directives is
+ * generated from them.
  */
 public final class Config {
     /** Refuses values that are valid for a directive, but that this node can't use. */
@@ -65,27 +66,31 @@ public final class Config {
 
     // ---- the process ----
 
-    /** Whether the program starts the node in the background and exits. */
+    /** Start the node in the background. */
     public static final Directive<Boolean> DAEMONIZE = add(atStart("daemonize", false, yesNo()));
-    /** The service manager that is notified when the node serves. */
+    /** Notify the service manager when the node serves: {@code systemd}, {@code auto} or {@code no}. */
     public static final Directive<String> SUPERVISED =
             add(atStart("supervised", "no", choice("systemd", "auto", "no")));
-    /** The file with the process id while the node runs; empty for none. */
+    /** The file for the process id. */
     public static final Directive<String> PID_FILE = add(atStart("pidfile", "", string()));
-    /** Empty for standard output. */
+    /** The file for the log; empty = standard output. */
     public static final Directive<String> LOG_FILE = add(atStart("logfile", "", string()));
 
-    /** Whether the log has a line of text or a JSON object for each event. */
+    /** {@code text}, or {@code json} for one object in each line. */
     public static final Directive<String> LOG_FORMAT = add(atStart("log-format", "text", choice("text", "json")));
 
+    /** {@code debug}, {@code verbose}, {@code notice}, {@code warning} or {@code nothing}. */
     public static final Directive<String> LOG_LEVEL =
             add(live("loglevel", "notice", choice("debug", "verbose", "notice", "warning", "nothing")));
+    /** The folder for the node's identity and data. */
     public static final Directive<String> DIR =
             add(atStart("dir", ".", folder()).with(Trait.PROTECTED));
     /** 0 = one event loop for each core but one, which is left to the bus, the JVM and the system. */
     public static final Directive<Integer> IO_THREADS = add(atStart("io-threads", 0, integer(0, 128)));
 
+    /** Runs per second of periodic tasks, such as expiry. */
     public static final Directive<Integer> HZ = add(live("hz", 10, integerWithin(1, 500)));
+    /** The number of databases without a cluster. */
     public static final Directive<Integer> DATABASES = add(atStart("databases", 16, integer(1, 1024)));
 
     // ---- clients ----
@@ -93,181 +98,221 @@ public final class Config {
     /** The port for clients without TLS; 0 = none. */
     public static final Directive<Integer> PORT = add(atStart("port", 6379, integer(0, 65_535)));
 
+    /** The addresses to listen on. */
     public static final Directive<List<String>> BIND = add(atStart("bind", List.of("127.0.0.1"), words()));
+    /** Connections that may wait to be accepted. */
     public static final Directive<Integer> TCP_BACKLOG = add(atStart("tcp-backlog", 511, integer(0, MOST)));
+    /** Idle seconds before TCP probes a client; 0 = never. */
     public static final Directive<Integer> TCP_KEEPALIVE = add(live("tcp-keepalive", 300, integer(0, MOST)));
+    /** Idle seconds before a client is disconnected; 0 = never. */
     public static final Directive<Integer> TIMEOUT = add(live("timeout", 0, integer(0, MOST)));
+    /** Maximum number of connections. */
     public static final Directive<Integer> MAX_CLIENTS = add(live("maxclients", 10_000, integer(1, MOST)));
+    /** Maximum bytes of one argument. */
     public static final Directive<Long> MAX_BULK_BYTES =
             add(live("proto-max-bulk-len", 512L << 20, bytes(1L << 20, MOST - 64)));
+    /** Maximum bytes of a client's unprocessed requests. */
     public static final Directive<Long> MAX_QUERY_BYTES =
             add(live("client-query-buffer-limit", 1L << 30, bytes(1L << 20, Long.MAX_VALUE)));
+    /** Limits for unsent output. The class {@code replica} applies to each other node. */
     public static final Directive<OutputLimits> OUTPUT_LIMITS =
             add(live("client-output-buffer-limit", OutputLimits.defaults(), OutputLimits.form()));
+    /** The keyspace events to publish, in Redis's letters. */
     public static final Directive<String> NOTIFY_KEYSPACE_EVENTS =
             add(ofCluster("notify-keyspace-events", "", new EventLetters()));
-    /** Maximum number of tracked keys for all clients with CLIENT TRACKING together; 0 = unlimited. */
+    /** Maximum number of keys for CLIENT TRACKING; 0 = unlimited. */
     public static final Directive<Long> TRACKING_TABLE_MAX_KEYS =
             add(live("tracking-table-max-keys", 1_000_000L, count(0)));
-    /** Milliseconds after which clients no longer wait for a script, but get an error; 0 = never. */
+    /** Milliseconds until clients that wait for a script get BUSY; 0 = never. */
     public static final Directive<Long> BUSY_REPLY_THRESHOLD_MS =
             add(live("busy-reply-threshold", 5000L, count(0)).alias("lua-time-limit"));
 
-    // ---- TLS for clients. Relative paths start at DIR, and an empty one means none. ----
+    // ---- TLS for clients ----
 
     /** The port for clients with TLS; 0 = none. */
     public static final Directive<Integer> TLS_PORT = add(atStart("tls-port", 0, integer(0, 65_535)));
     /** The certificate of this node, followed by those of intermediate authorities. */
     public static final Directive<String> TLS_CERT_FILE = add(tls("tls-cert-file", "", string()));
 
+    /** The private key of the node's certificate. */
     public static final Directive<String> TLS_KEY_FILE = add(tls("tls-key-file", "", string()));
+    /** The password of {@code tls-key-file}. */
     public static final Directive<String> TLS_KEY_FILE_PASS =
             add(tls("tls-key-file-pass", "", string()).with(Trait.SECRET));
-    /** The certificates of the authorities that sign the certificates of clients. */
+    /** The certificates of the trusted authorities. */
     public static final Directive<String> TLS_CA_CERT_FILE = add(tls("tls-ca-cert-file", "", string()));
 
+    /** A folder with certificates of trusted authorities. */
     public static final Directive<String> TLS_CA_CERT_DIR = add(tls("tls-ca-cert-dir", "", string()));
-    /** Whether clients must, may or need not present a certificate. */
+    /** Whether clients need a certificate: {@code yes}, {@code no} or {@code optional}. */
     public static final Directive<String> TLS_AUTH_CLIENTS =
             add(tls("tls-auth-clients", "yes", choice("no", "yes", "optional")));
-    /** Names separated by blanks; empty = those that the JVM regards as secure. */
+    /** {@code TLSv1.2}, {@code TLSv1.3} or both; empty = those that the JVM regards as secure. */
     public static final Directive<String> TLS_PROTOCOLS = add(tls("tls-protocols", "", string()));
     /** Cipher suites up to TLS 1.2, in the form of OpenSSL; empty = those with forward secrecy. */
     public static final Directive<String> TLS_CIPHERS = add(tls("tls-ciphers", "", string()));
     /** Cipher suites of TLS 1.3, separated by colons; empty = all. */
     public static final Directive<String> TLS_CIPHERSUITES = add(tls("tls-ciphersuites", "", string()));
 
+    /** Use the node's order of cipher suites. */
     public static final Directive<Boolean> TLS_PREFER_SERVER_CIPHERS =
             add(tls("tls-prefer-server-ciphers", false, yesNo()));
+    /** Let clients resume sessions. */
     public static final Directive<Boolean> TLS_SESSION_CACHING = add(tls("tls-session-caching", true, yesNo()));
+    /** Maximum number of cached sessions. */
     public static final Directive<Integer> TLS_SESSION_CACHE_SIZE =
             add(tls("tls-session-cache-size", 20 * 1024, integer(0, MOST)));
-    /** In seconds. */
+    /** Seconds for which a session is cached. */
     public static final Directive<Integer> TLS_SESSION_CACHE_TIMEOUT =
             add(tls("tls-session-cache-timeout", 300, integer(0, MOST)));
     /** Whether the gateway, the console and MIGRATE connect with TLS. The bus has its own encryption. */
     public static final Directive<Boolean> TLS_CLUSTER = add(atStart("tls-cluster", false, yesNo()));
-    /** The certificate that this node presents when it connects to another one; empty = {@link #TLS_CERT_FILE}. */
+    /** The certificate for outgoing connections; empty = {@code tls-cert-file}. */
     public static final Directive<String> TLS_CLIENT_CERT_FILE = add(tls("tls-client-cert-file", "", string()));
 
+    /** The private key of {@code tls-client-cert-file}. */
     public static final Directive<String> TLS_CLIENT_KEY_FILE = add(tls("tls-client-key-file", "", string()));
+    /** The password of {@code tls-client-key-file}. */
     public static final Directive<String> TLS_CLIENT_KEY_FILE_PASS =
             add(tls("tls-client-key-file-pass", "", string()).with(Trait.SECRET));
 
     // ---- access ----
 
+    /** The password of the user "default". */
     public static final Directive<String> REQUIRE_PASS =
             add(live("requirepass", "", string()).with(Trait.SECRET));
-    /** A file that contains only this password, as container platforms provide secrets; empty for none. */
+    /** A file that contains only {@code requirepass}. */
     public static final Directive<String> REQUIRE_PASS_FILE = add(atStart("requirepass-file", "", string()));
-    /** The file of users; empty for none. A relative path starts at {@link #DIR}. */
+    /** The file of users, relative to {@code dir}. */
     public static final Directive<String> ACL_FILE = add(atStart("aclfile", "", string()));
-    /** Whether new users may use all channels, or none. */
+    /** The channels of new users: {@code allchannels} or {@code resetchannels}. */
     public static final Directive<String> ACL_PUBSUB_DEFAULT =
             add(live("acl-pubsub-default", "resetchannels", choice("allchannels", "resetchannels")));
 
+    /** Maximum entries of ACL LOG. */
     public static final Directive<Long> ACL_LOG_MAX_LEN = add(live("acllog-max-len", 128L, count(0)));
-    /** Whether clients from other machines are rejected while "default" needs no password. */
+    /** Refuse clients of other machines while "default" needs no password. */
     public static final Directive<Boolean> PROTECTED_MODE = add(live("protected-mode", true, yesNo()));
 
+    /** Allow DEBUG: {@code no}, {@code yes} or {@code local}. */
     public static final Directive<String> DEBUG_COMMAND = add(atStart("enable-debug-command", "no", callers()));
-    /** Who may change directives with the trait PROTECTED. */
+    /** Allow CONFIG SET of {@code dbfilename}: {@code no}, {@code yes} or {@code local}. */
     public static final Directive<String> PROTECTED_CONFIGS = add(atStart("enable-protected-configs", "no", callers()));
-    /** Who may use RONDO, the command for operators. */
+    /** Allow RONDO, which {@code rondo admin} uses: {@code no}, {@code yes} or {@code local}. */
     public static final Directive<String> ADMIN_COMMAND = add(atStart("enable-admin-command", "no", callers()));
 
     // ---- monitoring ----
 
-    /** The port for Prometheus and for probes, on the addresses of {@link #BIND}; 0 = none. */
+    /** The port for Prometheus and probes; 0 = none. */
     public static final Directive<Integer> METRICS_PORT = add(atStart("metrics-port", 0, integer(0, 65_535)));
 
     /** The port of the console, on loopback; 0 = none. */
     public static final Directive<Integer> CONSOLE_PORT = add(atStart("console-port", 0, integer(0, 65_535)));
 
-    /** Minimum duration of a slow command in microseconds; negative = the slow log is off. */
+    /** Microseconds from which SLOWLOG records a command; -1 = never. */
     public static final Directive<Long> SLOWLOG_SLOWER_THAN =
             add(live("slowlog-log-slower-than", 10_000L, count(-1)).alias("commandlog-execution-slower-than"));
 
+    /** Maximum entries of SLOWLOG. */
     public static final Directive<Long> SLOWLOG_MAX_LEN =
             add(live("slowlog-max-len", 128L, count(0)).alias("commandlog-slow-execution-max-len"));
-    /** Minimum size in bytes of a request that is logged; negative = the log is off. */
+    /** Bytes from which COMMANDLOG records a request; -1 = never. */
     public static final Directive<Long> LARGE_REQUEST_BYTES =
             add(live("commandlog-request-larger-than", 1L << 20, count(-1)));
 
+    /** Maximum number of recorded requests. */
     public static final Directive<Long> LARGE_REQUEST_MAX_LEN =
             add(live("commandlog-large-request-max-len", 128L, count(0)));
-    /** Minimum size in bytes of a reply that is logged; negative = the log is off. */
+    /** Bytes from which COMMANDLOG records a reply; -1 = never. */
     public static final Directive<Long> LARGE_REPLY_BYTES =
             add(live("commandlog-reply-larger-than", 1L << 20, count(-1)));
 
+    /** Maximum number of recorded replies. */
     public static final Directive<Long> LARGE_REPLY_MAX_LEN =
             add(live("commandlog-large-reply-max-len", 128L, count(0)));
-    /** Whether CLUSTER SLOT-STATS shows the load of slots, and not only their number of keys. */
+    /** Measure the load of each slot for CLUSTER SLOT-STATS. */
     public static final Directive<Boolean> SLOT_STATS = add(live("cluster-slot-stats-enabled", false, yesNo()));
 
+    /** Milliseconds from which LATENCY records an event; 0 = never. */
     public static final Directive<Long> LATENCY_THRESHOLD_MS = add(live("latency-monitor-threshold", 0L, count(0)));
+    /** Keep a latency histogram for each command. */
     public static final Directive<Boolean> LATENCY_TRACKING = add(live("latency-tracking", true, yesNo()));
+    /** The percentiles in INFO latencystats. */
     public static final Directive<List<Double>> LATENCY_PERCENTILES =
             add(live("latency-tracking-info-percentiles", List.of(50.0, 99.0, 99.9), new Percentiles()));
 
     // ---- the cluster ----
 
+    /** {@code no} runs a single server, with databases and without CROSSSLOT. */
     public static final Directive<Boolean> CLUSTER_ENABLED = add(atStart("cluster-enabled", true, yesNo()));
+    /** Bus addresses {@code host:port} of other nodes, separated by commas. */
     public static final Directive<List<String>> JOIN = add(atStart("join", List.of(), words()));
     /** The port for clients that know nothing of clusters; 0 = none. */
     public static final Directive<Integer> GATEWAY_PORT = add(atStart("gateway-port", 0, integer(0, 65_535)));
-    /** The port for clients that read from this node's copies of other nodes' slots; 0 = none. */
+    /** The port for reads from this node's replicas; 0 = none. */
     public static final Directive<Integer> REPLICA_PORT = add(atStart("replica-port", 0, integer(0, 65_535)));
 
+    /** Nodes with different names never form one cluster. */
     public static final Directive<String> CLUSTER_NAME = add(atStart("cluster-name", "rondo", string()));
-    /** The secret that nodes need to join. The key that encrypts the bus is derived from it. Empty disables both. */
+    /** The secret that authenticates nodes and encrypts their traffic. */
     public static final Directive<String> CLUSTER_SECRET =
             add(atStart("cluster-secret", "", string()).with(Trait.SECRET));
-    /** A file that contains only this secret; empty for none. */
+    /** A file that contains only {@code cluster-secret}. */
     public static final Directive<String> CLUSTER_SECRET_FILE = add(atStart("cluster-secret-file", "", string()));
-    /** A secret that is being replaced. Messages from nodes that know only this one are accepted too. */
+    /** The former secret, while the nodes change it. */
     public static final Directive<String> CLUSTER_OLD_SECRET =
             add(atStart("cluster-old-secret", "", string()).with(Trait.SECRET));
 
+    /** A file that contains only {@code cluster-old-secret}. */
     public static final Directive<String> CLUSTER_OLD_SECRET_FILE =
             add(atStart("cluster-old-secret-file", "", string()));
     /** Whether messages from nodes without a secret are accepted too, while a cluster gets its first one. */
     public static final Directive<Boolean> SECRET_OPTIONAL = add(atStart("cluster-secret-optional", false, yesNo()));
     /** Whether a node may start without a secret although other machines can reach its bus. */
     public static final Directive<Boolean> ALLOW_OPEN_BUS = add(atStart("cluster-allow-open-bus", false, yesNo()));
-    /** 0 = port + 10000. */
+    /** The bus port; 0 = the client port plus 10000. */
     public static final Directive<Integer> CLUSTER_PORT = add(atStart("cluster-port", 0, integer(0, 65_535)));
 
+    /** The address that clients are sent to; empty = from {@code bind}. */
     public static final Directive<String> ANNOUNCE_IP = add(atStart("cluster-announce-ip", "", string()));
+    /** The announced {@code port}; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_PORT = add(atStart("cluster-announce-port", 0, integer(0, 65_535)));
+    /** The announced {@code tls-port}; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_TLS_PORT =
             add(atStart("cluster-announce-tls-port", 0, integer(0, 65_535)));
+    /** The announced {@code replica-port}; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_REPLICA_PORT =
             add(atStart("cluster-announce-replica-port", 0, integer(0, 65_535)));
+    /** The announced bus port; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_BUS_PORT =
             add(atStart("cluster-announce-bus-port", 0, integer(0, 65_535)));
+    /** Replicas of each slot, 0 to 5. Mode {@code raft} ignores it. */
     public static final Directive<Integer> REPLICAS = add(ofCluster("replicas", 1, integer(0, 5)));
+    /** When a write is acknowledged: {@code async}, {@code replica} or {@code raft}. */
     public static final Directive<String> COMMIT_MODE =
             add(ofCluster("commit-mode", "async", choice("async", "replica", "raft")));
-    /** Maximum time in milliseconds that a reply waits for replicas in commit mode {@code replica}. */
+    /** Milliseconds that a reply waits for replicas in mode {@code replica}. */
     public static final Directive<Integer> COMMIT_TIMEOUT_MS = add(live("commit-timeout", 5000, integer(1, 3_600_000)));
-    /** What happens to a write in commit mode {@code replica} if its slot has no replica, or none that answers. */
+    /** If no replica confirms a write in mode {@code replica}: {@code refuse} or {@code continue}. */
     public static final Directive<String> COMMIT_WITHOUT_REPLICAS =
             add(ofCluster("commit-without-replicas", "refuse", choice("refuse", "continue")));
 
-    /** Whether a request may have keys of several slots. Only in commit mode {@code raft}. */
+    /** Allow requests with keys of several slots. Needs mode {@code raft}. */
     public static final Directive<Boolean> CROSS_SLOT_TRANSACTIONS =
             add(ofCluster("cross-slot-transactions", false, yesNo()));
 
+    /** Refuse writes to a slot with fewer replicas. */
     public static final Directive<Integer> MIN_REPLICAS_TO_WRITE =
             add(live("min-replicas-to-write", 0, integer(0, MOST)).alias("min-slaves-to-write"));
+    /** If no node has a slot's data: {@code wait}, or {@code reset} it to empty. */
     public static final Directive<String> LOST_SLOTS = add(ofCluster("lost-slots", "wait", choice("wait", "reset")));
-    /** After this time without progress of a thread, this node counts as stuck. */
+    /** Milliseconds without progress of a thread until this node counts as stuck; at least 3000 apply. */
     public static final Directive<Long> NODE_TIMEOUT_MS = add(live("cluster-node-timeout", 15_000L, count(0)));
-    /** The other name is that of Valkey. */
+    /** The rack or zone. A slot's owners are in different zones if possible. */
     public static final Directive<String> ZONE =
             add(atStart("zone", "", string()).alias("availability-zone"));
 
+    /** This node's relative share of the slots, 1 to 10000. */
     public static final Directive<Integer> WEIGHT = add(atStart("weight", 100, integer(1, 10_000)));
     /** Seconds that a stopping node has to hand over its slots; 0 = no handover. */
     public static final Directive<Integer> LEAVE_TIMEOUT = add(live("leave-timeout", 30, integer(0, 86_400)));
@@ -275,7 +320,7 @@ public final class Config {
     public static final Directive<Integer> SHUTDOWN_TIMEOUT = add(live("shutdown-timeout", 10, integer(0, MOST)));
     /** Seconds that slots wait, after a restart, for nodes that may have newer data on disk. */
     public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", 60, integer(0, 86_400)));
-    /** Maximum number of slots that change owners at the same time for a better balance. */
+    /** Maximum number of slots that move for balance at once. */
     public static final Directive<Integer> REBALANCE_SLOTS =
             add(ofCluster("rebalance-slots", 1024, integer(1, 16_384)));
     /** Maximum rate in bytes per second for copying slots to other nodes; 0 = limited only by processor time. */
@@ -283,12 +328,13 @@ public final class Config {
 
     // ---- memory and eviction ----
 
-    /** Bytes; 0 = unlimited. */
+    /** Maximum bytes of data; 0 = only the heap limits it. */
     public static final Directive<Long> MAX_MEMORY = add(live("maxmemory", 0L, anyBytes()));
 
-    /** Maximum for the buffers of all clients together; 0 = half of the heap. A percentage of maxmemory is negative. */
+    /** Maximum for all client buffers, in bytes or percent of {@code maxmemory}; 0 = half of the heap. */
     public static final Directive<Long> MAX_MEMORY_CLIENTS = add(live("maxmemory-clients", 0L, bytesOrPercentage()));
 
+    /** Which keys to evict: one of the eight policies of Redis 7.2. */
     public static final Directive<String> MAX_MEMORY_POLICY = add(live(
             "maxmemory-policy",
             "noeviction",
@@ -301,67 +347,88 @@ public final class Config {
                     "allkeys-lfu",
                     "allkeys-random",
                     "noeviction")));
+    /** Keys compared for each eviction; at most 64 apply. */
     public static final Directive<Integer> MAX_MEMORY_SAMPLES = add(live("maxmemory-samples", 5, integer(1, MOST)));
+    /** How much time a request spends on eviction, 0 to 100. */
     public static final Directive<Integer> EVICTION_TENACITY =
             add(live("maxmemory-eviction-tenacity", 10, integer(0, 100)));
+    /** How slowly LFU counters grow. */
     public static final Directive<Integer> LFU_LOG_FACTOR = add(live("lfu-log-factor", 10, integer(0, MOST)));
-    /** In minutes. */
+    /** Idle minutes that lower an LFU counter by one. */
     public static final Directive<Integer> LFU_DECAY_TIME = add(live("lfu-decay-time", 1, integer(0, MOST)));
-    /** Whether maxmemory ignores copies of slots that other nodes serve. */
+    /** Don't count this node's replicas for {@code maxmemory}. */
     public static final Directive<Boolean> REPLICA_IGNORE_MAX_MEMORY =
             add(live("replica-ignore-maxmemory", true, yesNo()).alias("slave-ignore-maxmemory"));
 
-    // ---- what is kept on disk ----
+    // ---- persistence ----
 
+    /** Pairs of seconds and changes that start a snapshot. Only without a cluster. */
     public static final Directive<SavePoints> SAVE =
             add(live("save", SavePoints.OF_REDIS, SavePoints.form()).with(Trait.ADDS_UP));
     /** Name of the snapshot in the data folder. */
     public static final Directive<String> DB_FILENAME =
             add(live("dbfilename", "dump.rdb", string("[^/]+", "dbfilename can't be a path, just a filename"))
                     .with(Trait.PROTECTED));
-    /** Whether writes are refused after a snapshot has failed. */
+    /** Refuse writes after a failed snapshot, until one succeeds. */
     public static final Directive<Boolean> STOP_WRITES_ON_SAVE_ERROR =
             add(live("stop-writes-on-bgsave-error", true, yesNo()));
 
+    /** Compress strings in snapshots. */
     public static final Directive<Boolean> RDB_COMPRESSION = add(live("rdbcompression", true, yesNo()));
     /** Microseconds that a snapshot waits after each key, for tests. */
     public static final Directive<Integer> RDB_KEY_SAVE_DELAY =
             add(live("rdb-key-save-delay", 0, integer(0, MOST)).with(Trait.HIDDEN));
 
+    /** Write an append-only file (AOF). */
     public static final Directive<Boolean> APPEND_ONLY = add(live("appendonly", false, yesNo()));
+    /** The base name of the AOF's files. */
     public static final Directive<String> APPEND_FILENAME = add(atStart(
             "appendfilename", "appendonly.aof", string("[^/]+", "appendfilename can't be a path, just a filename")));
+    /** The folder of the AOF. */
     public static final Directive<String> APPEND_DIR_NAME = add(atStart(
             "appenddirname", "appendonlydir", string("[^/]+", "appenddirname can't be a path, just a dirname")));
+    /** When the AOF is synced: {@code always}, {@code everysec} or {@code no}. */
     public static final Directive<String> APPEND_FSYNC =
             add(live("appendfsync", "everysec", choice("everysec", "always", "no")));
-    /** Growth after which the log is rewritten; 0 = never. */
+    /** Growth that starts an AOF rewrite; 0 = never. */
     public static final Directive<Integer> REWRITE_PERCENTAGE =
             add(live("auto-aof-rewrite-percentage", 100, integer(0, MOST)));
 
+    /** Minimum bytes for an automatic rewrite. */
     public static final Directive<Long> REWRITE_MIN_BYTES =
             add(live("auto-aof-rewrite-min-size", 64L << 20, anyBytes()));
-    /** Whether a log that was not written to its end is cut. */
+    /** Start even if the end of the AOF is incomplete. */
     public static final Directive<Boolean> LOAD_TRUNCATED_LOG = add(live("aof-load-truncated", true, yesNo()));
 
     // ---- size limits of compact encodings ----
 
+    /** Maximum fields of a compact hash. */
     public static final Directive<Long> HASH_MAX_LISTPACK_ENTRIES =
             add(live("hash-max-listpack-entries", 512L, count(0)).alias("hash-max-ziplist-entries"));
+    /** Maximum bytes of a compact hash's field or value. */
     public static final Directive<Long> HASH_MAX_LISTPACK_VALUE =
             add(live("hash-max-listpack-value", 64L, anyBytes()).alias("hash-max-ziplist-value"));
+    /** Maximum members of an intset. */
     public static final Directive<Long> SET_MAX_INTSET_ENTRIES = add(live("set-max-intset-entries", 512L, count(0)));
+    /** Maximum members of a compact set. */
     public static final Directive<Long> SET_MAX_LISTPACK_ENTRIES =
             add(live("set-max-listpack-entries", 128L, count(0)));
+    /** Maximum bytes of a compact set's member. */
     public static final Directive<Long> SET_MAX_LISTPACK_VALUE = add(live("set-max-listpack-value", 64L, anyBytes()));
+    /** Maximum members of a compact sorted set. */
     public static final Directive<Long> ZSET_MAX_LISTPACK_ENTRIES =
             add(live("zset-max-listpack-entries", 128L, count(0)).alias("zset-max-ziplist-entries"));
+    /** Maximum bytes of a compact sorted set's member. */
     public static final Directive<Long> ZSET_MAX_LISTPACK_VALUE =
             add(live("zset-max-listpack-value", 64L, anyBytes()).alias("zset-max-ziplist-value"));
+    /** Maximum elements of a list node; -1 to -5 = 4 to 64 KB. */
     public static final Directive<Integer> LIST_MAX_LISTPACK_SIZE = add(
             live("list-max-listpack-size", -2, integer(Integer.MIN_VALUE, MOST)).alias("list-max-ziplist-size"));
+    /** Maximum bytes of a stream node. */
     public static final Directive<Long> STREAM_NODE_MAX_BYTES = add(live("stream-node-max-bytes", 4096L, anyBytes()));
+    /** Maximum entries of a stream node. */
     public static final Directive<Long> STREAM_NODE_MAX_ENTRIES = add(live("stream-node-max-entries", 100L, count(0)));
+    /** Maximum bytes of a sparse HyperLogLog. */
     public static final Directive<Long> HLL_SPARSE_MAX_BYTES = add(live("hll-sparse-max-bytes", 3000L, anyBytes()));
 
     private static final Map<String, Directive<?>> BY_NAME = new LinkedHashMap<>();

@@ -34,6 +34,8 @@
 
     <netty.version>4.2.21.Final</netty.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <async-profiler.version>4.1</async-profiler.version>
@@ -103,6 +105,16 @@
         <groupId>org.jgroups</groupId>
         <artifactId>jgroups</artifactId>
         <version>${jgroups.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-javalite</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>
@@ -265,7 +277,7 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <!-- Without it, the JVM makes a class for each kind of concatenation when it first runs: a node starts later. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF</arg>
+              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -340,6 +352,27 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.9.0</version>
         </plugin>
+        <plugin>
+          <groupId>io.github.ascopes</groupId>
+          <artifactId>protobuf-maven-plugin</artifactId>
+          <version>3.10.3</version> <!-- the last one that runs on Maven 3.8 -->
+          <configuration>
+            <protocVersion>${protobuf.version}</protocVersion>
+            <liteOnly>true</liteOnly>
+            <ignoreProjectDependencies>true</ignoreProjectDependencies>
+            <failOnMissingSources>false</failOnMissingSources>
+            <sourceDirectories>
+              <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
+            </sourceDirectories>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>generate</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -376,7 +409,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>3.6.3</version>
+                  <version>3.8.1</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>17</version>

@@ -5,6 +5,7 @@ import dev.rondo.membership.LostSlots;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.TablePlanner;
+import dev.rondo.membership.security.ClusterSecurity;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -114,6 +115,19 @@ public record BusConfig(
                     && Integer.parseInt(digits) <= 65_535;
         }
         check(good, "not an address host:port of a node to join: " + seed);
+    }
+
+    /** Decides which peers belong to the cluster. */
+    public ClusterSecurity security() {
+        if (secret == null) {
+            return ClusterSecurity.of(clusterName);
+        }
+        if (oldSecret == null) {
+            return ClusterSecurity.of(clusterName, secret);
+        }
+        return oldSecret.isEmpty()
+                ? ClusterSecurity.withOptionalSecret(clusterName, secret)
+                : ClusterSecurity.of(clusterName, secret, oldSecret);
     }
 
     /** The same with another cluster name. */

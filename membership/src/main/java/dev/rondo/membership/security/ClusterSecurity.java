@@ -1,0 +1,135 @@
+package dev.rondo.membership.security;
+
+import com.google.protobuf.ByteString;
+import dev.rondo.membership.proto.Hello;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which peers belong to the cluster. Each connection between nodes begins like this:
+ *
+ * <ol>
+ *   <li>The caller sends {@link #hello}.
+ *   <li>The called node sends {@link #answerTo} it, even if it refuses the caller. So both can say what is wrong.
+ *   <li>Both call {@link #agreeWith}, and start TLS as the {@link Agreement} says. Only TLS proves the secret.
+ * </ol>
+ *
+ * <p>A caller without a known fingerprint gets nothing that is derived from the secret, not even the certificate. So
+ * access to a port does not help to guess the secret. Immutable; any thread.
+ */
+public final class ClusterSecurity {
+
+    /** Minimum length of a secret in characters. */
+    public static final int MIN_SECRET_LENGTH = 16;
+
+    /** Maximum length of a cluster name in characters. The name must fit into a hello. */
+    public static final int MAX_NAME_LENGTH = 200;
+
+    private final String clusterName;
+    private final List<ClusterKey> keys; // the newest first
+    private final boolean requiresTls;
+
+    private ClusterSecurity(String clusterName, boolean requiresTls, String... secrets) {
+        check(!clusterName.isBlank(), "the cluster name must not be empty");
+        check(
+                clusterName.length() <= MAX_NAME_LENGTH,
+                "the cluster name must not have more than " + MAX_NAME_LENGTH + " characters");
+        for (String secret : secrets) {
+            check(
+                    secret.length() >= MIN_SECRET_LENGTH,
+                    "a cluster secret must have at least " + MIN_SECRET_LENGTH
+                            + " characters; 'openssl rand -hex 32' makes a good one");
+        }
+        this.clusterName = clusterName;
+        this.requiresTls = requiresTls;
+        this.keys = Arrays.stream(secrets)
+                .map(secret -> ClusterKey.derive(clusterName, secret))
+                .toList();
+    }
+
+    /**
+     * Accepts the nodes that know one of the secrets. Deriving the keys takes some tenths of a second.
+     *
+     * @param secrets the newest first; without any, connections are in clear and everybody counts as a node
+     * @throws IllegalArgumentException if the name or a secret is unfit; its message is one plain sentence
+     */
+    public static ClusterSecurity of(String clusterName, String... secrets) {
+        return new ClusterSecurity(clusterName, secrets.length > 0, secrets);
+    }
+
+    /** Like {@link #of}, but also accepts nodes without a secret, while the cluster gets its first one. */
+    public static ClusterSecurity withOptionalSecret(String clusterName, String secret) {
+        return new ClusterSecurity(clusterName, false, secret);
+    }
+
+    private static void check(boolean good, String sentence) {
+        if (!good) {
+            throw new IllegalArgumentException(sentence);
+        }
+    }
+
+    public String clusterName() {
+        return clusterName;
+    }
+
+    /** The first message of a caller. */
+    public Hello hello() {
+        return helloWith(keys);
+    }
+
+    /** The first message of the called node. */
+    public Hello answerTo(Hello caller) {
+        return helloWith(keySharedWith(caller).stream().toList());
+    }
+
+    private Hello helloWith(List<ClusterKey> named) {
+        return Hello.newBuilder()
+                .setLowestVersion(ProtocolVersions.SUPPORTED.lowest())
+                .setHighestVersion(ProtocolVersions.SUPPORTED.highest())
+                .setClusterName(clusterName)
+                .addAllKeyFingerprints(
+                        named.stream().map(ClusterKey::fingerprint).toList())
+                .setRequiresTls(requiresTls)
+                .build();
+    }
+
+    /** Decides how the connection continues after the peer's hello. Both ends come to the same result. */
+    public Agreement agreeWith(Hello peer) throws IncompatiblePeerException {
+        int version = ProtocolVersions.SUPPORTED.highestSharedWith(
+                new ProtocolVersions(peer.getLowestVersion(), peer.getHighestVersion()));
+        if (!clusterName.equals(peer.getClusterName())) {
+            String printable = peer.getClusterName().replaceAll("[\\p{C}\\p{Z}&&[^ ]]", "?");
+            throw new IncompatiblePeerException("belongs to the cluster '" + printable + "' and this one to '"
+                    + clusterName + "'; nodes of one cluster need the same cluster-name");
+        }
+        Optional<ClusterKey> shared = keySharedWith(peer);
+        if (shared.isEmpty() && (requiresTls || peer.getRequiresTls())) {
+            throw new IncompatiblePeerException(
+                    differenceOfSecrets(peer) + "; nodes of one cluster need the same cluster-secret");
+        }
+        return new Agreement(version, shared.map(ClusterKey::tls).orElse(null));
+    }
+
+    private String differenceOfSecrets(Hello peer) {
+        if (!peer.getRequiresTls()) {
+            return "has no cluster secret and this one has";
+        }
+        return keys.isEmpty()
+                ? "has a cluster secret and this one has none"
+                : "has another cluster secret than this one";
+    }
+
+    /** Compares in constant time, or a caller could find a fingerprint byte by byte. */
+    private Optional<ClusterKey> keySharedWith(Hello peer) {
+        for (ClusterKey key : keys) {
+            for (ByteString named : peer.getKeyFingerprintsList()) {
+                if (MessageDigest.isEqual(key.fingerprint().toByteArray(), named.toByteArray())) {
+                    return Optional.of(key);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+}

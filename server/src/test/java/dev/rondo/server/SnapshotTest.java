@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.persistence.RdbFileReader;
-import dev.rondo.server.persistence.RdbFormatException;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.StringValue;
-import dev.rondo.server.type.Value;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -12,7 +12,12 @@ enum Stage {
             "dev/rondo/server/resp/SpareRequests",
             "dev/rondo/server/net/RequestBatch"),
     GATES("dev/rondo/server/dispatch/"),
-    SLOT("dev/rondo/server/command/", "dev/rondo/server/keyspace/", "dev/rondo/server/type/"),
+    SLOT(
+            "dev/rondo/server/command/",
+            "dev/rondo/server/keyspace/",
+            "dev/rondo/server/types/",
+            "dev/rondo/server/datatype/",
+            "dev/rondo/server/encoding/"),
     REPLY("dev/rondo/server/resp/ReplyWriter"),
     WRITE(
             "io/netty/channel/AbstractChannelHandlerContext.write",

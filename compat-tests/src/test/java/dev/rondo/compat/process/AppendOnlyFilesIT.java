@@ -11,7 +11,7 @@ import dev.rondo.server.appendonly.LogReader;
 import dev.rondo.server.appendonly.LogWriter;
 import dev.rondo.server.appendonly.LoggedCommand;
 import dev.rondo.server.appendonly.SyncPolicy;
-import dev.rondo.server.persistence.RdbFileReader;
+import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin;
 
-import dev.rondo.server.persistence.RdbFileWriter;
+import dev.rondo.server.rdb.RdbFileWriter;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin;
 
-import dev.rondo.server.persistence.RdbFileReader;
-import dev.rondo.server.persistence.RdbFormatException;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin;
 
-import dev.rondo.server.persistence.FunctionPayload;
-import dev.rondo.server.persistence.RdbFileWriter;
+import dev.rondo.server.rdb.FunctionPayload;
+import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.Version;
 import java.io.IOException;

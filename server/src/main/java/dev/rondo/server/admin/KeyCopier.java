@@ -1,7 +1,7 @@
 package dev.rondo.server.admin;
 
-import dev.rondo.server.persistence.DumpPayload;
-import dev.rondo.server.persistence.RdbFileReader;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin;
 
-import dev.rondo.server.persistence.RdbFormatException;
+import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.PrintStream;

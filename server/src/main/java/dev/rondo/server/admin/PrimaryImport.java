@@ -1,8 +1,8 @@
 package dev.rondo.server.admin;
 
-import dev.rondo.server.persistence.FunctionPayload;
-import dev.rondo.server.persistence.RdbFileReader;
-import dev.rondo.server.persistence.RdbFormatException;
+import dev.rondo.server.rdb.FunctionPayload;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.rondo.server.appendonly;
 
-import dev.rondo.server.persistence.Crc64;
+import dev.rondo.server.rdb.Crc64;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.Padding;
 import java.io.IOException;

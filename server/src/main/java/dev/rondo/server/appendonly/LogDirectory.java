@@ -1,6 +1,6 @@
 package dev.rondo.server.appendonly;
 
-import dev.rondo.server.persistence.Folders;
+import dev.rondo.server.rdb.Folders;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.rondo.server.appendonly;
 
-import dev.rondo.server.persistence.Crc64;
+import dev.rondo.server.rdb.Crc64;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

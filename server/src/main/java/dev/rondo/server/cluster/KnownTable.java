@@ -2,7 +2,7 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.persistence.Folders;
+import dev.rondo.server.rdb.Folders;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.encoding.Glob;
+import dev.rondo.server.encoding.LongDouble;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.Glob;
-import dev.rondo.server.type.LongDouble;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.encoding.FixedPoint;
+import dev.rondo.server.encoding.LongDouble;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.FixedPoint;
-import dev.rondo.server.type.LongDouble;
 import org.jspecify.annotations.Nullable;
 
 /** The increment of INCRBYFLOAT or HINCRBYFLOAT. It adds exactly as Redis does on x86-64. Immutable. */

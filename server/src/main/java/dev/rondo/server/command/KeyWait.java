@@ -1,8 +1,8 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.type.DataType;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.HashValue;
+import dev.rondo.server.types.hash.HashValue;
 import java.util.ArrayList;
 import java.util.List;
 

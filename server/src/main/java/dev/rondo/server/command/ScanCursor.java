@@ -1,7 +1,7 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.encoding.SeededHash;
 import dev.rondo.server.keyspace.KeySlot;
-import dev.rondo.server.type.SeededHash;
 
 /**
  * A cursor of SCAN: a slot, and a position in the hash table of this slot. Changes in other slots do not affect it.

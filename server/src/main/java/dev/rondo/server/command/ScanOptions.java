@@ -1,7 +1,7 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.Glob;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.KeyWatcher;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.type.ObjectSize;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.rondo.server.consensus;
 
-import dev.rondo.server.persistence.Folders;
 import dev.rondo.server.raft.Snapshot;
+import dev.rondo.server.rdb.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

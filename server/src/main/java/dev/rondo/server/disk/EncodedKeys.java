@@ -1,12 +1,12 @@
 package dev.rondo.server.disk;
 
+import dev.rondo.server.datatype.FrozenMembers;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.FrozenMembers;
-import dev.rondo.server.persistence.RdbFileWriter;
-import dev.rondo.server.persistence.RdbWriter;
-import dev.rondo.server.type.StringValue;
-import dev.rondo.server.type.Value;
+import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.rdb.RdbWriter;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.rondo.server.disk;
 
+import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.type.HashTable;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package dev.rondo.server.disk;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.persistence.RdbFileWriter;
+import dev.rondo.server.rdb.RdbFileWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

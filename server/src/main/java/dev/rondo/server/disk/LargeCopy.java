@@ -1,10 +1,10 @@
 package dev.rondo.server.disk;
 
+import dev.rondo.server.datatype.FrozenMembers;
+import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.FrozenMembers;
-import dev.rondo.server.persistence.RdbWriter;
-import dev.rondo.server.type.Value;
+import dev.rondo.server.rdb.RdbWriter;
 
 /**
  * A large hash, set or sorted set as it was at the start of a snapshot. Its unchanged members are still read from the

@@ -1,10 +1,10 @@
 package dev.rondo.server.disk;
 
+import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.RdbWriter;
-import dev.rondo.server.type.StringValue.RawString;
+import dev.rondo.server.rdb.RdbWriter;
 
 /**
  * A long string that can change in place, such as a bitmap. The snapshot reads its array without the lock. If the key

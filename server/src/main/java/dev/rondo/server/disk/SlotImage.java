@@ -1,13 +1,13 @@
 package dev.rondo.server.disk;
 
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Image;
 import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.StringValue;
-import dev.rondo.server.type.StringValue.RawString;
-import dev.rondo.server.type.Value;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,13 +1,13 @@
 package dev.rondo.server.disk;
 
+import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.RdbFileReader;
-import dev.rondo.server.persistence.RdbFormatException;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.Value;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.rondo.server.disk;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.persistence.RdbFileWriter;
+import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.stats.Version;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;

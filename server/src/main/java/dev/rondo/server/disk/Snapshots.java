@@ -4,7 +4,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.SavePoints.SavePoint;
 import dev.rondo.server.disk.SnapshotWriter.Purpose;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.persistence.Folders;
+import dev.rondo.server.rdb.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

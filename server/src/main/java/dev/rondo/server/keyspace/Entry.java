@@ -1,11 +1,11 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.datatype.BorrowedValue;
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.resp.SpareRequests;
-import dev.rondo.server.type.BorrowedValue;
-import dev.rondo.server.type.DataType;
-import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.Packing;
-import dev.rondo.server.type.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +90,7 @@ public final class Entry extends HashTable.Node<Entry> {
     // ---- value ----
 
     /**
-     * A string in one of the forms of {@link dev.rondo.server.type.StringValue}, or a {@link Value}. It may be a copy,
+     * A string in one of the forms of {@link dev.rondo.server.encoding.StringValue}, or a {@link Value}. It may be a copy,
      * unless {@link Slot#changing} was called before.
      */
     public Object value() {

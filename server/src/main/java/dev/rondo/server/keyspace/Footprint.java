@@ -1,8 +1,8 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.type.ObjectSize;
-import dev.rondo.server.type.StringValue;
-import dev.rondo.server.type.Value;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.StringValue;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the memory of entries from the layout of their objects. Pure functions. */

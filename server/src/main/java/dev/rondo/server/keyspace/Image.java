@@ -1,6 +1,6 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.type.Value;
+import dev.rondo.server.datatype.Value;
 
 /**
  * Keeps the state that a slot had at one moment, while the slot goes on changing; see {@link Slot#show}. Called under

@@ -2,9 +2,9 @@ package dev.rondo.server.keyspace;
 
 import static dev.rondo.server.resp.Padding.FIRST;
 
+import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.Padding;
-import dev.rondo.server.type.HashTable;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 import jdk.internal.vm.annotation.Contended;

@@ -1,6 +1,6 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.type.HashTable;
+import dev.rondo.server.encoding.HashTable;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

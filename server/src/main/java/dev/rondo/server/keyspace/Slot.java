@@ -1,9 +1,9 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.datatype.BorrowedValue;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.stats.Guard;
-import dev.rondo.server.type.BorrowedValue;
-import dev.rondo.server.type.HashTable;
-import dev.rondo.server.type.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

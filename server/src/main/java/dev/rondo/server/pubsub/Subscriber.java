@@ -1,7 +1,7 @@
 package dev.rondo.server.pubsub;
 
+import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.type.Glob;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package dev.rondo.server.pubsub;
 
-import dev.rondo.server.type.Glob;
+import dev.rondo.server.encoding.Glob;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.script;
 
+import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.lua.Arguments;
 import dev.rondo.server.lua.HostFunction;
 import dev.rondo.server.lua.LuaError;
@@ -10,7 +11,6 @@ import dev.rondo.server.lua.MoveException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.Version;
-import dev.rondo.server.type.ScoreText;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package dev.rondo.server.script;
 
+import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.lua.MemoryGauge;
-import dev.rondo.server.type.HashTable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;

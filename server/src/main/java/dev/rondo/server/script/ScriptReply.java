@@ -1,5 +1,6 @@
 package dev.rondo.server.script;
 
+import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.lua.BaseLibrary;
 import dev.rondo.server.lua.LuaError;
 import dev.rondo.server.lua.LuaString;
@@ -7,7 +8,6 @@ import dev.rondo.server.lua.LuaTable;
 import dev.rondo.server.lua.Machine;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.type.ScoreText;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the result or the error of a script to a reply, by the rules of Redis. */

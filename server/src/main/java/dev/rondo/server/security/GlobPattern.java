@@ -1,8 +1,8 @@
 package dev.rondo.server.security;
 
+import dev.rondo.server.encoding.Glob;
+import dev.rondo.server.encoding.SeededHash;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.Glob;
-import dev.rondo.server.type.SeededHash;
 
 /** A glob pattern of a rule, as text (one char for each byte) and in the form for matching. Immutable. */
 final class GlobPattern {

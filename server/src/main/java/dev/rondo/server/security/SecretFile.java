@@ -1,6 +1,6 @@
 package dev.rondo.server.security;
 
-import dev.rondo.server.persistence.Folders;
+import dev.rondo.server.rdb.Folders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

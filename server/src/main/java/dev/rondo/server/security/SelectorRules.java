@@ -1,7 +1,7 @@
 package dev.rondo.server.security;
 
+import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.Glob;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SyncFigures;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.Packing;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;

@@ -8,7 +8,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Expirer;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
-import dev.rondo.server.persistence.DumpPayload;
+import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;

@@ -3,14 +3,14 @@ package dev.rondo.server.disk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.persistence.RdbFileReader;
-import dev.rondo.server.persistence.RdbFileWriter;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.StringValue;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

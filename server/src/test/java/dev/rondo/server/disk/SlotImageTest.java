@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.RdbFileReader;
-import dev.rondo.server.persistence.RdbFileWriter;
-import dev.rondo.server.persistence.RdbWriter;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.StringValue.RawString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;

@@ -7,7 +7,7 @@ import dev.rondo.server.command.PrimaryAndReplica;
 import dev.rondo.server.command.RandomCommand;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.TombstoneBudget;
-import dev.rondo.server.persistence.DumpPayload;
+import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Random;

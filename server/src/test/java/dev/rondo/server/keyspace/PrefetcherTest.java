@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.HashTable;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -3,6 +3,7 @@ package dev.rondo.server.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Prefetcher;
@@ -10,7 +11,6 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.HashTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,15 +1,15 @@
 package dev.rondo.server.command.admin;
 
+import dev.rondo.server.encoding.ScoreText;
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.type.HashValue;
-import dev.rondo.server.type.ListValue;
-import dev.rondo.server.type.ScoreText;
-import dev.rondo.server.type.SetValue;
-import dev.rondo.server.type.SortedSetValue;
-import dev.rondo.server.type.StringValue;
-import dev.rondo.server.type.stream.StreamId;
-import dev.rondo.server.type.stream.StreamValue;
+import dev.rondo.server.types.hash.HashValue;
+import dev.rondo.server.types.list.ListValue;
+import dev.rondo.server.types.set.SetValue;
+import dev.rondo.server.types.stream.StreamId;
+import dev.rondo.server.types.stream.StreamValue;
+import dev.rondo.server.types.zset.SortedSetValue;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;

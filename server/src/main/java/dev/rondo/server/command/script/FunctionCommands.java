@@ -12,15 +12,15 @@ import dev.rondo.server.command.Help;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.ScriptRun;
 import dev.rondo.server.dispatch.ScriptRunner;
-import dev.rondo.server.persistence.DumpPayload;
-import dev.rondo.server.persistence.FunctionPayload;
+import dev.rondo.server.encoding.Glob;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.rdb.FunctionPayload;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.script.FunctionLibraries;
 import dev.rondo.server.script.FunctionLibrary;
 import dev.rondo.server.script.LibraryFunction;
 import dev.rondo.server.script.ScriptException;
-import dev.rondo.server.type.Glob;
 import java.util.List;
 import java.util.Locale;
 

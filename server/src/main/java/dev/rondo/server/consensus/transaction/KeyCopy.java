@@ -2,7 +2,7 @@ package dev.rondo.server.consensus.transaction;
 
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
-import dev.rondo.server.persistence.DumpPayload;
+import dev.rondo.server.rdb.DumpPayload;
 
 /**
  * The state of a key.

@@ -1,6 +1,6 @@
 package dev.rondo.server.raft.store;
 
-import dev.rondo.server.persistence.Folders;
+import dev.rondo.server.rdb.Folders;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.rondo.server.replication.large;
 
-import dev.rondo.server.persistence.PieceReader;
-import dev.rondo.server.persistence.RdbFormatException;
+import dev.rondo.server.datatype.PieceReader;
+import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.rondo.server.replication.large;
 
+import dev.rondo.server.datatype.PieceWriter;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.persistence.PieceWriter;
 
 /** The state that a key had when its {@link Batch} began, and how much of it is sent. Needs the slot's lock. */
 final class FrozenValue {

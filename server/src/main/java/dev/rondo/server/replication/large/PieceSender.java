@@ -1,13 +1,13 @@
 package dev.rondo.server.replication.large;
 
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.RdbWriter;
+import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.type.StringValue;
-import dev.rondo.server.type.Value;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Writes the pieces of all copies that a node sends. Confined to the sync thread, except where noted. */

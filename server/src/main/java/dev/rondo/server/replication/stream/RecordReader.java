@@ -2,8 +2,8 @@ package dev.rondo.server.replication.stream;
 
 import static dev.rondo.server.replication.stream.RecordWriter.MAX_NUMBER_BYTES;
 
-import dev.rondo.server.persistence.RdbFormatException;
-import dev.rondo.server.persistence.RdbReader;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -1,7 +1,7 @@
 package dev.rondo.server.replication.stream;
 
-import dev.rondo.server.persistence.RdbWriter;
-import dev.rondo.server.type.Packing;
+import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.rdb.RdbWriter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -1,3 +1,0 @@
-/** Commands on keys of any type. */
-@org.jspecify.annotations.NullMarked
-package dev.rondo.server.command.key;

@@ -1,0 +1,3 @@
+/** MIGRATE, which sends keys to another server. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.command.migrate;

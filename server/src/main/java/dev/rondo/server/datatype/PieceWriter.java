@@ -1,0 +1,66 @@
+package dev.rondo.server.datatype;
+
+import dev.rondo.server.rdb.RdbWriter;
+
+/**
+ * Writes a value in pieces, for a {@link PieceReader} on another node. The first piece begins with the value's RDB
+ * type. The rest of each piece consists of whole items. This is not a format of Redis, and no file has it.
+ *
+ * <p>Needs the lock that guards the value. Between two pieces, the value may change only after {@link #detach}.
+ */
+public final class PieceWriter {
+    private final int type;
+    private final ItemWriter items;
+    private boolean hasBegun;
+
+    /** Takes a string or a {@link Value}. */
+    public PieceWriter(Object value) {
+        this.type = RdbWriter.typeOf(value);
+        this.items =
+                value instanceof Value collection ? ValueCodecs.itemWriter(collection) : new StringItems.Writer(value);
+    }
+
+    /**
+     * Writes the next piece, and returns whether another one follows.
+     *
+     * @param pieceBytes the size of the piece. Its last item can make it larger. It ends early after a long search for
+     *     the next item, and can then be empty
+     * @throws IllegalStateException if there was not enough memory to keep the value as it was
+     */
+    public boolean writeNext(RdbWriter out, int pieceBytes) {
+        if (!hasBegun) {
+            hasBegun = true;
+            out.writeByte(type);
+        }
+        int end = out.size() + pieceBytes;
+        while (out.size() < end) {
+            int before = out.size();
+            if (!items.writeNext(out, end - before)) {
+                return false;
+            }
+            if (out.size() == before) {
+                break;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Must be called once, before the first change of the value. The pieces still describe the value as it was.
+     *
+     * <table>
+     *   <caption>What this costs</caption>
+     *   <tr><td>string</td><td>nothing, or a copy if it is changed in place (APPEND, SETBIT and the like)</td></tr>
+     *   <tr><td>list, stream</td><td>an object for each node, and a copy of the pending entries</td></tr>
+     *   <tr><td>hash, set, sorted set</td><td>a reference to each member that changes</td></tr>
+     * </table>
+     */
+    public void detach() {
+        items.detach();
+    }
+
+    /** Must be called if the writer is given up before the last piece. */
+    public void close() {
+        items.close();
+    }
+}

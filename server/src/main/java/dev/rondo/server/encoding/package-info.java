@@ -1,0 +1,3 @@
+/** Structures and formats that several data types share: listpacks, hash tables, plain strings, numbers as text. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.encoding;

@@ -1,0 +1,281 @@
+package dev.rondo.server.rdb;
+
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.resp.Ascii;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads RDB files of Redis 2.6 to 8.8 and Valkey up to 9.1. Checks the checksum, and refuses what Rondo can't
+ * represent. Used by one thread at a time.
+ */
+public final class RdbFileReader {
+    /**
+     * Receives the content of a file in its order. The methods may take their time. All except {@link #key} do nothing
+     * by default.
+     */
+    public interface Visitor {
+        /** A fact about the file. */
+        default void aux(String name, byte[] value) {}
+
+        /** The code of a function library. */
+        default void function(byte[] code) throws RdbFormatException {}
+
+        /** The following keys belong to this database. */
+        default void database(int number) throws RdbFormatException {}
+
+        /**
+         * A key.
+         *
+         * @param value a string or a collection, as {@link RdbWriter#writeValue} takes it
+         * @param expireAtMs Unix time in milliseconds, or -1
+         */
+        void key(byte[] key, Object value, long expireAtMs) throws RdbFormatException;
+    }
+
+    private static final Pattern HEADER = Pattern.compile("(?:REDIS(\\d)|VALKEY)(\\d{3})");
+    private static final int HEADER_BYTES = 9;
+    private static final int CHECKSUM_BYTES = Long.BYTES;
+    /** The first version with a checksum at the end. */
+    private static final int FIRST_WITH_CHECKSUM = 5;
+
+    private static final int MODULE_VALUE = 6;
+    private static final int MODULE_VALUE_2 = 7;
+    private static final String MODULE_CHARACTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+    private static final int MODULE_NAME_LENGTH = 9;
+    private static final int MODULE_VERSION_BITS = 10;
+    private static final int METADATA_NAME_LENGTH = 4;
+    private static final int METADATA_NAME_SHIFT = 8;
+    private static final int METADATA_IS_OPTIONAL = 1;
+
+    private final FileContent content;
+    private final RdbReader in;
+    private final Visitor visitor;
+    private final boolean mayHaveMore;
+
+    private RdbFileReader(FileContent content, Visitor visitor, boolean mayHaveMore) {
+        this.content = content;
+        this.in = new RdbReader(content);
+        this.visitor = visitor;
+        this.mayHaveMore = mayHaveMore;
+    }
+
+    /**
+     * Reads the whole file.
+     *
+     * @param size length of the file in bytes
+     * @throws RdbFormatException if the file is damaged or contains something unknown; the message names the offset
+     */
+    public static void read(InputStream file, long size, Visitor visitor) throws RdbFormatException {
+        read(file, size, visitor, false);
+    }
+
+    /**
+     * As the other method, for a file that may go on after the snapshot. If it does, the caller must also call {@link
+     * #checkBeginning}.
+     *
+     * @return the offset at which the snapshot ends
+     */
+    public static long readBeginning(InputStream file, long size, Visitor visitor) throws RdbFormatException {
+        return read(file, size, visitor, true);
+    }
+
+    private static long read(InputStream file, long size, Visitor visitor, boolean mayHaveMore)
+            throws RdbFormatException {
+        RdbFileReader reader = new RdbFileReader(new FileContent(file, size), visitor, mayHaveMore);
+        try {
+            reader.readAll();
+            return reader.offset();
+        } catch (RdbFormatException e) {
+            throw new RdbFormatException(e.getMessage() + " (before offset " + reader.offset() + ")", e);
+        }
+    }
+
+    /** Checks the checksum of a snapshot that ends at this offset. */
+    public static void checkBeginning(InputStream file, long end) throws IOException, RdbFormatException {
+        byte[] bytes = new byte[1 << 16];
+        long checksum = 0;
+        for (long left = end - CHECKSUM_BYTES; left > 0; ) {
+            int count = file.readNBytes(bytes, 0, (int) Math.min(left, bytes.length));
+            if (count == 0) {
+                throw new EOFException("the file was cut while it was read");
+            }
+            checksum = Crc64.update(checksum, bytes, 0, count);
+            left -= count;
+        }
+        byte[] expected = file.readNBytes(CHECKSUM_BYTES);
+        long number = new RdbReader(expected, 0, expected.length).readLittleEndian(CHECKSUM_BYTES);
+        if (number != 0 && number != checksum) {
+            throw new RdbFormatException("wrong checksum (before offset " + end + ")");
+        }
+    }
+
+    private long offset() {
+        return content.size - in.remaining();
+    }
+
+    private void readAll() throws RdbFormatException {
+        int version = readVersion();
+        long expireAtMs = -1;
+        while (true) {
+            int opcode = in.readByte();
+            switch (opcode) {
+                case RdbOpcode.EXPIRY_MS -> expireAtMs = in.readLittleEndian(Long.BYTES);
+                case RdbOpcode.EXPIRY_SECONDS -> expireAtMs = in.readLittleEndian(Integer.BYTES) * 1000;
+                case RdbOpcode.IDLE -> in.readLength();
+                case RdbOpcode.FREQUENCY -> in.readByte();
+                case RdbOpcode.AUX -> visitor.aux(Ascii.string(in.readStringBytes()), in.readStringBytes());
+                case RdbOpcode.FUNCTION -> visitor.function(in.readStringBytes());
+                case RdbOpcode.DATABASE -> visitor.database(checkedDatabase(in.readLength()));
+                case RdbOpcode.SIZES -> skipLengths(2);
+                case RdbOpcode.SLOT_INFO -> skipLengths(3);
+                case RdbOpcode.END -> {
+                    if (version >= FIRST_WITH_CHECKSUM) {
+                        checkSum();
+                    }
+                    return;
+                }
+                case RdbOpcode.EARLY_FUNCTION ->
+                    throw new RdbFormatException("a function library in the format before Redis 7.0");
+                case RdbOpcode.KEY_METADATA -> skipMetadata();
+                case RdbOpcode.MODULE_AUX, MODULE_VALUE, MODULE_VALUE_2 -> throw ofModule(opcode);
+                default -> {
+                    byte[] key = in.readStringBytes();
+                    Object value = in.readAnyValue(opcode);
+                    if (!(value instanceof Value collection && RdbReader.isEmpty(collection))) { // as Redis does
+                        visitor.key(key, value, expireAtMs);
+                    }
+                    expireAtMs = -1;
+                }
+            }
+        }
+    }
+
+    private int readVersion() throws RdbFormatException {
+        Matcher header = HEADER.matcher(in.remaining() < HEADER_BYTES ? "" : Ascii.string(in.readBytes(HEADER_BYTES)));
+        if (!header.matches()) {
+            throw new RdbFormatException("not an RDB file");
+        }
+        boolean isOfValkey = header.group(1) == null;
+        int version = Integer.parseInt(isOfValkey ? header.group(2) : header.group(1) + header.group(2));
+        if (!RdbReader.supports(version) || isOfValkey != (version == RdbReader.VALKEY_VERSION)) {
+            throw new RdbFormatException(
+                    (isOfValkey ? "Valkey's " : "") + "RDB version " + version + ", which is not supported");
+        }
+        in.version(version);
+        return version;
+    }
+
+    private static int checkedDatabase(long number) throws RdbFormatException {
+        if (number < 0 || number > Integer.MAX_VALUE) {
+            throw new RdbFormatException("database " + Long.toUnsignedString(number));
+        }
+        return (int) number;
+    }
+
+    private void skipLengths(int count) throws RdbFormatException {
+        for (int i = 0; i < count; i++) {
+            in.readLength();
+        }
+    }
+
+    /** Compares the checksum. Files written with {@code rdbchecksum no} have 0. */
+    private void checkSum() throws RdbFormatException {
+        boolean hasMore = in.remaining() > CHECKSUM_BYTES;
+        if (in.remaining() < CHECKSUM_BYTES || hasMore && !mayHaveMore) {
+            throw new RdbFormatException(hasMore ? "bytes after the end" : "the checksum is missing");
+        }
+        long expected = in.readLittleEndian(CHECKSUM_BYTES);
+        if (!hasMore && expected != 0 && expected != content.checksum) {
+            throw new RdbFormatException("wrong checksum");
+        }
+    }
+
+    /** The error for data of a module. Its id contains its name, in 6 bits for each character. */
+    private RdbFormatException ofModule(int opcode) throws RdbFormatException {
+        if (opcode != RdbOpcode.MODULE_AUX) {
+            in.readStringBytes(); // the key
+        }
+        String name = moduleName(in.readLength() >>> MODULE_VERSION_BITS, MODULE_NAME_LENGTH);
+        return new RdbFormatException("data of the module type '" + name + "', which Rondo does not have");
+    }
+
+    private static String moduleName(long characters, int length) {
+        StringBuilder name = new StringBuilder();
+        for (int i = length - 1; i >= 0; i--) {
+            name.append(MODULE_CHARACTERS.charAt((int) (characters >>> 6 * i) & 0x3f));
+        }
+        return name.toString();
+    }
+
+    /**
+     * Skips what modules know about the next key, if they allow that. For each class of metadata, there is a number
+     * with its name and flags, and then a value.
+     */
+    private void skipMetadata() throws RdbFormatException {
+        if (in.isOfValkey()) { // where the opcode is SLOT_IMPORT
+            throw new RdbFormatException("slots that another node was still sending to this one;"
+                    + " save the file again after the end of the migration");
+        }
+        for (int left = in.readCount(); left > 0; left--) {
+            long kind = in.readLittleEndian(Integer.BYTES);
+            if ((kind & METADATA_IS_OPTIONAL) == 0) {
+                String name = moduleName(kind >>> METADATA_NAME_SHIFT, METADATA_NAME_LENGTH);
+                throw new RdbFormatException("metadata '" + name + "' of a module, which Rondo does not have");
+            }
+            skipModuleValue();
+        }
+    }
+
+    /** Skips the parts of a module's value. Each begins with a number that tells its kind. */
+    private void skipModuleValue() throws RdbFormatException {
+        while (true) {
+            int kind = (int) in.readLength();
+            switch (kind) {
+                case 0 -> {
+                    return;
+                }
+                case 1, 2 -> in.readLength();
+                case 3 -> in.readBytes(Float.BYTES);
+                case 4 -> in.readBytes(Double.BYTES);
+                case 5 -> in.readStringBytes();
+                default -> throw new RdbFormatException("unknown part " + kind + " of a module's value");
+            }
+        }
+    }
+
+    /** A file, and the checksum of everything before its last eight bytes. */
+    private static final class FileContent implements RdbReader.Source {
+        private final InputStream file;
+        private final long size;
+        private long position;
+        private long checksum;
+
+        FileContent(InputStream file, long size) {
+            this.file = file;
+            this.size = size;
+        }
+
+        @Override
+        public long remaining() {
+            return size - position;
+        }
+
+        @Override
+        public int read(byte[] into, int from, int length) throws IOException {
+            int count = file.read(into, from, (int) Math.min(length, remaining()));
+            if (count < 0) {
+                throw new EOFException("the file was cut while it was read");
+            }
+            long checked = Math.min(count, size - CHECKSUM_BYTES - position);
+            if (checked > 0) {
+                checksum = Crc64.update(checksum, into, from, from + (int) checked);
+            }
+            position += count;
+            return count;
+        }
+    }
+}

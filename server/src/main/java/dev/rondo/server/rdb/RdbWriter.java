@@ -1,0 +1,312 @@
+package dev.rondo.server.rdb;
+
+import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.datatype.ValueCodecs;
+import dev.rondo.server.encoding.Listpack;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.hash.HashCodec;
+import dev.rondo.server.types.list.ListCodec;
+import dev.rondo.server.types.set.SetCodec;
+import dev.rondo.server.types.set.SetValue;
+import dev.rondo.server.types.zset.SortedSetCodec;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes values in the encodings of Redis's RDB format into one growing array. DUMP payloads, snapshots and slot
+ * transfers consist of such values. Used by one thread at a time.
+ */
+public final class RdbWriter {
+    /** The RDB version of Redis 7.0, which newer versions can read. Its encodings are used wherever they suffice. */
+    public static final int VERSION = 10;
+    /** The RDB version of Redis 7.4, the first one with expiring fields. */
+    private static final int VERSION_WITH_NEW_TYPES = 12;
+
+    private static final int SHORTEST_COMPRESSED = 21;
+    /** Compression can make a string longer, and the result must fit into an array. */
+    private static final int LONGEST_COMPRESSED = 2_000_000_000;
+
+    private static final int MIN_BYTES_SAVED = 4;
+    /** A larger array for compressed bytes is not kept for shorter strings. */
+    private static final int MAX_KEPT_BYTES = 1 << 20;
+
+    private static final int LONGEST_INTEGER_CHARS = 11;
+
+    private byte[] buffer;
+    private int size;
+    private final @Nullable Lzf lzf; // null if nothing is compressed
+    private final CompressionOdds odds = new CompressionOdds();
+    private byte[] compressed = {};
+
+    public RdbWriter() {
+        this(256);
+    }
+
+    public RdbWriter(int initialBytes) {
+        this(initialBytes, new Lzf());
+    }
+
+    private RdbWriter(int initialBytes, @Nullable Lzf lzf) {
+        this.buffer = new byte[initialBytes];
+        this.lzf = lzf;
+    }
+
+    /**
+     * Creates a writer that does not compress strings, for cases where time matters more than size. Any reader can read
+     * them.
+     */
+    public static RdbWriter uncompressed() {
+        return new RdbWriter(256, null);
+    }
+
+    /** Returns the array with the written bytes: {@code array()[0..size())}. Valid until the next write. */
+    public byte[] array() {
+        return buffer;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** Discards the written bytes. */
+    public void reset() {
+        size = 0;
+    }
+
+    public byte[] toByteArray() {
+        return Arrays.copyOf(buffer, size);
+    }
+
+    /** Returns the type byte that precedes the value. */
+    public static int typeOf(Object value) {
+        return value instanceof Value collection ? ValueCodecs.typeOf(collection) : RdbReader.TYPE_STRING;
+    }
+
+    /** Returns the RDB version that a reader must support for a value with this type byte. */
+    public static int versionOf(int type) {
+        return type <= RdbReader.LAST_COMMON_TYPE ? VERSION : VERSION_WITH_NEW_TYPES;
+    }
+
+    /**
+     * Writes a key of an RDB file.
+     *
+     * @param expireAtMs Unix time in milliseconds, or a negative number for none
+     * @return the RDB version that a reader must support
+     */
+    public int writeKey(byte[] key, long expireAtMs, Object value) {
+        int version = beginKey(key, expireAtMs, value);
+        writeValue(value);
+        return version;
+    }
+
+    /**
+     * Writes a key with a string value, as {@link #writeKey} does. The key is {@code bytes[keyFrom..keyTo)}, and the
+     * value is the rest of the array.
+     */
+    public int writeStringKey(byte[] bytes, int keyFrom, int keyTo, long expireAtMs) {
+        writeExpiry(expireAtMs);
+        writeByte(RdbReader.TYPE_STRING);
+        writeString(bytes, keyFrom, keyTo);
+        writeString(bytes, keyTo, bytes.length);
+        return VERSION;
+    }
+
+    /** As {@link #writeKey}, but writes only what precedes the value. */
+    public int beginKey(byte[] key, long expireAtMs, Object value) {
+        writeExpiry(expireAtMs);
+        int type = typeOf(value);
+        writeByte(type);
+        writeString(key);
+        return versionOf(type);
+    }
+
+    private void writeExpiry(long expireAtMs) {
+        if (expireAtMs >= 0) {
+            writeByte(RdbOpcode.EXPIRY_MS);
+            writeLittleEndian(expireAtMs, Long.BYTES);
+        }
+    }
+
+    /** Writes the value, without its type. */
+    public void writeValue(Object value) {
+        if (value instanceof Value collection) {
+            ValueCodecs.write(collection, this);
+        } else {
+            writeString(value);
+        }
+    }
+
+    /** Writes a type and a value that only Rondo reads. This may use an encoding that is too new for Redis 7.0. */
+    public void writeForRondo(Object value) {
+        Listpack members = value instanceof SetValue set ? set.pack() : null;
+        if (members == null) {
+            writeByte(typeOf(value));
+            writeValue(value);
+        } else {
+            writeByte(SetCodec.LISTPACK);
+            writeListpack(members);
+        }
+    }
+
+    /**
+     * Writes what precedes the listpack of a packed collection, so that both are what {@link #writeForRondo} writes.
+     * Requires {@link Packing#hasListpack}.
+     */
+    public void beginListpack(Packing packing, int length) {
+        switch (packing) {
+            case HASH -> writeByte(HashCodec.LISTPACK);
+            case SET -> writeByte(SetCodec.LISTPACK);
+            case ZSET -> writeByte(SortedSetCodec.LISTPACK);
+            case LIST -> {
+                writeByte(ListCodec.NODES);
+                writeLength(1);
+                writeLength(ListCodec.PACKED);
+            }
+            case BYTES, INTEGER, INTSET -> throw new IllegalArgumentException("no listpack for " + packing);
+        }
+        writeLength(length);
+    }
+
+    /** Writes what precedes the bytes of an uncompressed string value: its type and length. */
+    public void beginString(int length) {
+        writeByte(RdbReader.TYPE_STRING);
+        writeLength(length);
+    }
+
+    /** Writes the bytes of a listpack as a string. */
+    public void writeListpack(Listpack pack) {
+        if (lzf != null) {
+            writeString(pack.toByteArray());
+            return;
+        }
+        writeLength(pack.sizeBytes());
+        ensure(pack.sizeBytes());
+        pack.copyTo(buffer, size);
+        size += pack.sizeBytes();
+    }
+
+    /** Writes a double in 8 bytes. */
+    public void writeDouble(double value) {
+        writeLittleEndian(Double.doubleToRawLongBits(value), Double.BYTES);
+    }
+
+    /** Writes a string value in any of its forms. May use an integer or compressed data if that is shorter. */
+    public void writeString(Object string) {
+        if (string instanceof Long number) {
+            if (number == (int) (long) number) {
+                writeEncodedInteger((int) (long) number);
+            } else {
+                writePlain(Ascii.decimal(number), 0, Ascii.length(number));
+            }
+            return;
+        }
+        writeString(StringValue.array(string), 0, StringValue.length(string));
+    }
+
+    private void writeString(byte[] bytes, int from, int to) {
+        int length = to - from;
+        if (length <= LONGEST_INTEGER_CHARS && Ascii.isLong(bytes, from, to)) {
+            long number = Ascii.toLong(bytes, from, to);
+            if (number == (int) number) {
+                writeEncodedInteger((int) number);
+                return;
+            }
+        }
+        if (lzf == null
+                || length < SHORTEST_COMPRESSED
+                || !odds.shouldTry(length)
+                || !writeCompressed(lzf, bytes, from, length)) {
+            writePlain(bytes, from, length);
+        }
+    }
+
+    private void writePlain(byte[] bytes, int from, int length) {
+        writeLength(length);
+        writeBytes(bytes, from, length);
+    }
+
+    private void writeEncodedInteger(int number) {
+        if (number == (byte) number) {
+            writeByte(RdbReader.ENCODED | RdbReader.ENCODED_INT8);
+            writeByte(number);
+        } else if (number == (short) number) {
+            writeByte(RdbReader.ENCODED | RdbReader.ENCODED_INT16);
+            writeLittleEndian(number, Short.BYTES);
+        } else {
+            writeByte(RdbReader.ENCODED | RdbReader.ENCODED_INT32);
+            writeLittleEndian(number, Integer.BYTES);
+        }
+    }
+
+    private boolean writeCompressed(Lzf lzf, byte[] bytes, int from, int length) {
+        if (length > LONGEST_COMPRESSED) {
+            return false;
+        }
+        int maxBytes = (int) Lzf.maxCompressed(length);
+        if (compressed.length < maxBytes || compressed.length > Math.max(maxBytes, MAX_KEPT_BYTES)) {
+            compressed = new byte[maxBytes];
+        }
+        int compressedLength = lzf.compress(bytes, from, from + length, compressed);
+        if (compressedLength > length - MIN_BYTES_SAVED) {
+            return false;
+        }
+        odds.succeeded(length);
+        writeByte(RdbReader.ENCODED | RdbReader.ENCODED_LZF);
+        writeLength(compressedLength);
+        writeLength(length);
+        writeBytes(compressed, 0, compressedLength);
+        return true;
+    }
+
+    /** Writes a length, or any other unsigned number, in its shortest encoding. */
+    public void writeLength(long length) {
+        if (length >= 0 && length < 1 << 6) {
+            writeByte((int) length);
+        } else if (length >= 0 && length < 1 << 14) {
+            writeByte(RdbReader.LENGTH_14_BITS | (int) length >>> 8);
+            writeByte((int) length);
+        } else if (length >= 0 && length <= 0xffff_ffffL) {
+            writeByte(RdbReader.LENGTH_32_BITS);
+            writeBigEndian(length, Integer.BYTES);
+        } else {
+            writeByte(RdbReader.LENGTH_64_BITS);
+            writeBigEndian(length, Long.BYTES);
+        }
+    }
+
+    public void writeByte(int value) {
+        ensure(1);
+        buffer[size++] = (byte) value;
+    }
+
+    public void writeBytes(byte[] bytes, int offset, int length) {
+        ensure(length);
+        System.arraycopy(bytes, offset, buffer, size, length);
+        size += length;
+    }
+
+    /** Writes the low {@code count} bytes in little-endian order. */
+    public void writeLittleEndian(long value, int count) {
+        for (int i = 0; i < count; i++) {
+            writeByte((int) (value >>> 8 * i));
+        }
+    }
+
+    private void writeBigEndian(long value, int count) {
+        for (int i = count - 1; i >= 0; i--) {
+            writeByte((int) (value >>> 8 * i));
+        }
+    }
+
+    private void ensure(int more) {
+        if (buffer.length - size < more) {
+            long needed = (long) size + more;
+            if (needed > Integer.MAX_VALUE - 16) {
+                throw new OutOfMemoryError("value larger than 2 GB");
+            }
+            buffer = Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 16, Math.max(needed, 2L * size)));
+        }
+    }
+}

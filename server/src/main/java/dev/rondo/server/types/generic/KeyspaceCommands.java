@@ -1,0 +1,188 @@
+package dev.rondo.server.types.generic;
+
+import static dev.rondo.server.command.CommandSpec.command;
+
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Category;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.SlotScope;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.resp.Ascii;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Commands on whole databases: their size, and emptying, selecting and swapping them. */
+public final class KeyspaceCommands {
+    private static final byte[] FLUSHDB = Ascii.bytes("FLUSHDB");
+
+    private KeyspaceCommands() {}
+
+    public static List<CommandSpec> commands() {
+        return List.of(
+                command("dbsize", 1)
+                        .flags(Flag.READONLY, Flag.FAST)
+                        .acl(Category.KEYSPACE)
+                        .tips("request_policy:all_shards", "response_policy:agg_sum")
+                        .wholeKeyspace()
+                        .runs(SlotScope.reporting(KeyspaceCommands::dbSize)),
+                flush("flushdb").runs(SlotScope.reporting(KeyspaceCommands::flushDb)),
+                flush("flushall").runs(SlotScope.reporting(KeyspaceCommands::flushAll)),
+                command("swapdb", 3)
+                        .flags(Flag.WRITE, Flag.FAST)
+                        .acl(Category.KEYSPACE, Category.DANGEROUS)
+                        .wholeKeyspace()
+                        .databases(1, 2)
+                        .runs(KeyspaceCommands::swap),
+                command("select", 2)
+                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST)
+                        .acl(Category.CONNECTION)
+                        .runs(KeyspaceCommands::select));
+    }
+
+    private static CommandSpec flush(String name) {
+        return command(name, -1)
+                .flags(Flag.WRITE)
+                .acl(Category.KEYSPACE, Category.DANGEROUS)
+                .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                .wholeKeyspace();
+    }
+
+    private static void dbSize(Call call) {
+        call.reply().integer(call.servedSlots().countKeys(call.keyspace()));
+    }
+
+    private static void flushDb(Call call) {
+        checkFlushOptions(call);
+        if (call.isApplying()) {
+            call.clear(call.appliedSlot());
+        } else {
+            flush(call, List.of(call.keyspace()));
+        }
+        call.reply().ok();
+    }
+
+    private static void flushAll(Call call) {
+        checkFlushOptions(call);
+        if (call.isApplying()) {
+            call.clear(call.appliedSlot());
+        } else {
+            flush(call, call.databases().existing());
+            call.databases().countFlush();
+        }
+        call.reply().ok();
+    }
+
+    /** Checks the options. ASYNC and SYNC do the same, because the garbage collector frees the memory. */
+    private static void checkFlushOptions(Call call) {
+        boolean known = call.count() == 2
+                && (Arguments.is(call.argument(1), "async") || Arguments.is(call.argument(1), "sync"));
+        if (call.count() > 1 && !known) {
+            throw CommandException.syntax();
+        }
+    }
+
+    private static void flush(Call call, List<Keyspace> keyspaces) {
+        if (call.count() > 1 && Arguments.is(call.argument(1), "async")) {
+            call.stats().lazilyFreed +=
+                    keyspaces.stream().mapToLong(Keyspace::primaryKeys).sum();
+        }
+        if (!call.isCluster()) {
+            flushTogether(call, keyspaces);
+            return;
+        }
+        try {
+            keyspaces.forEach(
+                    keyspace -> call.servedSlots().changeEach(keyspace, KeyspaceCommands::mayHoldKeys, slot -> {
+                        if (mayHoldKeys(slot)) {
+                            call.clear(slot);
+                            call.propagate(slot, FLUSHDB);
+                        }
+                    }));
+        } finally { // also if only some slots were flushed: at a parked slot, the command starts again
+            call.flushed();
+        }
+    }
+
+    /** Flushes all slots of a server without a cluster at the same moment, as one effect. */
+    private static void flushTogether(Call call, List<Keyspace> keyspaces) {
+        changeTogether(call, keyspaces, locks -> {
+            for (Slot slot : locks.all()) {
+                if (slot.size() > 0) {
+                    call.servedSlots().keep(slot);
+                    call.clear(slot);
+                }
+            }
+            call.flushed();
+        });
+    }
+
+    /**
+     * Locks every slot of some databases. So nobody sees a partial change, and no command is in progress during it. The
+     * request itself is the effect.
+     */
+    private static void changeTogether(Call call, List<Keyspace> keyspaces, Consumer<SlotLocks> change) {
+        SlotLocks locks = new SlotLocks();
+        keyspaces.forEach(locks::addAll);
+        locks.lock();
+        try {
+            locks.all().forEach(call.servedSlots()::checkVacant);
+            call.commitAfter(() -> {
+                change.accept(locks);
+                call.propagate(locks.first(), call.arguments());
+                return call;
+            });
+        } finally {
+            locks.unlock();
+        }
+    }
+
+    /** Whether the slot holds keys here, or may hold keys on a node that is unreachable and will come back. */
+    private static boolean mayHoldKeys(Slot slot) {
+        return slot.mayHaveKeys() || slot.mayOthersHaveMore();
+    }
+
+    private static void select(Call call) {
+        int index = Arguments.toInt(call.argument(1));
+        if (call.isCluster() && index != 0) {
+            throw new CommandException("ERR SELECT is not allowed in cluster mode");
+        }
+        if (index < 0 || index >= call.databases().count()) {
+            throw new CommandException("ERR DB index is out of range");
+        }
+        call.select(index);
+        call.reply().ok();
+    }
+
+    private static void swap(Call call) {
+        if (call.isCluster()) {
+            throw new CommandException("ERR SWAPDB is not allowed in cluster mode");
+        }
+        int one = swapped(call, 1, "ERR invalid first DB index");
+        int other = swapped(call, 2, "ERR invalid second DB index");
+        if (Math.min(one, other) < 0 || Math.max(one, other) >= call.databases().count()) {
+            throw new CommandException("ERR DB index is out of range");
+        }
+        if (one != other) {
+            swap(call, call.databases().get(one), call.databases().get(other));
+        }
+        call.reply().ok();
+    }
+
+    private static int swapped(Call call, int argument, String error) {
+        return (int) Arguments.toLong(call.argument(argument), Integer.MIN_VALUE, Integer.MAX_VALUE, error);
+    }
+
+    private static void swap(Call call, Keyspace one, Keyspace other) {
+        changeTogether(call, List.of(one, other), locks -> {
+            for (int i = 0; i < KeySlot.SLOTS; i++) {
+                call.swap(one.slot(i), other.slot(i));
+            }
+        });
+    }
+}

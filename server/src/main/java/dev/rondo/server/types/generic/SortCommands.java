@@ -1,0 +1,309 @@
+package dev.rondo.server.types.generic;
+
+import static dev.rondo.server.command.CommandSpec.command;
+
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Category;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.KeyExpiry;
+import dev.rondo.server.command.PartialSort;
+import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.ScoreText;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.pubsub.EventClass;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.types.list.ListValue;
+import dev.rondo.server.types.set.SetValue;
+import dev.rondo.server.types.zset.SortedSetValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * SORT and SORT_RO. They sort the elements of a list, set or sorted set, and reply with the elements or with values
+ * that belong to them.
+ */
+public final class SortCommands {
+    private static final byte[] RPUSH = Ascii.bytes("RPUSH");
+    /** Maximum number of elements in one effect of SORT with STORE. */
+    private static final int ELEMENTS_PER_EFFECT = 1024;
+    /** Maximum number of results of one SORT: elements times GET patterns. */
+    private static final int MAX_RESULTS = 1 << 27;
+    /** Maximum of elements times the length of the BY pattern, and the same for all GET patterns together. */
+    private static final long MAX_PATTERN_BYTES = 1L << 32;
+
+    private SortCommands() {}
+
+    public static List<CommandSpec> commands() {
+        return List.of(
+                sorting("sort")
+                        .flags(Flag.WRITE, Flag.DENYOOM)
+                        .unknownKeys("OW", "update")
+                        .keyFinder(SortOptions::keyPositions)
+                        .runs(call -> sort(call, true)),
+                sorting("sort_ro")
+                        .flags(Flag.READONLY)
+                        .keyFinder(arguments -> new int[] {1})
+                        .runs(call -> sort(call, false)));
+    }
+
+    /** Declares SORT or SORT_RO. The keys for BY and GET are known only after the elements are read. */
+    private static CommandSpec sorting(String name) {
+        return command(name, -2)
+                .flags(Flag.MOVABLEKEYS)
+                .acl(Category.SET, Category.SORTEDSET, Category.LIST, Category.DANGEROUS)
+                .keys(1, 1, 1, "RO", "access")
+                .unknownKeys("RO", "access")
+                .readsUnnamedKeys(SortOptions::namesKeys);
+    }
+
+    private static void sort(Call call, boolean mayStore) {
+        SortOptions options = SortOptions.parse(call, mayStore);
+        Object source = source(call);
+        boolean repeatable = options.target() != null || call.isInScript();
+        if (options.unsorted() && repeatable && source instanceof SetValue) {
+            options = options.byBytes(); // a set can have another order on replicas
+        }
+        if (options.by() != null && !options.unsorted()) {
+            checkWork(size(source), List.of(options.by()));
+        }
+        List<byte[]> elements = elements(source, options, call);
+        checkWork(elements.size(), options.gets());
+        long results = (long) elements.size() * Math.max(1, options.gets().size());
+        if (results > MAX_RESULTS) {
+            throw new CommandException("ERR value is out of range");
+        }
+        if (options.target() != null) {
+            store(call, options.target(), results(call, elements, options.gets()));
+            call.reply().integer(results);
+        } else {
+            answer(call, elements, options.gets(), (int) results);
+        }
+    }
+
+    private static void checkWork(int elements, List<SortPattern> patterns) {
+        if (elements * patterns.stream().mapToLong(SortPattern::copiedBytes).sum() > MAX_PATTERN_BYTES) {
+            throw new CommandException("ERR too much work: the patterns are too long for so many elements");
+        }
+    }
+
+    /** The collection to sort; null if the key does not exist. */
+    private static @Nullable Object source(Call call) {
+        Entry entry = call.read(call.argument(1));
+        if (entry == null) {
+            return null;
+        }
+        Object value = entry.value();
+        if (!(value instanceof ListValue || value instanceof SetValue || value instanceof SortedSetValue)) {
+            throw CommandException.wrongType();
+        }
+        return value;
+    }
+
+    // ---- choosing ----
+
+    private static List<byte[]> elements(@Nullable Object source, SortOptions options, Call call) {
+        int size = size(source);
+        int from = (int) Math.max(0, Math.min(size, options.offset()));
+        int to = options.count() < 0 ? size : (int) Math.min(size, from + Math.min(size, options.count()));
+        if (from == to) {
+            from = 0; // weights must be valid even if the result is empty
+            to = 0;
+        }
+        requireWorkingRoom(call, source, options.unsorted() && !(source instanceof SetValue) ? to - from : size);
+        if (!options.unsorted()) {
+            return sorted(allOf(source), options, call, from, to);
+        }
+        if (source instanceof ListValue list) {
+            return inOrder(list, options.descending(), from, to);
+        }
+        if (source instanceof SortedSetValue set) {
+            return inOrder(set, options.descending(), from, to);
+        }
+        return allOf(source).subList(from, to);
+    }
+
+    /** Requires room for so many elements of the source, with their weights. Those of a list are copied. */
+    private static void requireWorkingRoom(Call call, @Nullable Object source, int elements) {
+        long copyBytes = source instanceof ListValue list ? list.footprintBytes() / list.size() : 0;
+        call.requireWorkingRoom(elements * (ObjectSize.MEMBER_BYTES + copyBytes));
+    }
+
+    private static int size(@Nullable Object source) {
+        if (source instanceof ListValue list) {
+            return (int) list.size();
+        }
+        if (source instanceof SetValue set) {
+            return (int) set.size();
+        }
+        return source instanceof SortedSetValue set ? set.count() : 0;
+    }
+
+    private static List<byte[]> allOf(@Nullable Object source) {
+        if (source instanceof SetValue set) {
+            return set.members();
+        }
+        if (source instanceof ListValue list) {
+            return inOrder(list, false, 0, (int) list.size());
+        }
+        return source instanceof SortedSetValue set ? inOrder(set, false, 0, set.count()) : List.of();
+    }
+
+    private static List<byte[]> inOrder(ListValue list, boolean fromTail, int from, int to) {
+        List<byte[]> elements = new ArrayList<>(to - from);
+        int first = fromTail ? (int) list.size() - to : from;
+        list.forEach(first, to - from, new ListValue.Visitor() {
+            @Override
+            public void bytes(byte[] array, int offset, int length) {
+                elements.add(Arrays.copyOfRange(array, offset, offset + length));
+            }
+
+            @Override
+            public void number(long value) {
+                elements.add(Ascii.decimal(value));
+            }
+        });
+        if (fromTail) {
+            Collections.reverse(elements);
+        }
+        return elements;
+    }
+
+    private static List<byte[]> inOrder(SortedSetValue set, boolean downwards, int from, int to) {
+        List<byte[]> elements = new ArrayList<>(to - from);
+        if (from < to) {
+            set.forEach(downwards ? set.count() - 1 - from : from, downwards, (member, score) -> {
+                elements.add(member);
+                return elements.size() < to - from;
+            });
+        }
+        return elements;
+    }
+
+    // ---- ordering ----
+
+    /** An element and its weight, which is a number or bytes. The bytes can be missing. */
+    private record Weighted(byte[] element, double score, byte @Nullable [] bytes) {}
+
+    private static List<byte[]> sorted(List<byte[]> elements, SortOptions options, Call call, int from, int to) {
+        Weighted[] items = new Weighted[elements.size()];
+        boolean valid = true;
+        for (int i = 0; i < items.length; i++) {
+            items[i] = weighted(elements.get(i), options, call);
+            valid &= !Double.isNaN(items[i].score);
+        }
+        if (!valid) {
+            throw new CommandException("ERR One or more scores can't be converted into double");
+        }
+        Comparator<Weighted> order = order(options);
+        if (options.by() != null && to - from < items.length) { // equal elements then have the same order as in Redis
+            PartialSort.sort(items, from, to, order);
+        } else {
+            Arrays.sort(items, order);
+        }
+        List<byte[]> chosen = new ArrayList<>(to - from);
+        for (int i = from; i < to; i++) {
+            chosen.add(items[i].element);
+        }
+        return chosen;
+    }
+
+    private static Weighted weighted(byte[] element, SortOptions options, Call call) {
+        byte[] weight = options.by() == null ? element : options.by().find(call, element);
+        if (weight != null && options.alpha() && options.target() == null) {
+            weight = text(weight); // Redis compares all bytes only if it stores the result
+        }
+        if (weight != null && options.by() != null) {
+            call.requireWorkingRoom(weight.length);
+        }
+        boolean number = !options.alpha() && weight != null;
+        return new Weighted(element, number ? ScoreText.parseWeight(weight) : 0, weight);
+    }
+
+    private static Comparator<Weighted> order(SortOptions options) {
+        Comparator<Weighted> order = SortCommands::compareNumbers;
+        if (options.alpha()) {
+            Comparator<byte[]> bytes = Arrays::compareUnsigned;
+            order = Comparator.comparing(Weighted::bytes, Comparator.nullsFirst(bytes));
+        }
+        return options.descending() ? order.reversed() : order;
+    }
+
+    private static int compareNumbers(Weighted left, Weighted right) {
+        if (left.score == right.score) { // -0.0 equals 0.0 here
+            return Arrays.compareUnsigned(left.element, right.element);
+        }
+        return left.score < right.score ? -1 : 1;
+    }
+
+    /** The bytes before the first zero byte, which are all that C compares of a string. */
+    private static byte[] text(byte[] bytes) {
+        int length = 0;
+        while (length < bytes.length && bytes[length] != 0) {
+            length++;
+        }
+        return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
+    }
+
+    // ---- answering ----
+
+    private static void answer(Call call, List<byte[]> elements, List<SortPattern> gets, int results) {
+        ReplyWriter reply = call.reply();
+        reply.array(results);
+        for (byte[] element : elements) {
+            if (gets.isEmpty()) {
+                reply.bulk(element);
+            }
+            for (SortPattern get : gets) {
+                reply.bulkOrNull(get.find(call, element));
+            }
+            if (reply.isCut()) {
+                return;
+            }
+        }
+    }
+
+    /** The elements to store. If a GET pattern finds no value, the element is empty. */
+    private static List<byte[]> results(Call call, List<byte[]> elements, List<SortPattern> gets) {
+        if (gets.isEmpty()) {
+            return elements;
+        }
+        List<byte[]> results = new ArrayList<>();
+        for (byte[] element : elements) {
+            for (SortPattern get : gets) {
+                byte[] found = get.find(call, element);
+                call.requireWorkingRoom(ObjectSize.ofArray(found == null ? 0 : found.length) + ObjectSize.REFERENCE);
+                results.add(found == null ? new byte[0] : found);
+            }
+        }
+        return results;
+    }
+
+    private static void store(Call call, byte[] target, List<byte[]> results) {
+        results.forEach(
+                element -> call.requireRoom(2 * ObjectSize.ofArray(element.length))); // the list and the effects
+        if (call.write(target) != null) {
+            call.propagate(call.slotOf(target), KeyExpiry.DEL, target);
+        }
+        if (results.isEmpty()) {
+            call.delete(target);
+            return;
+        }
+        ListValue list = new ListValue();
+        results.forEach(element -> list.addLast(element, call.limits()));
+        call.set(target, list);
+        call.event(EventClass.LIST, "sortstore", target);
+        for (int from = 0; from < results.size(); from += ELEMENTS_PER_EFFECT) {
+            int to = Math.min(results.size(), from + ELEMENTS_PER_EFFECT);
+            List<byte[]> effect = new ArrayList<>(List.of(RPUSH, target));
+            effect.addAll(results.subList(from, to));
+            call.propagate(call.slotOf(target), effect.toArray(new byte[0][]));
+        }
+    }
+}

@@ -1,0 +1,3 @@
+/** Commands on keys of any type. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.types.generic;

@@ -1,0 +1,3 @@
+/** Hashes, and the expiry of their fields. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.types.hash;

@@ -1,0 +1,3 @@
+/** Lists. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.types.list;

@@ -1,0 +1,3 @@
+/** Sets. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.types.set;

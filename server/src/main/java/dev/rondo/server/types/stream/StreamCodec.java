@@ -1,0 +1,302 @@
+package dev.rondo.server.types.stream;
+
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.ItemReader;
+import dev.rondo.server.datatype.ItemWriter;
+import dev.rondo.server.datatype.ValueCodec;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
+import dev.rondo.server.rdb.RdbWriter;
+import dev.rondo.server.resp.Ascii;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encodings of a stream: nodes, counters, and groups with their consumers. Stateless.
+ *
+ * <ul>
+ *   <li>The first encoding has fewer counters.
+ *   <li>The second one, of Redis 7.0, has all counters. This class writes it, because Redis 7.2 can read it as well.
+ *   <li>The third one, of Redis 7.2, adds the time at which each consumer last received an entry. Redis 7.0 refuses it.
+ *   <li>The fourth one, of Redis 8.6, adds the messages of idempotent producers. Rondo has no such producers.
+ *   <li>The fifth one, of Redis 8.8, adds pending entries that XNACK has taken from their consumers. Rondo gives them
+ *       to a consumer {@value #RELEASED}, from which others can claim them.
+ * </ul>
+ *
+ * <p>In the first two encodings, that time is missing. The time of the consumer's last request replaces it.
+ */
+public final class StreamCodec implements ValueCodec<StreamValue> {
+    private static final int WITHOUT_COUNTERS = 15;
+    private static final int WITH_COUNTERS = 19;
+    private static final int WITH_ACTIVE_TIMES = 21;
+    private static final int WITH_PRODUCERS = 26;
+    private static final int WITH_RELEASED = 27;
+    private static final String RELEASED = "released";
+    /** Minimum size of a pending entry: an id, a time and a number of deliveries. */
+    private static final int MIN_PENDING_BYTES = 25;
+
+    private static final int ID_BYTES = 2 * Long.BYTES;
+
+    // The first byte of an item.
+    private static final int NODE_ITEM = 0;
+    private static final int LAST_ITEM = 1;
+
+    @Override
+    public DataType dataType() {
+        return DataType.STREAM;
+    }
+
+    @Override
+    public List<Integer> types() {
+        return List.of(WITHOUT_COUNTERS, WITH_COUNTERS, WITH_ACTIVE_TIMES, WITH_PRODUCERS, WITH_RELEASED);
+    }
+
+    // ---- reading ----
+
+    @Override
+    public StreamValue read(int type, RdbReader in) throws RdbFormatException {
+        StreamValue stream = new StreamValue();
+        for (int left = in.readCount(); left > 0; left--) {
+            readNode(stream, in);
+        }
+        readRest(type, stream, in);
+        return stream;
+    }
+
+    /** Reads what follows the nodes. */
+    private static void readRest(int type, StreamValue stream, RdbReader in) throws RdbFormatException {
+        long length = in.readLength();
+        stream.lastId(readNumbers(in));
+        if (type == WITHOUT_COUNTERS) {
+            stream.entriesAdded(length);
+        } else {
+            readNumbers(in); // ID of the first entry, which is also in the nodes
+            stream.maxDeletedId(readNumbers(in));
+            stream.entriesAdded(in.readLength());
+        }
+        check(
+                length == stream.size() && !stream.topId().isAfter(stream.lastId()),
+                "counters of a stream that are wrong");
+        for (int left = in.readCount(); left > 0; left--) {
+            readGroup(type, stream, in);
+        }
+        if (type >= WITH_PRODUCERS) {
+            skipProducers(in);
+        }
+    }
+
+    private static void skipProducers(RdbReader in) throws RdbFormatException {
+        readNumbers(in); // for how long, and how many messages are remembered
+        for (int left = in.readCount(); left > 0; left--) {
+            in.readStringBytes();
+            for (int messages = in.readCount(); messages > 0; messages--) {
+                in.readStringBytes();
+                readNumbers(in);
+            }
+        }
+        readNumbers(in); // how many messages were new, and how many were not
+    }
+
+    private static void readNode(StreamValue stream, RdbReader in) throws RdbFormatException {
+        byte[] id = in.readStringBytes();
+        check(id.length == ID_BYTES, "node of a stream without an id");
+        StreamId nodeId = readId(new RdbReader(id, 0, ID_BYTES));
+        check(stream.addNode(nodeId, in.readListpack()), "damaged node of a stream");
+    }
+
+    private static StreamId readNumbers(RdbReader in) throws RdbFormatException {
+        return new StreamId(in.readLength(), in.readLength());
+    }
+
+    private static StreamId readId(RdbReader in) throws RdbFormatException {
+        long ms = Long.reverseBytes(in.readLittleEndian(Long.BYTES));
+        return new StreamId(ms, Long.reverseBytes(in.readLittleEndian(Long.BYTES)));
+    }
+
+    private static void readGroup(int type, StreamValue stream, RdbReader in) throws RdbFormatException {
+        byte[] name = in.readStringBytes();
+        StreamId lastId = readNumbers(in);
+        long entriesRead = type == WITHOUT_COUNTERS ? stream.entriesUpTo(lastId) : in.readLength();
+        check(stream.group(name) == null, "group of a stream repeated");
+        StreamGroup group = stream.addGroup(name, lastId, entriesRead);
+        int pending = in.readCount(MIN_PENDING_BYTES);
+        StreamId[] ids = new StreamId[pending];
+        long[] times = new long[pending];
+        long[] deliveries = new long[pending];
+        for (int i = 0; i < pending; i++) {
+            ids[i] = readId(in);
+            times[i] = in.readLittleEndian(Long.BYTES);
+            deliveries[i] = in.readLength();
+            check(i == 0 || ids[i].isAfter(ids[i - 1]), "pending entries out of order");
+        }
+        for (int left = in.readCount(); left > 0; left--) {
+            StreamConsumer consumer = readConsumer(type, group, in);
+            for (int own = in.readCount(); own > 0; own--) {
+                StreamId id = readId(in);
+                int index = Arrays.binarySearch(ids, id);
+                check(index >= 0 && group.pending().find(id) == null, "pending entry of another consumer, or of none");
+                group.assign(id, consumer, times[index], deliveries[index]);
+            }
+        }
+        if (type >= WITH_RELEASED) {
+            for (int left = in.readCount(); left > 0; left--) {
+                StreamId id = readId(in);
+                int index = Arrays.binarySearch(ids, id);
+                check(index >= 0 && group.pending().find(id) == null, "released entry that is not pending");
+                group.assign(id, releasedOf(group), times[index], deliveries[index]);
+            }
+        }
+        check(group.pending().size() == pending, "pending entry of no consumer");
+    }
+
+    private static StreamConsumer releasedOf(StreamGroup group) {
+        byte[] name = Ascii.bytes(RELEASED);
+        StreamConsumer present = group.consumer(name);
+        return present == null ? group.addConsumer(name, 0) : present;
+    }
+
+    private static StreamConsumer readConsumer(int type, StreamGroup group, RdbReader in) throws RdbFormatException {
+        byte[] name = in.readStringBytes();
+        check(group.consumer(name) == null, "consumer of a group repeated");
+        long seenAtMs = in.readLittleEndian(Long.BYTES);
+        StreamConsumer consumer = group.addConsumer(name, seenAtMs);
+        consumer.active(type >= WITH_ACTIVE_TIMES ? in.readLittleEndian(Long.BYTES) : seenAtMs);
+        return consumer;
+    }
+
+    private static void check(boolean sound, String otherwise) throws RdbFormatException {
+        if (!sound) {
+            throw new RdbFormatException(otherwise);
+        }
+    }
+
+    // ---- writing ----
+
+    @Override
+    public int typeOf(StreamValue value) {
+        return WITH_COUNTERS;
+    }
+
+    @Override
+    public void write(StreamValue value, RdbWriter out) {
+        out.writeLength(value.nodes());
+        for (int i = 0; i < value.nodes(); i++) {
+            writeNode(value, i, out);
+        }
+        writeRest(value, out);
+    }
+
+    private static void writeNode(StreamValue value, int index, RdbWriter out) {
+        RdbWriter id = new RdbWriter(ID_BYTES);
+        writeId(value.nodeId(index), id);
+        out.writeString(id.toByteArray());
+        out.writeListpack(value.node(index));
+    }
+
+    private static void writeRest(StreamValue value, RdbWriter out) {
+        out.writeLength(value.size());
+        writeNumbers(value.lastId(), out);
+        writeNumbers(value.firstId(), out);
+        writeNumbers(value.maxDeletedId(), out);
+        out.writeLength(value.entriesAdded());
+        out.writeLength(value.groups().size());
+        value.groups().forEach(group -> writeGroup(group, out));
+    }
+
+    private static void writeNumbers(StreamId id, RdbWriter out) {
+        out.writeLength(id.ms());
+        out.writeLength(id.sequence());
+    }
+
+    private static void writeId(StreamId id, RdbWriter out) {
+        out.writeLittleEndian(Long.reverseBytes(id.ms()), Long.BYTES);
+        out.writeLittleEndian(Long.reverseBytes(id.sequence()), Long.BYTES);
+    }
+
+    private static void writeGroup(StreamGroup group, RdbWriter out) {
+        out.writeString(group.name());
+        writeNumbers(group.lastId(), out);
+        out.writeLength(group.entriesRead());
+        writePending(group.pending(), null, out);
+        out.writeLength(group.consumers().size());
+        for (StreamConsumer consumer : group.consumers()) {
+            out.writeString(consumer.name());
+            out.writeLittleEndian(consumer.seenAtMs(), Long.BYTES);
+            writePending(consumer.pending(), consumer, out);
+        }
+    }
+
+    /** Writes the pending entries of a group, or only their IDs for one of its consumers. */
+    private static void writePending(PendingEntries pending, @Nullable StreamConsumer of, RdbWriter out) {
+        out.writeLength(pending.size());
+        pending.forEach(StreamId.MIN, entry -> {
+            writeId(entry.id(), out);
+            if (of == null) {
+                writeDelivery(entry, out);
+            }
+            return true;
+        });
+    }
+
+    private static void writeDelivery(PendingEntry entry, RdbWriter out) {
+        out.writeLittleEndian(entry.deliveredAtMs(), Long.BYTES);
+        out.writeLength(entry.deliveries());
+    }
+
+    // ---- in pieces ----
+
+    /** Each node is an item. The last item has the counters and the groups. */
+    @Override
+    public ItemWriter itemWriter(StreamValue value) {
+        return new ItemWriter() {
+            private StreamValue stream = value;
+            private int next;
+
+            @Override
+            public boolean writeNext(RdbWriter out, int roomBytes) {
+                if (next < stream.nodes()) {
+                    out.writeByte(NODE_ITEM);
+                    writeNode(stream, next, out);
+                } else if (next == stream.nodes()) {
+                    out.writeByte(LAST_ITEM);
+                    writeRest(stream, out);
+                } else {
+                    return false;
+                }
+                next++;
+                return true;
+            }
+
+            @Override
+            public void detach() {
+                stream = stream.copy();
+            }
+        };
+    }
+
+    @Override
+    public ItemReader itemReader(int type) {
+        StreamValue stream = new StreamValue();
+        return new ItemReader() {
+            private boolean isComplete;
+
+            @Override
+            public void readNext(RdbReader in) throws RdbFormatException {
+                check(!isComplete, "item after the end of a stream");
+                isComplete = in.readByte() == LAST_ITEM;
+                if (isComplete) {
+                    readRest(type, stream, in);
+                } else {
+                    readNode(stream, in);
+                }
+            }
+
+            @Override
+            public Object finish() throws RdbFormatException {
+                check(isComplete, "stream without its counters");
+                return stream;
+            }
+        };
+    }
+}

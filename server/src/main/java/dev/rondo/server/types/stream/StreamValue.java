@@ -1,0 +1,487 @@
+package dev.rondo.server.types.stream;
+
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.Limits;
+import dev.rondo.server.encoding.Listpack;
+import dev.rondo.server.encoding.ObjectSize;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream: entries of fields and values in the order of their ids, in nodes of a few kilobytes, and groups of
+ * consumers.
+ *
+ * <ul>
+ *   <li>Entries are added at the tail.
+ *   <li>An id is found by binary search among the nodes and a walk within one node.
+ *   <li>An entry with the same fields as the first one in its node takes about six bytes besides its values.
+ * </ul>
+ *
+ * <p>A node is removed when all its entries are deleted. There is one exception, as in Redis: trimming to an id keeps
+ * the node if it ends with a deleted entry that is not before the id. So trimming by whole nodes has the same result as
+ * in Redis.
+ */
+public final class StreamValue extends Value {
+    /** Maximum bytes of an entry, and of a node. */
+    public static final int MAX_BYTES = 1 << 30;
+
+    private static final long OBJECT_BYTES =
+            ObjectSize.of(6 * ObjectSize.REFERENCE + 3 * 8 + 8 + 4 + 8) + 4 * ObjectSize.of(2 * 8);
+    private static final long NODE_BYTES = ObjectSize.of(2 * ObjectSize.REFERENCE + 4)
+            + ObjectSize.of(2 * 8)
+            + ObjectSize.of(ObjectSize.REFERENCE + 3 * 4);
+    /** The number of nodes that are measured to estimate the memory of a long stream. */
+    private static final int SAMPLED_NODES = 16;
+
+    /** Receives entries of a stream, which must not change meanwhile. */
+    @FunctionalInterface
+    public interface Visitor {
+        /** Returns whether to continue. */
+        boolean visit(StreamEntry entry);
+    }
+
+    private final StreamNodes nodes;
+    private long length;
+    private StreamId firstId = StreamId.MIN; // of the present entries; MIN if there are none
+    private StreamId topId = StreamId.MIN;
+    private StreamId lastId = StreamId.MIN;
+    private StreamId maxDeletedId = StreamId.MIN;
+    private long entriesAdded;
+    private @Nullable NavigableMap<byte[], StreamGroup> groups; // null while there are none
+    private long steps;
+    private long groupBytes; // measured some changes ago
+    private int changesUntilGroups;
+
+    /** An empty stream. */
+    public StreamValue() {
+        this(new StreamNodes());
+    }
+
+    private StreamValue(StreamNodes nodes) {
+        this.nodes = nodes;
+    }
+
+    @Override
+    public DataType type() {
+        return DataType.STREAM;
+    }
+
+    @Override
+    public String encoding() {
+        return "stream";
+    }
+
+    @Override
+    public long size() {
+        return length;
+    }
+
+    /** The number of nodes and entries visited so far. Tests use it to check the complexity. */
+    long steps() {
+        return steps + nodes.visited();
+    }
+
+    // ---- counters ----
+
+    /** The id of the first entry; {@link StreamId#MIN} if there is none. */
+    public StreamId firstId() {
+        return firstId;
+    }
+
+    /** The id of the last entry; {@link StreamId#MIN} if there is none. */
+    public StreamId topId() {
+        return topId;
+    }
+
+    /** The id that the next entry must exceed. */
+    public StreamId lastId() {
+        return lastId;
+    }
+
+    /** The highest id that was deleted individually, not by trimming; {@link StreamId#MIN} if there is none. */
+    public StreamId maxDeletedId() {
+        return maxDeletedId;
+    }
+
+    /** The number of entries that were ever added. */
+    public long entriesAdded() {
+        return entriesAdded;
+    }
+
+    public void lastId(StreamId id) {
+        lastId = id;
+    }
+
+    public void maxDeletedId(StreamId id) {
+        maxDeletedId = id;
+    }
+
+    public void entriesAdded(long count) {
+        entriesAdded = count;
+    }
+
+    // ---- adding ----
+
+    /**
+     * Adds an entry after {@link #lastId}, with the alternating fields and values of {@code arguments}, starting at
+     * {@code from}. Keeps none of the arrays.
+     */
+    public void add(StreamId id, byte[][] arguments, int from, Limits limits) {
+        StreamNode last = nodes.count() == 0 ? null : nodes.get(nodes.count() - 1);
+        if (last != null && isFull(last, bytes(arguments, from), limits)) {
+            last.trimToSize();
+            last = null;
+        }
+        if (last == null) {
+            nodes.addLast(new StreamNode(id, arguments, from));
+        } else {
+            last.add(id, arguments, from);
+        }
+        length++;
+        entriesAdded++;
+        lastId = id;
+        topId = id;
+        if (length == 1) {
+            firstId = id;
+        }
+    }
+
+    /** The size of an entry's fields and values. */
+    public static long bytes(byte[][] arguments, int from) {
+        long bytes = 0;
+        for (int i = from; i < arguments.length; i++) {
+            bytes += arguments[i].length;
+        }
+        return bytes;
+    }
+
+    private static boolean isFull(StreamNode node, long moreBytes, Limits limits) {
+        long maxBytes = limits.streamNodeBytes() == 0 ? MAX_BYTES : Math.min(MAX_BYTES, limits.streamNodeBytes());
+        return node.sizeBytes() + moreBytes >= maxBytes
+                || limits.streamNodeEntries() != 0 && (long) node.live() + node.deleted() >= limits.streamNodeEntries();
+    }
+
+    // ---- finding ----
+
+    public boolean contains(StreamId id) {
+        boolean[] found = {false};
+        forEach(id, id, false, entry -> {
+            found[0] = true;
+            return false;
+        });
+        return found[0];
+    }
+
+    /**
+     * Visits the entries from one id to another (both inclusive), in reverse order if {@code reverse}, until the
+     * visitor returns false.
+     */
+    public void forEach(StreamId from, StreamId to, boolean reverse, Visitor visitor) {
+        if (nodes.count() == 0 || from.isAfter(to)) {
+            return;
+        }
+        if (reverse) {
+            for (int place = nodes.floor(to); place >= 0; place--) {
+                if (!visitBackwards(nodes.get(place), from, to, visitor)) {
+                    return;
+                }
+            }
+        } else {
+            for (int place = Math.max(0, nodes.floor(from)); place < nodes.count(); place++) {
+                if (!visit(nodes.get(place), from, to, visitor)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Visits entries of one node. Returns whether to continue with the next node. */
+    private boolean visit(StreamNode node, StreamId from, StreamId to, Visitor visitor) {
+        for (int at = node.first(); at != StreamNode.NONE; at = node.next(at)) {
+            steps++;
+            if (node.isDeleted(at) || node.compare(at, from) < 0) {
+                continue;
+            }
+            if (node.compare(at, to) > 0 || !visitor.visit(new StreamEntry(node, at))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean visitBackwards(StreamNode node, StreamId from, StreamId to, Visitor visitor) {
+        for (int at = node.last(); at != StreamNode.NONE; at = node.previous(at)) {
+            steps++;
+            if (node.isDeleted(at) || node.compare(at, to) > 0) {
+                continue;
+            }
+            if (node.compare(at, from) < 0 || !visitor.visit(new StreamEntry(node, at))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    // ---- removing ----
+
+    /** Deletes an entry. Returns false if there is none with this id. */
+    public boolean delete(StreamId id) {
+        int place = nodes.floor(id);
+        if (place < 0) {
+            return false;
+        }
+        StreamNode node = nodes.get(place);
+        int at = node.first();
+        while (at != StreamNode.NONE && node.compare(at, id) < 0) {
+            steps++;
+            at = node.next(at);
+        }
+        if (at == StreamNode.NONE || node.compare(at, id) != 0 || node.isDeleted(at)) {
+            return false;
+        }
+        if (node.live() == 1) {
+            nodes.remove(place);
+        } else {
+            node.delete(at);
+        }
+        length--;
+        if (id.isAfter(maxDeletedId)) {
+            maxDeletedId = id;
+        }
+        if (id.equals(firstId) || id.equals(topId)) {
+            findEdges();
+        }
+        return true;
+    }
+
+    /** Removes the oldest entries and returns their number. */
+    public long trim(StreamTrim trim) {
+        long before = length;
+        while (nodes.count() > 0 && !trim.isShortEnough(length)) {
+            StreamNode first = nodes.get(0);
+            if (trim.limit() != 0 && before - length + first.live() > trim.limit()) {
+                break;
+            }
+            if (trim.takesWhole(first, length)) {
+                length -= first.live();
+                nodes.removeFirst();
+                continue;
+            }
+            if (!trim.wholeNodes()) {
+                length -= first.deleteUpTo(trim.end(first, length));
+            }
+            break;
+        }
+        if (length != before) {
+            findEdges();
+        }
+        return before - length;
+    }
+
+    private void findEdges() {
+        firstId = StreamId.MIN;
+        topId = StreamId.MIN;
+        forEach(StreamId.MIN, StreamId.MAX, false, entry -> {
+            firstId = entry.id();
+            return false;
+        });
+        forEach(StreamId.MIN, StreamId.MAX, true, entry -> {
+            topId = entry.id();
+            return false;
+        });
+    }
+
+    /** The first id that is stored, deleted or not; {@link StreamId#MAX} if there is none. */
+    public StreamId firstHeldId() {
+        return nodes.count() == 0 ? StreamId.MAX : nodes.get(0).id(nodes.get(0).first());
+    }
+
+    /** As in Redis, assumes that all groups have as many pending entries as the first. */
+    @Override
+    public long pieces() {
+        long groupPieces = groups().stream()
+                .limit(1)
+                .mapToLong(first -> groups().size() * (1L + first.pending().size()))
+                .sum();
+        return nodes.count() + groupPieces;
+    }
+
+    // ---- groups ----
+
+    /** The groups in the order of their names. */
+    public Collection<StreamGroup> groups() {
+        return groups == null ? Collections.emptyList() : Collections.unmodifiableCollection(groups.values());
+    }
+
+    public @Nullable StreamGroup group(byte[] name) {
+        return groups == null ? null : groups.get(name);
+    }
+
+    /** Adds a group. Its name must not be present. Takes ownership of the array. */
+    public StreamGroup addGroup(byte[] name, StreamId groupLastId, long entriesRead) {
+        if (groups == null) {
+            groups = new TreeMap<>(Arrays::compareUnsigned);
+        }
+        StreamGroup group = new StreamGroup(name, groupLastId, entriesRead);
+        groups.put(name, group);
+        return group;
+    }
+
+    /** Removes a group. Returns false if there is none with this name. */
+    public boolean removeGroup(byte[] name) {
+        return groups != null && groups.remove(name) != null;
+    }
+
+    /** Whether there are entries that were not delivered to the group yet. */
+    public boolean hasNewFor(StreamGroup group) {
+        return length > 0 && topId.isAfter(group.lastId());
+    }
+
+    /**
+     * Records that the group receives the next entry. The group's counter stays known unless a deletion makes it
+     * uncertain.
+     */
+    public void deliver(StreamGroup group, StreamId id) {
+        if (!id.isAfter(group.lastId())) {
+            return;
+        }
+        if (group.entriesRead() != StreamGroup.UNKNOWN && !isDeletedFrom(id)) {
+            group.entriesRead(group.entriesRead() + 1);
+        } else if (entriesAdded != 0) {
+            group.entriesRead(entriesUpTo(id));
+        }
+        group.lastId(id);
+    }
+
+    /** Whether an entry with this id or a higher one may have been deleted individually. */
+    private boolean isDeletedFrom(StreamId id) {
+        return length > 0
+                && !maxDeletedId.equals(StreamId.MIN)
+                && !firstId.isAfter(maxDeletedId)
+                && !id.isAfter(maxDeletedId);
+    }
+
+    /** The number of entries ever added up to this id; {@link StreamGroup#UNKNOWN} if it is uncertain. */
+    public long entriesUpTo(StreamId id) {
+        if (entriesAdded == 0 || length == 0 && !id.isAfter(lastId) || id.equals(lastId)) {
+            return entriesAdded;
+        }
+        boolean isCertain = maxDeletedId.equals(StreamId.MIN) || maxDeletedId.isBefore(firstId);
+        if (id.isAfter(lastId) || !isCertain || id.isAfter(firstId)) {
+            return StreamGroup.UNKNOWN;
+        }
+        return entriesAdded - length + (id.equals(firstId) ? 1 : 0);
+    }
+
+    /** The number of entries that were not delivered to the group yet; null if it is uncertain. */
+    public @Nullable Long lag(StreamGroup group) {
+        if (entriesAdded == 0) {
+            return 0L;
+        }
+        boolean isCounted = group.entriesRead() != StreamGroup.UNKNOWN && !isDeletedFrom(group.lastId());
+        long read = isCounted ? group.entriesRead() : entriesUpTo(group.lastId());
+        return read == StreamGroup.UNKNOWN ? null : (Long) (entriesAdded - read);
+    }
+
+    // ---- as a whole ----
+
+    /** The number of nodes. */
+    public int nodes() {
+        return nodes.count();
+    }
+
+    /** The listpack of a node. Must not be changed. */
+    public Listpack node(int index) {
+        return nodes.get(index).pack();
+    }
+
+    /** The id that the entries of a node are stored relative to. */
+    public StreamId nodeId(int index) {
+        return nodes.get(index).id();
+    }
+
+    /**
+     * Appends a node in Redis's layout. Takes ownership of the listpack.
+     *
+     * @return false if the listpack is not a node, or does not belong after the other nodes
+     */
+    public boolean addNode(StreamId id, Listpack pack) {
+        StreamNode node = StreamNode.of(id, pack);
+        boolean isInOrder = nodes.count() == 0
+                || nodes.get(nodes.count() - 1)
+                                .compare(nodes.get(nodes.count() - 1).last(), id)
+                        < 0;
+        if (node == null || !isInOrder) {
+            return false;
+        }
+        nodes.addLast(node);
+        visit(node, StreamId.MIN, StreamId.MAX, entry -> {
+            topId = entry.id();
+            firstId = length == 0 ? topId : firstId;
+            length++;
+            return true;
+        });
+        return true;
+    }
+
+    @Override
+    public void fit(Limits limits) {
+        // Redis does not change existing nodes either. The limits apply to new ones.
+    }
+
+    @Override
+    public StreamValue copy() {
+        StreamValue copy = new StreamValue(nodes.copy());
+        copy.length = length;
+        copy.firstId = firstId;
+        copy.topId = topId;
+        copy.lastId = lastId;
+        copy.maxDeletedId = maxDeletedId;
+        copy.entriesAdded = entriesAdded;
+        if (groups != null) {
+            copy.groups = new TreeMap<>(Arrays::compareUnsigned);
+            for (StreamGroup group : groups.values()) {
+                copy.groups.put(group.name(), group.copy());
+            }
+        }
+        return copy;
+    }
+
+    @Override
+    public long footprintBytes() {
+        return entryBytes() + groupBytes();
+    }
+
+    /** Measures the groups only once in as many changes as there are consumers. */
+    @Override
+    protected long quickFootprintBytes() {
+        if (groups != null && --changesUntilGroups < 0) {
+            groupBytes = groupBytes();
+            changesUntilGroups = groups().stream()
+                    .mapToInt(group -> group.consumers().size() + 1)
+                    .sum();
+        } else if (groups == null) {
+            groupBytes = 0;
+        }
+        return entryBytes() + groupBytes;
+    }
+
+    private long groupBytes() {
+        return groups().stream().mapToLong(StreamGroup::footprintBytes).sum();
+    }
+
+    private long entryBytes() {
+        int sampled = Math.min(SAMPLED_NODES, nodes.count());
+        long bytes = 0;
+        for (int i = 0; i < sampled; i++) {
+            int place = (int) ((long) i * nodes.count() / sampled);
+            bytes += NODE_BYTES + ObjectSize.ofArray(nodes.get(place).allocatedBytes());
+        }
+        return OBJECT_BYTES + nodes.footprintBytes() + (sampled == 0 ? 0 : bytes * nodes.count() / sampled);
+    }
+}

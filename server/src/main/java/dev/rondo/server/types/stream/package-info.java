@@ -1,0 +1,3 @@
+/** Streams and their consumer groups. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.types.stream;

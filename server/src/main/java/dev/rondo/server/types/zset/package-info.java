@@ -1,0 +1,3 @@
+/** Sorted sets. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.types.zset;

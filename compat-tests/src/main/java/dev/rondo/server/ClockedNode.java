@@ -37,7 +37,7 @@ public final class ClockedNode {
         ScheduledExecutorService looking = Executors.newSingleThreadScheduledExecutor();
         looking.scheduleWithFixedDelay(clocked::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
         Clock wrong = () -> System.currentTimeMillis() + clocked.offsetMs;
-        RondoServer server = RondoServer.start(config, Seams.NONE.withClock(wrong));
+        NodeLifecycle server = NodeLifecycle.start(config, Seams.NONE.withClock(wrong));
         Runtime.getRuntime().addShutdownHook(new Thread(server::close, "shutdown"));
         System.exit(server.awaitStop());
     }

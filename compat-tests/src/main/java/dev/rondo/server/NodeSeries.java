@@ -44,7 +44,7 @@ public final class NodeSeries {
     private static final Pattern COMMON_THREADS =
             Pattern.compile("(ForkJoinPool|globalEventExecutor|process reaper|Attach Listener).*");
 
-    private volatile @Nullable RondoServer running;
+    private volatile @Nullable NodeLifecycle running;
 
     private NodeSeries() {}
 
@@ -75,7 +75,7 @@ public final class NodeSeries {
         try {
             LogSetup.install();
             Config config = ConfigReader.read(directives, System.getenv());
-            RondoServer server = Rondo.prepare(config, startNs);
+            NodeLifecycle server = Rondo.prepare(config, startNs);
             running = server;
             server.open();
             int exitCode = server.awaitStop();
@@ -89,7 +89,7 @@ public final class NodeSeries {
     }
 
     private void stop() {
-        RondoServer server = running;
+        NodeLifecycle server = running;
         if (server != null) {
             server.close();
             Rondo.haltAfter(server);
@@ -114,7 +114,7 @@ public final class NodeSeries {
     }
 
     private void crash() {
-        RondoServer server = running;
+        NodeLifecycle server = running;
         running = null;
         if (server != null) {
             server.crash(0);

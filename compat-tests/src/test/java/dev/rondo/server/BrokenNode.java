@@ -44,7 +44,7 @@ public final class BrokenNode {
         for (int i = 1; i + 1 < args.length; i += 2) {
             config.set(args[i].substring(2), args[i + 1]);
         }
-        RondoServer server = RondoServer.start(config, seams(Defect.valueOf(args[0])));
+        NodeLifecycle server = NodeLifecycle.start(config, seams(Defect.valueOf(args[0])));
         Runtime.getRuntime().addShutdownHook(new Thread(server::close, "shutdown"));
         System.exit(server.awaitStop());
     }

@@ -220,7 +220,7 @@ final class Assembly {
         return cluster == null ? null : cluster.table();
     }
 
-    /** See {@link RondoServer#ownJvm}. */
+    /** See {@link NodeLifecycle#ownJvm}. */
     void ownJvm() {
         heap.steerHeap(newLull());
     }

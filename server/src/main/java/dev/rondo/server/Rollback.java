@@ -12,8 +12,7 @@ import org.slf4j.LoggerFactory;
  * Confined to the thread that creates the node.
  */
 final class Rollback {
-    /** Logs as RondoServer, because operators filter by that name. */
-    private static final Logger log = LoggerFactory.getLogger(RondoServer.class);
+    private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
     private final Deque<Runnable> steps = new ArrayDeque<>(); // newest first
 

@@ -41,7 +41,7 @@ public final class Rondo {
     }
 
     /** Stops the node in order, after a signal or after the main thread's exit. */
-    private static void stop(RondoServer server, PidFile pidFile) {
+    private static void stop(NodeLifecycle server, PidFile pidFile) {
         server.close();
         pidFile.close();
         haltAfter(server);
@@ -51,7 +51,7 @@ public final class Rondo {
      * Ends the JVM with the exit code of a node. Otherwise the exit code would report the signal, although an orderly
      * stop is not a failure.
      */
-    static void haltAfter(RondoServer server) {
+    static void haltAfter(NodeLifecycle server) {
         try {
             Runtime.getRuntime().halt(server.awaitStop());
         } catch (InterruptedException e) {
@@ -72,13 +72,13 @@ public final class Rondo {
     }
 
     /** Creates a node that has the process for itself. {@code startNs} is when its start began. */
-    static RondoServer prepare(Config config, long startNs) throws StartException {
+    static NodeLifecycle prepare(Config config, long startNs) throws StartException {
         LogFile.open(config);
         // Both apply to the whole process: no client with TLS may keep a core busy with further handshakes, and a
         // thread of a library must not end without a log entry.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         Thread.setDefaultUncaughtExceptionHandler(Rondo::threadEnded);
-        RondoServer server = RondoServer.prepare(config, Seams.NONE, startNs);
+        NodeLifecycle server = NodeLifecycle.prepare(config, Seams.NONE, startNs);
         server.ownJvm(Rondo::haltOutOfHeap);
         return server;
     }
@@ -113,7 +113,7 @@ public final class Rondo {
                 return Background.start(Rondo.class, arguments);
             }
             long upMs = ManagementFactory.getRuntimeMXBean().getUptime();
-            RondoServer server = prepare(config, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs));
+            NodeLifecycle server = prepare(config, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs));
             PidFile pidFile = PidFile.write(config);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server, pidFile), "shutdown"));
             server.open();

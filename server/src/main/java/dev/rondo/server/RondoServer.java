@@ -3,9 +3,6 @@ package dev.rondo.server;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.process.DataDirectory;
-import dev.rondo.server.settings.BindAddresses;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +15,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class RondoServer implements AutoCloseable {
-    private final Assembly parts;
-    private final StartSequence startSequence;
-    private final StopSequence stopSequence;
+    private final NodeLifecycle node;
 
-    private RondoServer(Assembly parts, long startNs) {
-        this.parts = parts;
-        this.startSequence = parts.newStartSequence(startNs);
-        this.stopSequence = parts.stopSequence();
+    RondoServer(NodeLifecycle node) {
+        this.node = node;
     }
 
     /** Configures a node that runs inside this JVM. */
@@ -43,84 +36,32 @@ public final class RondoServer implements AutoCloseable {
     }
 
     static RondoServer start(Config config, Seams seams) throws StartException {
-        RondoServer server = prepare(config, seams, System.nanoTime());
-        server.open();
-        return server;
-    }
-
-    /**
-     * Creates a node, which serves clients after {@link #open}. The node can be closed at any time. If the creation
-     * fails, nothing stays open.
-     *
-     * @param startNs {@link System#nanoTime} when the start began
-     */
-    static RondoServer prepare(Config config, Seams seams, long startNs) throws StartException {
-        StartChecks.run(config);
-        BindAddresses addresses = BindAddresses.of(config);
-        DataDirectory directory = DataDirectory.open(Path.of(config.get(Config.DIR)));
-        Rollback rollback = new Rollback();
-        rollback.add(directory, StopSequence::release);
-        try {
-            return new RondoServer(new Assembly(config, addresses, directory, seams, rollback), startNs);
-        } catch (StartException | RuntimeException | Error e) {
-            rollback.run();
-            throw e;
-        }
-    }
-
-    /**
-     * Lets this node set options of the JVM. Must be called only if nothing else uses the JVM.
-     *
-     * @param outOfHeap ends the process
-     */
-    void ownJvm(Runnable outOfHeap) {
-        stopSequence.heapWatch().endBy(outOfHeap);
-        parts.ownJvm();
-    }
-
-    /** Joins the cluster and serves clients. Closes the node if this fails. */
-    void open() throws StartException {
-        try {
-            stopSequence.heapWatch().start();
-            startSequence.run();
-        } catch (StartException | RuntimeException | Error e) {
-            stopSequence.closeAfterFailedStart();
-            String reason = stopSequence.reason();
-            if (reason != null) {
-                throw new StartException(reason, e);
-            }
-            throw e;
-        }
+        return new RondoServer(NodeLifecycle.start(config, seams));
     }
 
     /** The port that clients without TLS connect to. If there is none, the port with TLS. */
     public int port() {
-        return parts.port();
+        return node.port();
     }
 
     /** Whether the node serves clients and was not told to stop. */
     boolean isRunning() {
-        return parts.health().isRunning();
+        return node.isRunning();
     }
 
     /** Why clients and upgrades should wait for this node, as a sentence; null if they need not. */
     @Nullable String obstacle() {
-        return parts.health().obstacle();
+        return node.obstacle();
     }
 
     /** The slot table that this node follows; null without a cluster. */
     @Nullable SlotTable table() {
-        return parts.table();
-    }
-
-    /** Sets an action that runs when the node has stopped and released its data folder. */
-    void whenStopped(Runnable action) {
-        stopSequence.whenStopped(action);
+        return node.table();
     }
 
     /** Waits until the node has stopped and returns the exit code of its process. */
     public int awaitStop() throws InterruptedException {
-        return stopSequence.awaitStop();
+        return node.awaitStop();
     }
 
     /**
@@ -135,7 +76,7 @@ public final class RondoServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        stopSequence.close();
+        node.close();
     }
 
     /**
@@ -144,6 +85,6 @@ public final class RondoServer implements AutoCloseable {
      * @param drainTimeoutMs how long to wait until the replicas have the last writes
      */
     void crash(long drainTimeoutMs) {
-        stopSequence.crash(drainTimeoutMs);
+        node.crash(drainTimeoutMs);
     }
 }

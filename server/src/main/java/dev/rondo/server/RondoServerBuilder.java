@@ -98,10 +98,10 @@ public final class RondoServerBuilder {
             config.correct(Config.SAVE, SavePoints.NONE); // nobody could read the snapshot
         }
         try {
-            RondoServer server = RondoServer.prepare(config, seams, System.nanoTime());
-            server.whenStopped(() -> delete(folder));
-            server.open();
-            return server;
+            NodeLifecycle node = NodeLifecycle.prepare(config, seams, System.nanoTime());
+            node.whenStopped(() -> delete(folder));
+            node.open();
+            return new RondoServer(node);
         } catch (StartException | RuntimeException | Error e) {
             delete(folder);
             throw e;

@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
  * node meanwhile.
  */
 final class StartSequence {
-    /** Logs as RondoServer, because operators filter by that name. */
-    private static final Logger log = LoggerFactory.getLogger(RondoServer.class);
+    private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
     private final Config config;
     private final BindAddresses addresses;

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * stopped only once.
  */
 final class StopSequence {
-    /** Logs as RondoServer, because operators filter by that name. */
-    private static final Logger log = LoggerFactory.getLogger(RondoServer.class);
+    private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
     /** How long a cluster node waits until its clients have their last replies. */
     private static final long LAST_REPLIES_TIMEOUT_MS = 1_000;
@@ -165,7 +164,7 @@ final class StopSequence {
         close();
     }
 
-    /** See {@link RondoServer#close}. */
+    /** See {@link NodeLifecycle#close}. */
     void close() {
         if (!closing.compareAndSet(false, true)) {
             return;
@@ -191,7 +190,7 @@ final class StopSequence {
         }
     }
 
-    /** See {@link RondoServer#crash}. */
+    /** See {@link NodeLifecycle#crash}. */
     void crash(long drainTimeoutMs) {
         if (closing.compareAndSet(false, true)) {
             stopParts(drainTimeoutMs, ClusterService::crash);

@@ -81,7 +81,7 @@ class OutOfHeapTest {
                     .set("cluster-enabled", "no")
                     .set("port", "" + PlainNode.freePort())
                     .set("dir", System.getProperty("dir"));
-            RondoServer node = Rondo.prepare(config, System.nanoTime());
+            NodeLifecycle node = Rondo.prepare(config, System.nanoTime());
             node.open();
             fillTheHeap();
             node.awaitStop();

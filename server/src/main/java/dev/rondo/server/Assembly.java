@@ -326,7 +326,8 @@ final class Assembly {
                 .commands());
         commands.addAll(
                 new RondoCommands(cluster, config, gateway == null ? List.of() : gateway.subcommands()).commands());
-        commands.addAll(new ReplicationCommands(cluster, new LocalLog(storage)).commands());
+        commands.addAll(
+                new ReplicationCommands(cluster, new LocalLog(storage)).commands(config.get(Config.COMMIT_MODE)));
         return commands;
     }
 

@@ -12,7 +12,9 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
@@ -28,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** CLUSTER and its subcommands, READONLY, READWRITE, ASKING: the slot table in the forms that cluster clients read. */
 public final class ClusterCommands {
-    private static final String DISABLED = "ERR This instance has cluster support disabled";
     private static final String NO_HANDS =
             "ERR Rondo assigns slots and roles by itself: start a node with --join to add it, stop one to remove it";
 
@@ -58,14 +59,20 @@ public final class ClusterCommands {
                         .subcommands(sub("leave", -2, this::leave, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI))
                         .container(),
                 command("readonly", 1)
-                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST)
+                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE)
                         .acl(Category.CONNECTION)
+                        .routing(Routing.CLUSTER_ONLY)
                         .runs(call -> readOnly(call, true)),
                 command("readwrite", 1)
-                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST)
+                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE)
                         .acl(Category.CONNECTION)
+                        .routing(Routing.CLUSTER_ONLY)
                         .runs(call -> readOnly(call, false)),
-                command("asking", 1).flags(Flag.FAST).acl(Category.CONNECTION).runs(this::asking));
+                command("asking", 1)
+                        .flags(Flag.FAST, Flag.CONNECTION_STATE)
+                        .acl(Category.CONNECTION)
+                        .routing(Routing.CLUSTER_ONLY)
+                        .runs(this::asking));
     }
 
     private List<CommandSpec> reading() {
@@ -114,6 +121,7 @@ public final class ClusterCommands {
         arities.forEach((name, arity) -> specs.add(subcommand("cluster", name, arity)
                 .flags(Flag.ADMIN, Flag.STALE, name.equals("reset") ? Flag.NOSCRIPT : Flag.NO_ASYNC_LOADING)
                 .tips(name.equals("bumpepoch") ? new String[] {"nondeterministic_output"} : new String[0])
+                .routing(Routing.CLUSTER_ONLY)
                 .runs(call -> {
                     service();
                     throw new CommandException(NO_HANDS);
@@ -122,15 +130,19 @@ public final class ClusterCommands {
     }
 
     private CommandSpec sub(String name, int arity, CommandSpec.Body body, Flag... more) {
-        return subcommand("cluster", name, arity).flags(Flag.STALE).flags(more).runs(call -> {
-            service();
-            body.run(call);
-        });
+        return subcommand("cluster", name, arity)
+                .flags(Flag.STALE)
+                .flags(more)
+                .routing(Routing.CLUSTER_ONLY)
+                .runs(call -> {
+                    service();
+                    body.run(call);
+                });
     }
 
     private ClusterService service() {
         if (cluster == null) {
-            throw new CommandException(DISABLED);
+            throw new CommandException(Errors.CLUSTER_DISABLED);
         }
         return cluster;
     }

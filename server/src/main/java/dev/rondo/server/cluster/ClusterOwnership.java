@@ -92,7 +92,7 @@ final class ClusterOwnership implements Ownership {
     }
 
     private static String moved(int slot, Member owner, boolean withTls) {
-        return "MOVED " + slot + " " + owner.address(withTls);
+        return Errors.moved(slot, owner.address(withTls));
     }
 
     /** The time of the last redirect to another node, up to 50 ms too early; at first, the start of this node. */

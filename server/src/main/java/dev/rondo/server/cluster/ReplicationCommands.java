@@ -12,6 +12,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.replication.Progress;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.BitSet;
@@ -140,20 +141,26 @@ public final class ReplicationCommands {
         }
     }
 
-    public List<CommandSpec> commands() {
+    public List<CommandSpec> commands(String commitMode) {
+        String insteadOfWait = commitMode.equals("async")
+                ? "commit-mode replica makes every write wait"
+                : "in this commit mode, every write already waits";
         return List.of(
                 command("wait", 3)
                         .acl(Category.CONNECTION)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
+                        .routing(Routing.unsupported("ERR WAIT does not work through the gateway; " + insteadOfWait))
                         .runs(this::await),
                 command("waitaof", 4)
                         .flags(Flag.NOSCRIPT)
                         .acl(Category.CONNECTION)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
+                        .routing(Routing.unsupported("ERR WAITAOF does not work through the gateway"))
                         .runs(this::awaitFiles),
                 command("role", 1)
                         .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST)
                         .acl(Category.ADMIN, Category.DANGEROUS)
+                        .routing(Routing.LOCAL)
                         .runs(this::role));
     }
 

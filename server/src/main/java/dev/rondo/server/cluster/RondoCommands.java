@@ -12,7 +12,9 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.replication.CopyDigest;
@@ -68,6 +70,7 @@ public final class RondoCommands {
     private CommandSpec sub(String name, int arity, CommandSpec.Body body) {
         return subcommand("rondo", name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
+                .routing(Routing.LOCAL)
                 .runs(call -> {
                     if (!config.allows(Config.ADMIN_COMMAND, Client.of(call).isFromThisHost())) {
                         throw new CommandException(NOT_ALLOWED);
@@ -79,7 +82,7 @@ public final class RondoCommands {
 
     private ClusterService service() {
         if (cluster == null) {
-            throw new CommandException("ERR This instance has cluster support disabled");
+            throw new CommandException(Errors.CLUSTER_DISABLED);
         }
         return cluster;
     }

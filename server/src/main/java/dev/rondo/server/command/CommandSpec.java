@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -16,8 +17,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of one command or subcommand: everything that the gates, COMMAND and the ACL need to know, and the
- * method that runs the command. Immutable once it is in the {@link CommandTable}.
+ * The declaration of one command or subcommand: everything that the gates, the gateway, COMMAND and the ACL need to
+ * know, and the method that runs the command. Immutable once it is in the {@link CommandTable}.
  */
 public final class CommandSpec {
     /** The method that runs a command. It reads the arguments from the call and writes one reply. */
@@ -34,6 +35,31 @@ public final class CommandSpec {
         SCRIPTS,
         /** The thread that holds the function libraries. It also runs scripts. */
         FUNCTIONS
+    }
+
+    /** The part that a command has in the protocol of transactions. */
+    public enum TransactionRole {
+        NONE,
+        MULTI,
+        EXEC,
+        DISCARD,
+        WATCH,
+        UNWATCH,
+        /** Ends the transaction and the watches, in any state. */
+        RESET
+    }
+
+    /** How a command names its script. */
+    public enum ScriptArgument {
+        NONE,
+        /** The first argument is the source of the script to run. */
+        SOURCE,
+        /** The first argument is the digest of the script to run. */
+        DIGEST,
+        /** The first argument is the name of the function to run. */
+        FUNCTION,
+        /** The second argument is the source of a script that is only compiled. */
+        SOURCE_TO_LOAD
     }
 
     private final String name;
@@ -56,6 +82,12 @@ public final class CommandSpec {
     private int[] databaseArguments = {};
     private boolean runsInTransactionState;
     private Lane lane = Lane.EVENT_LOOP;
+    private TransactionRole transactionRole = TransactionRole.NONE;
+    private ScriptArgument scriptArgument = ScriptArgument.NONE;
+    private Redaction redaction = arguments -> arguments;
+    private @Nullable Routing routing;
+    private @Nullable BlockTimeout blockTimeout;
+    private @Nullable Body aofReplay;
     private int id = -1;
     private @Nullable SlotUse slotUse;
     private Body body = call -> {
@@ -168,6 +200,46 @@ public final class CommandSpec {
     }
 
     /**
+     * Declares where the gateway runs the command. This is necessary if the command has neither keys nor a
+     * request_policy tip, or if the gateway must not follow the tip.
+     */
+    public CommandSpec routing(Routing newRouting) {
+        routing = newRouting;
+        return this;
+    }
+
+    /** Declares that the command can wait for keys, and where its timeout is. */
+    public CommandSpec blocks(BlockTimeout timeout) {
+        blockTimeout = timeout;
+        return flags(Flag.BLOCKING);
+    }
+
+    /** Declares which arguments can be secrets. */
+    public CommandSpec redacts(Redaction secrets) {
+        redaction = secrets;
+        return this;
+    }
+
+    public CommandSpec transactionRole(TransactionRole role) {
+        transactionRole = role;
+        return this;
+    }
+
+    public CommandSpec scriptArgument(ScriptArgument argument) {
+        scriptArgument = argument;
+        return this;
+    }
+
+    /**
+     * Sets the method that replays a write without keys from the AOF. It runs without a client and without locks, and
+     * needs no reply. A {@link CommandException} ends the load.
+     */
+    public CommandSpec aofReplay(Body replay) {
+        aofReplay = replay;
+        return this;
+    }
+
+    /**
      * Declares that the command visits all slots. It locks them one by one. A transaction with this command locks all
      * slots together.
      */
@@ -232,8 +304,18 @@ public final class CommandSpec {
         return this;
     }
 
-    /** Sets the method that runs the command, and ends the declaration. */
+    /**
+     * Sets the method that runs the command, and ends the declaration.
+     *
+     * @throws IllegalArgumentException if the declaration does not tell the gateway how to route the command
+     */
     public CommandSpec runs(Body newBody) {
+        if (is(Flag.BLOCKING) && blockTimeout == null) {
+            throw new IllegalArgumentException("The command " + fullName + " must declare its timeout with blocks()");
+        }
+        if (routing == null) {
+            routing = Routing.impliedBy(this);
+        }
         body = newBody;
         if (keyFinder == null && otherDatabase == null && keySpecs.size() == 1) {
             KeySpec keys = keySpecs.get(0);
@@ -246,6 +328,7 @@ public final class CommandSpec {
 
     /** Ends the declaration of a container. It does nothing without a subcommand. */
     public CommandSpec container() {
+        routing = Routing.LOCAL;
         completeCategories();
         return this;
     }
@@ -273,6 +356,10 @@ public final class CommandSpec {
 
     public boolean is(Flag flag) {
         return (flags & flag.bit) != 0;
+    }
+
+    public boolean is(TransactionRole role) {
+        return transactionRole == role;
     }
 
     public String name() {
@@ -350,7 +437,7 @@ public final class CommandSpec {
         return keyFlags == null ? keySpec.flags() : keyFlags.apply(arguments);
     }
 
-    ChannelUse channelUse() {
+    public ChannelUse channelUse() {
         return channelUse;
     }
 
@@ -362,6 +449,12 @@ public final class CommandSpec {
     /** The keys among the arguments; null if the arguments are malformed. */
     public byte @Nullable [][] keys(byte[][] arguments) {
         return KeySpec.at(keyPositions(arguments), arguments);
+    }
+
+    /** The keys among the arguments; empty if there are none, or if the arguments are malformed. */
+    public List<byte[]> keysOrNone(byte[][] arguments) {
+        byte[][] keys = keys(arguments);
+        return keys == null ? List.of() : Arrays.asList(keys);
     }
 
     private int @Nullable [] keyPositions(byte[][] arguments) {
@@ -450,6 +543,32 @@ public final class CommandSpec {
 
     public Lane lane() {
         return lane;
+    }
+
+    public Routing routing() {
+        return Objects.requireNonNull(routing, "the declaration has not ended");
+    }
+
+    /** Null if the command never waits for keys. */
+    public @Nullable BlockTimeout blockTimeout() {
+        return blockTimeout;
+    }
+
+    /** The arguments of a request as MONITOR and the command logs may show them. */
+    public byte[][] redacted(byte[][] arguments) {
+        return redaction.apply(arguments);
+    }
+
+    public TransactionRole transactionRole() {
+        return transactionRole;
+    }
+
+    public ScriptArgument scriptArgument() {
+        return scriptArgument;
+    }
+
+    public @Nullable Body aofReplay() {
+        return aofReplay;
     }
 
     public Body body() {

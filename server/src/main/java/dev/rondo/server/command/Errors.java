@@ -2,7 +2,6 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.resp.Ascii;
 import java.util.Locale;
-import java.util.Set;
 
 /** Error replies of the dispatcher, in Redis's words. */
 public final class Errors {
@@ -14,21 +13,15 @@ public final class Errors {
     public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
     public static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
     public static final String SLOT_NOT_SERVED = "CLUSTERDOWN Hash slot not served";
+    public static final String CLUSTER_DISABLED = "ERR This instance has cluster support disabled";
+    /** The beginning of a redirection; see {@link #moved}. */
+    public static final String MOVED = "MOVED ";
+
     public static final String LOADING = "LOADING Redis is loading the dataset in memory";
     /** Tells a gateway that an earlier request for the slot was sent back, so that this one must not run before it. */
     public static final String BEHIND_ANOTHER = "TRYAGAIN An earlier request for the slot was sent back";
 
     private static final int MAX_ARGUMENT_CHARS = 128;
-    private static final Set<String> WHILE_SUBSCRIBED = Set.of(
-            "subscribe",
-            "unsubscribe",
-            "psubscribe",
-            "punsubscribe",
-            "ssubscribe",
-            "sunsubscribe",
-            "ping",
-            "quit",
-            "reset");
 
     public static final String OUT_OF_MEMORY = "OOM command not allowed when used memory > 'maxmemory'.";
 
@@ -82,12 +75,22 @@ public final class Errors {
         return text.length() > MAX_ARGUMENT_CHARS ? text.substring(0, MAX_ARGUMENT_CHARS) : text;
     }
 
-    public static boolean isAllowedWhileSubscribed(CommandSpec spec) {
-        return WHILE_SUBSCRIBED.contains(spec.name());
-    }
-
     public static String notWhileSubscribed(CommandSpec spec) {
         return "ERR Can't execute '" + spec.fullName()
                 + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
+    }
+
+    /** Redirects a client to the node at {@code address}. */
+    public static String moved(int slot, String address) {
+        return MOVED + slot + " " + address;
+    }
+
+    public static boolean isMoved(String error) {
+        return error.startsWith(MOVED);
+    }
+
+    /** Whether the error redirects a request for this slot. */
+    public static boolean isMoved(String error, int slot) {
+        return error.startsWith(moved(slot, ""));
     }
 }

@@ -2,7 +2,7 @@ package dev.rondo.server.command;
 
 import java.util.Locale;
 
-/** The flags of commands in COMMAND INFO. Names and order are the same as in Redis. */
+/** The flags of commands. Those in COMMAND INFO have the same names and order as in Redis. */
 public enum Flag {
     WRITE,
     READONLY,
@@ -23,14 +23,28 @@ public enum Flag {
     NO_MULTI,
     MOVABLEKEYS,
     ALLOW_BUSY,
+
+    // COMMAND INFO omits the flags from here on.
     MAY_REPLICATE,
-    TOUCHES_ARBITRARY_KEYS;
+    TOUCHES_ARBITRARY_KEYS,
+    /** A subscribed client may send it in RESP2. */
+    ALLOW_SUBSCRIBED,
+    /** It only sets state for later commands on the same connection. */
+    CONNECTION_STATE,
+    /** It starts a stream of replies that does not end. */
+    ENDLESS_REPLY,
+    /** It fails like a write while the disk fails, so that monitoring notices the fault. */
+    HEALTH_CHECK,
+    /** It waits for another server. */
+    NETWORK_IO,
+    /** Its first argument is the database for later commands. */
+    SELECTS_DATABASE;
 
     final int bit = 1 << ordinal();
 
-    /** Whether COMMAND INFO omits the flag, as in Redis. */
+    /** Whether COMMAND INFO omits the flag. */
     public boolean isHidden() {
-        return this == MAY_REPLICATE || this == TOUCHES_ARBITRARY_KEYS;
+        return compareTo(MAY_REPLICATE) >= 0;
     }
 
     /** The name in COMMAND INFO. */

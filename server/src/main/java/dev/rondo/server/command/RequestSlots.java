@@ -2,7 +2,6 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.keyspace.KeySlot;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,9 +26,9 @@ public record RequestSlots(CommandSpec spec, byte[][] arguments, List<Transactio
     }
 
     private static void add(CommandSpec spec, byte[][] arguments, Set<Integer> slots) {
-        byte[][] keys = spec.hasKeys() ? spec.keys(arguments) : null;
-        if (keys != null && keys.length > 0) {
-            Arrays.stream(keys).forEach(key -> slots.add(KeySlot.of(key)));
+        List<byte[]> keys = spec.keysOrNone(arguments);
+        if (!keys.isEmpty()) {
+            keys.forEach(key -> slots.add(KeySlot.of(key)));
         } else if (spec.isWholeKeyspace() || spec.hasKeys() && spec.lane() != CommandSpec.Lane.EVENT_LOOP) {
             slots.add(CommitLedger.ALL_SLOTS);
         }

@@ -65,7 +65,7 @@ public final class SlotFence {
         if (errors == null) {
             errors = new ConcurrentHashMap<>();
         }
-        boolean isAboutAnotherSlot = error.startsWith("MOVED ") && !error.startsWith("MOVED " + slot + " ");
+        boolean isAboutAnotherSlot = Errors.isMoved(error) && !Errors.isMoved(error, slot);
         errors.put(slot, client.isShared() || isAboutAnotherSlot ? Errors.BEHIND_ANOTHER : error);
         if (!client.isShared()) {
             client.connection().atEndOfPipeline(liftAll);

@@ -4,6 +4,7 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.KeyWatcher;
 import dev.rondo.server.keyspace.Slot;
 import java.util.ArrayList;
@@ -89,6 +90,18 @@ public final class Transaction implements KeyWatcher {
     /** The queued commands. The list keeps them when the transaction ends. */
     public List<Queued> queue() {
         return queue;
+    }
+
+    /** The keys that the queued commands name, in their order. */
+    public List<byte[]> keys() {
+        List<byte[]> keys = new ArrayList<>();
+        queue.forEach(queued -> keys.addAll(queued.spec.keysOrNone(queued.arguments)));
+        return keys;
+    }
+
+    /** The slots of the {@link #keys}, each once, in the same order. */
+    public List<Integer> slots() {
+        return keys().stream().map(KeySlot::of).distinct().toList();
     }
 
     /** The size of the arguments of all queued commands. */

@@ -6,6 +6,7 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.ClientLine;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.TransactionRole;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Invocation;
@@ -132,8 +133,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
      * transaction would run one by one. The gateway has checked the MULTI or UNWATCH of its client.
      */
     private static boolean isOfGateway(Client client, CommandSpec spec) {
-        return client.headers() != null
-                && (spec.name().equals("multi") || spec.name().equals("unwatch"));
+        return client.headers() != null && (spec.is(TransactionRole.MULTI) || spec.is(TransactionRole.UNWATCH));
     }
 
     /** The shared connection of a gateway outlives a deleted user, and that user may have been created again. */

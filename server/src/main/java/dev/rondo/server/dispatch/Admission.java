@@ -159,7 +159,7 @@ final class Admission {
         }
         boolean writes = spec.is(Flag.WRITE)
                 || execution.isExec(spec) && client.transaction().writes();
-        return writes || spec.name().equals("ping") ? storage.refusal() : null; // PING as in Redis
+        return writes || spec.is(Flag.HEALTH_CHECK) ? storage.refusal() : null;
     }
 
     /** The error for a write that is too large, alone or with those of its transaction; null if it may run. */

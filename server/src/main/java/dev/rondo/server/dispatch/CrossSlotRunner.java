@@ -3,6 +3,7 @@ package dev.rondo.server.dispatch;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.TransactionRole;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotUse;
@@ -37,9 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 final class CrossSlotRunner {
     private static final Logger log = LoggerFactory.getLogger(CrossSlotRunner.class);
-    private static final String WATCH = "watch";
-    /** It sends keys to another server, which takes time. */
-    private static final String MIGRATE = "migrate";
 
     /** Writes the late reply to a client, when a majority has these commits. */
     @FunctionalInterface
@@ -95,15 +93,14 @@ final class CrossSlotRunner {
     static boolean isSuitable(Transaction transaction) {
         return !transaction.isWholeKeyspace()
                 && transaction.queue().stream()
-                        .noneMatch(queued -> queued.spec().name().equals(MIGRATE));
+                        .noneMatch(queued -> queued.spec().is(Flag.NETWORK_IO));
     }
 
     /** Whether a command can have keys in several slots. */
     static boolean isSuitable(CommandSpec spec) {
-        boolean usesKeys =
-                spec.is(Flag.READONLY) || spec.is(Flag.WRITE) || spec.name().equals(WATCH);
+        boolean usesKeys = spec.is(Flag.READONLY) || spec.is(Flag.WRITE) || spec.is(TransactionRole.WATCH);
         boolean isScript = spec.lane() != CommandSpec.Lane.EVENT_LOOP;
-        return isScript || usesKeys && !spec.is(Flag.BLOCKING) && !spec.name().equals(MIGRATE);
+        return isScript || usesKeys && !spec.is(Flag.BLOCKING) && !spec.is(Flag.NETWORK_IO);
     }
 
     /** As the other method, for a script or function. Returns false if it has keys in only one slot, or none. */
@@ -129,11 +126,7 @@ final class CrossSlotRunner {
         if (transactions == null || transaction.isBroken() || !isSuitable(transaction)) {
             return false;
         }
-        List<byte[]> keys = new ArrayList<>();
-        for (Transaction.Queued queued : transaction.queue()) {
-            byte[][] some = queued.spec().hasKeys() ? queued.spec().keys(queued.arguments()) : null;
-            keys.addAll(some == null ? List.of() : List.of(some));
-        }
+        List<byte[]> keys = new ArrayList<>(transaction.keys());
         boolean isUsual = isForWatches
                 ? forAnyKeys == null && !isForOneSlot(client, keys, true) // it gets CROSSSLOT or MOVED
                 : transaction.watchedVersions().isEmpty() && isForOneSlot(client, keys, transactions.mayBegin());
@@ -199,7 +192,7 @@ final class CrossSlotRunner {
             this.arguments = arguments;
             this.lane = lane;
             this.keys = keys.stream().map(Key::new).collect(Collectors.toCollection(LinkedHashSet::new));
-            this.isWatching = spec.name().equals(WATCH)
+            this.isWatching = spec.is(TransactionRole.WATCH)
                     || isExec() && !client.transaction().watchedVersions().isEmpty();
         }
 
@@ -327,7 +320,7 @@ final class CrossSlotRunner {
                 reply.nullArray();
             } else if (request.isExec()) {
                 runner.runQueued(request.client, reply, queued -> run(copies, queued.spec(), queued.arguments()));
-            } else if (request.spec.name().equals(WATCH)) {
+            } else if (request.spec.is(TransactionRole.WATCH)) {
                 watch(request, copies, reply);
             } else {
                 run(copies, request.spec, request.arguments);

@@ -420,7 +420,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
                 return;
             }
         }
-        if (client.isSubscribed() && client.protocol() == 2 && !Errors.isAllowedWhileSubscribed(spec)) {
+        if (client.isSubscribed() && client.protocol() == 2 && !spec.is(Flag.ALLOW_SUBSCRIBED)) {
             execution.reject(client, spec, reply, Errors.notWhileSubscribed(spec));
             return;
         }

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.ClientCache;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.TransactionRole;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Faults;
@@ -36,7 +37,6 @@ final class Execution {
     private final CommandStats.Shard stats;
     private final ErrorStats errors;
     private final Observers observers;
-    private final @Nullable CommandSpec exec;
     private byte @Nullable [][] borrowed; // the last request, until it is reclaimed
     private long nowMs; // time of the batch: all commands of one read have the same time
 
@@ -46,7 +46,6 @@ final class Execution {
         this.stats = call.stats();
         this.errors = node.errorStats();
         this.observers = node.observers();
-        this.exec = node.commands().find("exec");
     }
 
     void beginBatch(long newNowMs) {
@@ -59,7 +58,7 @@ final class Execution {
     }
 
     boolean isExec(CommandSpec spec) {
-        return spec == exec;
+        return spec.is(TransactionRole.EXEC);
     }
 
     /**
@@ -275,7 +274,7 @@ final class Execution {
             stats.countRejection(spec.id());
             client.requested(spec, nowMs);
         }
-        if (spec != null && spec == exec) {
+        if (spec != null && isExec(spec)) {
             client.transaction().close();
             reply.error(Errors.execAborted(error));
         } else {

@@ -65,12 +65,12 @@ public final class LibraryChanges {
 
     /** A change of the function libraries. */
     @FunctionalInterface
-    interface Work {
+    public interface Work {
         void run(FunctionLibraries libraries) throws ScriptException;
     }
 
     /** Changes the libraries when the node starts. Returns when that is done. */
-    void run(Work work) throws ScriptException {
+    public void run(Work work) throws ScriptException {
         CompletableFuture<Void> done = new CompletableFuture<>();
         firstLane.accept(new LaneTask() {
             @Override

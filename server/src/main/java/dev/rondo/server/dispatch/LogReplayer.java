@@ -1,6 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
@@ -9,21 +8,17 @@ import dev.rondo.server.disk.LoadException;
 import dev.rondo.server.disk.Storage;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.KeyspaceEvents;
 import dev.rondo.server.pubsub.Relay;
-import dev.rondo.server.rdb.FunctionPayload;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.script.FunctionLibraries;
 import dev.rondo.server.script.FunctionLibraries.Restoring;
 import dev.rondo.server.script.ScriptException;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,14 +51,11 @@ public final class LogReplayer implements Storage.Replay {
 
     @Override
     public void load(List<byte[]> libraries) throws LoadException {
-        if (!libraries.isEmpty()) {
-            change(all -> all.restore(libraries, Restoring.FLUSH));
+        if (libraries.isEmpty()) {
+            return;
         }
-    }
-
-    private void change(LibraryChanges.Work work) throws LoadException {
         try {
-            scripts.libraryChanges().run(work);
+            scripts.libraryChanges().run(all -> all.restore(libraries, Restoring.FLUSH));
         } catch (ScriptException e) {
             throw new LoadException("a function library that can't be loaded: " + e.getMessage());
         }
@@ -76,67 +68,23 @@ public final class LogReplayer implements Storage.Replay {
                     + databases.count() + " databases");
         }
         Keyspace keyspace = databases.get(database);
-        switch (Ascii.string(arguments[0]).toLowerCase(Locale.ROOT)) {
-            case "flushall" -> databases.existing().forEach(each -> flush(each, nowMs));
-            case "flushdb" -> flush(keyspace, nowMs);
-            case "swapdb" ->
-                swap(databases.get(Arguments.toInt(arguments[1])), databases.get(Arguments.toInt(arguments[2])));
-            case "function" -> changeLibraries(arguments);
-            default -> runOnKeys(keyspace, arguments, nowMs);
-        }
-    }
-
-    private void changeLibraries(byte[][] arguments) throws LoadException {
-        byte[] last = arguments[arguments.length - 1];
-        switch (Ascii.string(arguments[1]).toLowerCase(Locale.ROOT)) {
-            case "load" -> change(libraries -> libraries.load(last, arguments.length > 3));
-            case "delete" -> change(libraries -> libraries.delete(Ascii.string(last)));
-            case "flush" -> change(FunctionLibraries::flush);
-            case "restore" -> {
-                Restoring how = arguments.length > 3
-                        ? Restoring.valueOf(Ascii.string(last).toUpperCase(Locale.ROOT))
-                        : Restoring.APPEND;
-                List<byte[]> codes;
-                try {
-                    codes = FunctionPayload.parse(arguments[2]);
-                } catch (FunctionPayload.FormatException e) {
-                    throw new LoadException("FUNCTION RESTORE with a damaged payload");
-                }
-                change(libraries -> libraries.restore(codes, how));
-            }
-            default -> throw new LoadException("FUNCTION " + Ascii.string(arguments[1]) + ", which can't be replayed");
-        }
-    }
-
-    private static void flush(Keyspace keyspace, long nowMs) {
-        for (Slot slot = keyspace.nextWithKeys(0); slot != null; slot = keyspace.nextWithKeys(slot.index() + 1)) {
-            slot.lock();
-            slot.flush(slot.nextVersion(nowMs), true);
-            slot.unlock();
-        }
-    }
-
-    /** Visits only slots with keys. Empty ones have nothing to exchange, since no snapshot runs during a load. */
-    private static void swap(Keyspace one, Keyspace other) {
-        BitSet filled = new BitSet();
-        for (Keyspace each : List.of(one, other)) {
-            for (Slot slot = each.nextWithKeys(0); slot != null; slot = each.nextWithKeys(slot.index() + 1)) {
-                filled.set(slot.index());
-            }
-        }
-        SlotLocks both = new SlotLocks();
-        for (int i = filled.nextSetBit(0); i >= 0; i = filled.nextSetBit(i + 1)) {
-            both.clear();
-            both.add(one.slot(i));
-            both.add(other.slot(i));
-            both.lock();
-            one.slot(i).swap(other.slot(i));
-            both.unlock();
-        }
-    }
-
-    private void runOnKeys(Keyspace keyspace, byte[][] arguments, long nowMs) throws LoadException {
         CommandSpec spec = commands.named(arguments);
+        CommandSpec.Body replay = spec == null ? null : spec.aofReplay();
+        if (spec == null || replay == null) {
+            runOnKeys(keyspace, spec, arguments, nowMs);
+            return;
+        }
+        call.beginLoading(keyspace, keyspace.slot(0), reply, nowMs);
+        call.command(spec, arguments);
+        try {
+            replay.run(call);
+        } catch (CommandException e) {
+            throw new LoadException("the command " + spec.fullName() + ", which fails: " + e.getMessage());
+        }
+    }
+
+    private void runOnKeys(Keyspace keyspace, @Nullable CommandSpec spec, byte[][] arguments, long nowMs)
+            throws LoadException {
         byte[][] keys = spec == null || !spec.hasKeys() ? null : spec.keys(arguments);
         if (spec == null || keys == null || spec.lane() != CommandSpec.Lane.EVENT_LOOP) {
             throw new LoadException("the command " + Ascii.string(arguments[0]) + ", which can't be replayed");

@@ -151,7 +151,7 @@ public final class Observers {
             String origin = inScript ? "lua" : client.originAddress();
             int database = inScript ? call.keyspace().database() : client.database();
             try {
-                monitors.show(clock.nowMicros(), database, origin, Redaction.of(spec, arguments));
+                monitors.show(clock.nowMicros(), database, origin, spec.redacted(arguments));
             } catch (RuntimeException | Error e) {
                 monitors.disconnectAll(e);
             }
@@ -176,7 +176,7 @@ public final class Observers {
                     .add(
                             clock.nowMs() / 1000,
                             cost,
-                            Redaction.of(spec, arguments),
+                            spec.redacted(arguments),
                             client.originAddress(),
                             client.originName());
         }

@@ -11,7 +11,7 @@ import java.util.List;
  * given without their leading '-'. Pure functions.
  */
 public final class Refusals {
-    private static final List<String> CODES = List.of("MOVED ", "CLUSTERDOWN ", "ASK ", "TRYAGAIN ", "LOADING ");
+    private static final List<String> CODES = List.of(Errors.MOVED, "CLUSTERDOWN ", "ASK ", "TRYAGAIN ", "LOADING ");
 
     private Refusals() {}
 
@@ -25,7 +25,7 @@ public final class Refusals {
      * node count, and the client gets all other errors.
      */
     public static boolean isOfNode(String error, int slot) {
-        return error.startsWith("MOVED " + slot + " ")
+        return Errors.isMoved(error, slot)
                 || error.equals(Errors.SLOT_NOT_SERVED)
                 || error.equals(CommitMode.UNCONFIRMED_KEYSPACE)
                 || error.equals(Errors.LOADING)

@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.ScriptArgument;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.resp.Ascii;
@@ -167,7 +168,7 @@ public final class ScriptLanes {
         if (request.lane() != CommandSpec.Lane.SCRIPTS || request.client().isInTransaction()) {
             return false;
         }
-        if (request.spec().fullName().equals("script|load")) {
+        if (request.spec().scriptArgument() == ScriptArgument.SOURCE_TO_LOAD) {
             return request.arguments()[2].length <= MAX_INLINE_SOURCE_BYTES;
         }
         Script script = request.script(cache);
@@ -328,7 +329,7 @@ public final class ScriptLanes {
         if (request.spec().is(Flag.READONLY) || request.arguments().length < 2) {
             return false;
         }
-        if (request.spec().name().equals("fcall")) {
+        if (request.spec().scriptArgument() == ScriptArgument.FUNCTION) {
             LibraryFunction function = libraries.find(Ascii.string(request.arguments()[1]));
             return function != null && !function.flags().contains(ScriptFlag.NO_WRITES);
         }

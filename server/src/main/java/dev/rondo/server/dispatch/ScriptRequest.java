@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.ScriptArgument;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
@@ -105,7 +106,7 @@ public final class ScriptRequest implements LaneTask {
     }
 
     private boolean namesDigest() {
-        return spec.name().startsWith("evalsha");
+        return spec.scriptArgument() == ScriptArgument.DIGEST;
     }
 
     /** Returns the flags of the script that the request names by digest or text; null if it has none. */
@@ -115,7 +116,7 @@ public final class ScriptRequest implements LaneTask {
             return script == null ? null : script.flags();
         }
         try {
-            return spec.name().startsWith("eval") ? Script.flags(arguments[1]) : null;
+            return spec.scriptArgument() == ScriptArgument.SOURCE ? Script.flags(arguments[1]) : null;
         } catch (ScriptException e) {
             return null; // the command will return the error
         }

@@ -15,7 +15,6 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -177,18 +176,12 @@ final class TransactionRunner {
         if (allowsStrayWrites || !transaction.writes() || !transaction.isWatching()) {
             return false;
         }
-        Set<Integer> slots = new HashSet<>();
+        Set<Integer> slots = new HashSet<>(transaction.slots());
         transaction.watchedSlots().forEach(slot -> slots.add(slot.index()));
-        for (Transaction.Queued queued : transaction.queue()) {
-            CommandSpec spec = queued.spec();
-            byte[][] keys = spec.hasKeys() ? spec.keys(queued.arguments()) : null;
-            if (keys != null) {
-                Arrays.stream(keys).forEach(key -> slots.add(KeySlot.of(key)));
-            } else if (spec.isWholeKeyspace() && spec.is(Flag.WRITE)) {
-                return true;
-            }
-        }
-        return slots.size() > 1;
+        return slots.size() > 1
+                || transaction.queue().stream()
+                        .map(Transaction.Queued::spec)
+                        .anyMatch(spec -> spec.isWholeKeyspace() && spec.is(Flag.WRITE));
     }
 
     /** Whether a watched key has changed, or may have changed on another node that serves its slot now. */
@@ -295,7 +288,7 @@ final class TransactionRunner {
             byte[][] keys = queued.spec().hasKeys() ? queued.spec().keys(queued.arguments()) : null;
             if (keys != null) {
                 addSlots(locks, keyspace, keys, queued.spec(), queued.arguments());
-            } else if (queued.spec().name().equals("select")) {
+            } else if (queued.spec().is(Flag.SELECTS_DATABASE)) {
                 Keyspace selected = database(queued.arguments()[1]);
                 keyspace = selected != null ? selected : keyspace;
             }
@@ -362,13 +355,7 @@ final class TransactionRunner {
     }
 
     private Slot keySlot(Transaction transaction) {
-        for (Transaction.Queued queued : transaction.queue()) {
-            byte[][] keys = queued.spec().hasKeys() ? queued.spec().keys(queued.arguments()) : null;
-            if (keys != null && keys.length > 0) {
-                return call.keyspace().slotOf(keys[0]);
-            }
-        }
-        throw new IllegalStateException("no key in the transaction");
+        return call.keyspace().slotOf(transaction.keys().get(0));
     }
 
     private void runQueued(Client client, ReplyWriter reply) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -21,16 +20,5 @@ record Advice(String commitMode) {
                 + (couldCrossSlots && commitMode.equals("raft")
                         ? ", or set cross-slot-transactions yes on all nodes"
                         : ""));
-    }
-
-    /** The error for a command that is {@link Route#REFUSED}. */
-    String refusal(CommandSpec spec) {
-        if (!spec.name().equals("wait")) {
-            return Route.refusal(spec);
-        }
-        return Route.refusal(spec)
-                + (commitMode.equals("async")
-                        ? "; commit-mode replica makes every write wait"
-                        : "; in this commit mode, every write already waits");
     }
 }

@@ -8,6 +8,8 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Redaction;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.net.Connection;
@@ -40,7 +42,7 @@ final class GatewayCommands {
 
     List<CommandSpec> subcommands() {
         return List.of(
-                sub("pass", 4, this::pass),
+                sub("pass", 4, this::pass).redacts(Redaction.from(2)),
                 sub("act", 4, this::act),
                 sub("again", 3, this::again),
                 sub("events", 2, this::events));
@@ -49,6 +51,7 @@ final class GatewayCommands {
     private static CommandSpec sub(String name, int arity, CommandSpec.Body body) {
         return subcommand("rondo", name, arity)
                 .flags(Flag.NO_AUTH, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.LOADING, Flag.STALE, Flag.FAST)
+                .routing(Routing.LOCAL)
                 .runs(body);
     }
 

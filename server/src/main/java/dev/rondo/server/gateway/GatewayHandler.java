@@ -5,6 +5,7 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RequestSlots;
 import dev.rondo.server.command.ScanOptions;
@@ -19,6 +20,7 @@ import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.security.ChannelUse;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class GatewayHandler implements RequestHandler {
-    private static final byte[] MOVED = Ascii.bytes("-MOVED ");
+    private static final byte[] MOVED = Ascii.bytes("-" + Errors.MOVED);
     private static final byte[] CLUSTER_DOWN = Ascii.bytes("-CLUSTERDOWN ");
     private static final int NO_KEYS = -1;
     private static final int SEVERAL_SLOTS = -2;
@@ -351,14 +353,13 @@ final class GatewayHandler implements RequestHandler {
     }
 
     private void split(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        Split.Kind kind = Route.SPLITS.get(spec.name());
         Consumer<byte[]> place = place(guest.client(), spec, arguments, reply);
-        if ((arguments.length - 1) % kind.step != 0) {
+        if (!Split.isComplete(spec, arguments)) {
             place.accept(
                     Request.error(CommandException.wrongArity(spec.fullName()).getMessage()));
             return;
         }
-        Split split = Split.of(kind, arguments);
+        Split split = Split.of(spec, arguments);
         Gathered gathered = new Gathered(guest, split.parts().size(), replies -> place.accept(split.merge(replies)));
         for (int i = 0; i < split.parts().size(); i++) {
             Split.Part part = split.parts().get(i);
@@ -399,22 +400,23 @@ final class GatewayHandler implements RequestHandler {
 
     /** In a transaction, UNWATCH is only queued. Outside of one, DISCARD and EXEC fail. */
     private static boolean endsWatch(Client client, CommandSpec spec) {
-        return switch (spec.name()) {
-            case "unwatch" -> !client.isInTransaction();
-            case "discard", "exec" -> client.isInTransaction();
-            default -> true; // RESET
+        return switch (spec.transactionRole()) {
+            case UNWATCH -> !client.isInTransaction();
+            case DISCARD, EXEC -> client.isInTransaction();
+            case RESET -> true;
+            case NONE, MULTI, WATCH -> false;
         };
     }
 
     private void refuse(Client client, CommandSpec spec, ReplyWriter reply) {
         String error = client.isInTransaction()
                 ? "ERR " + spec.fullName() + " can't be part of a transaction through the gateway"
-                : advice.refusal(spec);
+                : spec.routing().error();
         local.reject(client, spec, reply, error);
     }
 
     private void broadcast(Guest guest, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
-        Merge merge = Route.MERGES.get(spec.fullName());
+        Merge merge = Merge.of(spec);
         Consumer<byte[]> place = place(guest.client(), spec, arguments, reply);
         if (route == Route.ALL_SLOTS) {
             new AllSlots(guest, peers, arguments, merge, place).start();
@@ -465,7 +467,7 @@ final class GatewayHandler implements RequestHandler {
     private void subscribe(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         boolean isForEvents = false;
         for (int i = 1; i < arguments.length; i++) {
-            isForEvents |= EventFeed.concerns(arguments[i], spec.name().equals("psubscribe"));
+            isForEvents |= EventFeed.concerns(arguments[i], spec.channelUse() == ChannelUse.SUBSCRIBE_PATTERN);
         }
         Connection connection = client.connection();
         if (isForEvents && !events.isHeardBy(client)) {

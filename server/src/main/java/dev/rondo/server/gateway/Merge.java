@@ -1,6 +1,9 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.dispatch.PartialErrors;
 import dev.rondo.server.resp.Ascii;
 import java.nio.ByteBuffer;
@@ -13,126 +16,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes one reply of the replies to the parts of a command. Pure functions. */
-enum Merge {
-    /** All parts make the same change: the first reply. */
-    FIRST {
-        @Override
-        byte[] of(List<byte[]> replies) {
-            return replies.get(0);
-        }
-    },
-    SUM {
-        @Override
-        byte[] of(List<byte[]> replies) {
-            return Replies.integer(replies.stream().mapToLong(Replies::number).sum());
-        }
-    },
-    /** As {@link #SUM}, for the numbers of keys that the parts have removed. */
-    REMOVED {
-        @Override
-        byte[] of(List<byte[]> replies) {
-            return SUM.of(replies);
-        }
-    },
-    /** SCRIPT KILL: nodes that run no script do not count. */
-    KILLED {
-        @Override
-        byte[] of(List<byte[]> replies) {
-            return replies.get(0);
-        }
-
-        @Override
-        byte[] ofAll(List<byte[]> replies) {
-            List<byte[]> busy = replies.stream()
-                    .filter(reply -> !Arrays.equals(reply, NOT_BUSY))
-                    .toList();
-            return super.ofAll(busy.isEmpty() ? replies : busy);
-        }
-    },
-    /** Arrays of the same length with 0 and 1: 1 where all nodes say so. */
-    EACH_MINIMUM {
-        @Override
-        byte[] of(List<byte[]> replies) {
-            List<List<byte[]>> columns = replies.stream().map(Replies::elements).toList();
-            List<byte[]> least = new ArrayList<>(columns.get(0));
-            for (int i = 0; i < least.size(); i++) {
-                int at = i;
-                least.set(
-                        i,
-                        Replies.integer(columns.stream()
-                                .mapToLong(column -> Replies.number(column.get(at)))
-                                .min()
-                                .orElse(0)));
-            }
-            return Replies.array(least);
-        }
-    },
-    /** The elements of all arrays. */
-    ALL_ELEMENTS {
-        @Override
-        byte[] of(List<byte[]> replies) {
-            long count = replies.stream().mapToLong(Replies::number).sum();
-            byte[] header = Ascii.bytes("*" + count + "\r\n");
-            long elementBytes = replies.stream()
-                    .mapToLong(reply -> reply.length - Replies.headerEnd(reply))
-                    .sum();
-            ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(header.length + elementBytes));
-            whole.put(header);
-            for (byte[] reply : replies) {
-                int from = Replies.headerEnd(reply);
-                whole.put(reply, from, reply.length - from);
-            }
-            return whole.array();
-        }
-    },
-    /** The reply of any node that has something. */
-    ANY {
-        @Override
-        byte[] of(List<byte[]> replies) {
-            List<byte[]> present =
-                    replies.stream().filter(reply -> !Replies.isNull(reply)).toList();
-            return present.isEmpty()
-                    ? replies.get(0)
-                    : present.get(ThreadLocalRandom.current().nextInt(present.size()));
-        }
-    },
-    /** The first text as if its node were a plain server, with the keys of all nodes. */
-    INFO {
-        @Override
-        byte[] of(List<byte[]> replies) {
-            String text = Ascii.string(Replies.text(replies.get(0)))
-                    .replace("redis_mode:cluster", "redis_mode:standalone")
-                    .replaceAll("connected_slaves:\\d+", "connected_slaves:0")
-                    .replaceAll("slave\\d+:[^\r]*\r\n", "")
-                    .replaceAll("# Cluster\r\n[^#]*(?=\r\n#|$)", "# Cluster\r\ncluster_enabled:0\r\n");
-            String keys = allKeys(replies.stream().map(reply -> Ascii.string(Replies.text(reply))));
-            text = text.replaceAll("db0:[^\r]*\r\n", "").replace(KEYSPACE, KEYSPACE + keys);
-            return Replies.withText(replies.get(0), Ascii.bytes(text));
-        }
-    };
-
+/**
+ * Makes one reply of the replies to the parts of a command. Pure functions.
+ *
+ * @param isWrite whether the parts change keys
+ */
+record Merge(ResponsePolicy policy, boolean isWrite) {
     private static final byte[] NOT_BUSY = Request.error(Errors.NOT_BUSY);
     private static final String KEYSPACE = "# Keyspace\r\n";
     private static final Pattern KEYS = Pattern.compile("db0:keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)([^\r]*)\r\n");
 
-    /** Merges replies of which none is an error. */
-    abstract byte[] of(List<byte[]> replies);
+    static Merge of(CommandSpec spec) {
+        return new Merge(spec.routing().response(), spec.is(Flag.WRITE));
+    }
 
-    /** Whether the parts change something. */
+    /** Whether the parts change keys or the state of nodes. */
     boolean isOfChanges() {
-        return this == FIRST || this == REMOVED || this == KILLED;
+        return isWrite || policy == ResponsePolicy.ALL_SUCCEEDED || policy == ResponsePolicy.ONE_SUCCEEDED;
     }
 
     /**
      * Merges replies. An error of any part is an error of the whole. It looks like a refusal only if no part has
      * changed anything.
      */
-    byte[] ofAll(List<byte[]> replies) {
+    byte[] ofAll(List<byte[]> all) {
+        List<byte[]> replies = policy == ResponsePolicy.ONE_SUCCEEDED ? ofBusyNodes(all) : all;
         List<String> errors =
                 replies.stream().filter(Replies::isError).map(Request::text).toList();
         if (errors.isEmpty()) {
-            return of(replies);
+            return ofSuccesses(replies);
         }
         String error =
                 errors.stream().filter(PartialErrors::admitsChanges).findFirst().orElse(errors.get(0));
@@ -141,7 +53,70 @@ enum Merge {
     }
 
     private boolean showsChange(byte[] reply) {
-        return !Replies.isError(reply) && (this != REMOVED || Replies.number(reply) > 0);
+        return !Replies.isError(reply) && (policy != ResponsePolicy.AGG_SUM || Replies.number(reply) > 0);
+    }
+
+    private static List<byte[]> ofBusyNodes(List<byte[]> replies) {
+        List<byte[]> busy = replies.stream()
+                .filter(reply -> !Arrays.equals(reply, NOT_BUSY))
+                .toList();
+        return busy.isEmpty() ? replies : busy;
+    }
+
+    private byte[] ofSuccesses(List<byte[]> replies) {
+        return switch (policy) {
+            case ALL_SUCCEEDED, ONE_SUCCEEDED -> replies.get(0);
+            case AGG_SUM ->
+                Replies.integer(replies.stream().mapToLong(Replies::number).sum());
+            case AGG_LOGICAL_AND -> logicalAnd(replies);
+            case DEFAULT -> concatenation(replies);
+            case RANDOM -> random(replies);
+            case INFO -> info(replies);
+        };
+    }
+
+    /** For arrays of the same length with 0 and 1: 1 where all nodes say so. */
+    private static byte[] logicalAnd(List<byte[]> replies) {
+        List<List<byte[]>> columns = replies.stream().map(Replies::elements).toList();
+        List<byte[]> least = new ArrayList<>(columns.get(0));
+        for (int i = 0; i < least.size(); i++) {
+            int at = i;
+            least.set(
+                    i,
+                    Replies.integer(columns.stream()
+                            .mapToLong(column -> Replies.number(column.get(at)))
+                            .min()
+                            .orElse(0)));
+        }
+        return Replies.array(least);
+    }
+
+    private static byte[] concatenation(List<byte[]> replies) {
+        long count = replies.stream().mapToLong(Replies::number).sum();
+        List<ByteBuffer> contents = replies.stream()
+                .map(reply -> ByteBuffer.wrap(reply).position(Replies.headerEnd(reply)))
+                .toList();
+        return Replies.array(count, contents);
+    }
+
+    private static byte[] random(List<byte[]> replies) {
+        List<byte[]> present =
+                replies.stream().filter(reply -> !Replies.isNull(reply)).toList();
+        return present.isEmpty()
+                ? replies.get(0)
+                : present.get(ThreadLocalRandom.current().nextInt(present.size()));
+    }
+
+    /** The first text as if its node were a plain server, with the keys of all nodes. */
+    private static byte[] info(List<byte[]> replies) {
+        String text = Ascii.string(Replies.text(replies.get(0)))
+                .replace("redis_mode:cluster", "redis_mode:standalone")
+                .replaceAll("connected_slaves:\\d+", "connected_slaves:0")
+                .replaceAll("slave\\d+:[^\r]*\r\n", "")
+                .replaceAll("# Cluster\r\n[^#]*(?=\r\n#|$)", "# Cluster\r\ncluster_enabled:0\r\n");
+        String keys = allKeys(replies.stream().map(reply -> Ascii.string(Replies.text(reply))));
+        text = text.replaceAll("db0:[^\r]*\r\n", "").replace(KEYSPACE, KEYSPACE + keys);
+        return Replies.withText(replies.get(0), Ascii.bytes(text));
     }
 
     private static String allKeys(Stream<String> texts) {

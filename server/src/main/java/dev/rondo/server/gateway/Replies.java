@@ -4,6 +4,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyScanner;
 import dev.rondo.server.resp.ReplyWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,17 +19,24 @@ final class Replies {
 
     /** The elements of an array or a similar reply, still encoded. Empty if the reply has none. */
     static List<byte[]> elements(byte[] reply) {
+        return slices(reply).stream()
+                .map(slice -> Arrays.copyOfRange(reply, slice.position(), slice.limit()))
+                .toList();
+    }
+
+    /** As {@link #elements}, without copying them. */
+    static List<ByteBuffer> slices(byte[] reply) {
         int end = headerEnd(reply);
         if (reply[0] != '*' && reply[0] != '~' && reply[0] != '%' || reply[1] == '-') {
             return List.of();
         }
-        List<byte[]> elements = new ArrayList<>();
+        List<ByteBuffer> elements = new ArrayList<>();
         ReplyScanner scanner = new ReplyScanner();
         scanner.moveBy(end);
         int from = end;
         try {
             while (from < reply.length && scanner.isComplete(reply, reply.length)) {
-                elements.add(Arrays.copyOfRange(reply, from, scanner.position()));
+                elements.add(ByteBuffer.wrap(reply, from, scanner.position() - from));
                 from = scanner.position();
             }
         } catch (ProtocolException e) { // the link has scanned the same bytes before
@@ -46,11 +54,17 @@ final class Replies {
 
     /** An array with these encoded elements. */
     static byte[] array(List<byte[]> elements) {
-        int size = elements.stream().mapToInt(element -> element.length).sum();
-        ReplyWriter writer = new ReplyWriter(size + 16);
-        writer.array(elements.size());
-        elements.forEach(writer::raw);
-        return writer.toByteArray();
+        return array(elements.size(), elements.stream().map(ByteBuffer::wrap).toList());
+    }
+
+    /** An array of {@code count} elements. Each slice has any number of them, encoded. */
+    static byte[] array(long count, List<ByteBuffer> slices) {
+        byte[] header = Ascii.bytes("*" + count + "\r\n");
+        long sizeBytes =
+                header.length + slices.stream().mapToLong(ByteBuffer::remaining).sum();
+        ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(sizeBytes)).put(header);
+        slices.forEach(whole::put);
+        return whole.array();
     }
 
     /** The number in an integer reply, or the number of elements of an array. */
@@ -84,19 +98,6 @@ final class Replies {
 
     static boolean isNull(byte[] reply) {
         return reply[0] == '_' || (reply[0] == '$' || reply[0] == '*') && reply[1] == '-';
-    }
-
-    /** The index after the bulk string or null that starts at {@code from}. */
-    static int stringEnd(byte[] reply, int from) {
-        int end = lineEnd(reply, from);
-        if (reply[from] == '_' || reply[from + 1] == '-') {
-            return end;
-        }
-        int length = 0;
-        for (int i = from + 1; i < end - 2; i++) {
-            length = 10 * length + reply[i] - '0';
-        }
-        return end + length + 2;
     }
 
     /** The index after the first line. */

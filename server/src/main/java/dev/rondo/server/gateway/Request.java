@@ -1,9 +1,9 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
+import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
-import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.LinkHeaders;
 import dev.rondo.server.dispatch.Refusals;
 import dev.rondo.server.resp.Ascii;
@@ -50,7 +50,7 @@ final class Request implements Link.Answer {
     private @Nullable BitSet scope;
     private boolean needsOwnLink;
     private boolean isScript;
-    private boolean blocks;
+    private @Nullable BlockTimeout timeout; // null unless the command can block
     private long blocksSinceNs;
     private boolean isBound;
     private boolean keepsLink;
@@ -135,8 +135,8 @@ final class Request implements Link.Answer {
     /** Names the command. A script can return any error after it has written, and BLPOP may wait on its node. */
     Request of(CommandSpec spec) {
         isScript = spec.lane() != CommandSpec.Lane.EVENT_LOOP;
-        blocks = spec.is(Flag.BLOCKING);
-        blocksSinceNs = blocks ? System.nanoTime() : 0;
+        timeout = spec.blockTimeout();
+        blocksSinceNs = System.nanoTime();
         return this;
     }
 
@@ -193,8 +193,8 @@ final class Request implements Link.Answer {
 
     /** Sends the request. */
     void send(Link by) {
-        byte[][] last = blocks && sentOver != null
-                ? BlockTimeout.shortened(arguments, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - blocksSinceNs))
+        byte[][] last = timeout != null && sentOver != null
+                ? timeout.shortened(arguments, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - blocksSinceNs))
                 : arguments;
         markSent(by);
         if (scope != null) {
@@ -343,7 +343,7 @@ final class Request implements Link.Answer {
 
     /** Notes that the request could not be sent, or came back. */
     void failed(String why, long nowNs) {
-        String problem = why.startsWith("MOVED ") ? Errors.SLOT_NOT_SERVED : why; // the client knows no clusters
+        String problem = Errors.isMoved(why) ? Errors.SLOT_NOT_SERVED : why; // the client knows no clusters
         if (delay == null) {
             delay = new Delay(problem, nowNs);
         } else {
@@ -353,7 +353,7 @@ final class Request implements Link.Answer {
 
     /** Notes that a request that had to wait is under way. */
     void sentLate(long nowNs) {
-        if (blocks && delay != null) {
+        if (timeout != null && delay != null) {
             delay.pause(nowNs);
         }
     }

@@ -100,18 +100,7 @@ final class Transactions {
         Transaction transaction = guest.client().transaction();
         return transaction.isOpen()
                 && !transaction.isBroken()
-                && (guest.watching() != null || !slots(transaction).isEmpty());
-    }
-
-    private static List<Integer> slots(Transaction transaction) {
-        List<Integer> slots = new ArrayList<>();
-        for (Transaction.Queued queued : transaction.queue()) {
-            byte[][] keys = queued.spec().hasKeys() ? queued.spec().keys(queued.arguments()) : null;
-            for (byte[] key : keys == null ? new byte[0][] : keys) {
-                slots.add(KeySlot.of(key));
-            }
-        }
-        return slots;
+                && (guest.watching() != null || !transaction.slots().isEmpty());
     }
 
     /** Sends a transaction to the node of its first key. This ends it for the client. */
@@ -119,9 +108,9 @@ final class Transactions {
         Client client = guest.client();
         Transaction transaction = client.transaction();
         Consumer<byte[]> answer = advice.onCrossSlot(Dispatcher.couldCrossSlots(transaction), place);
-        List<Integer> slots = slots(transaction);
+        List<Integer> slots = transaction.slots();
         int slot = slots.isEmpty() ? NONE : slots.get(0);
-        boolean crossesSlots = slots.stream().distinct().count() > 1;
+        boolean crossesSlots = slots.size() > 1;
         boolean takesLong = transaction.lane() != CommandSpec.Lane.EVENT_LOOP || crossesSlots;
         List<byte[][]> commands = new ArrayList<>();
         commands.add(new byte[][] {MULTI});

@@ -2,12 +2,17 @@ package dev.rondo.server.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
+import dev.rondo.server.Commands;
+import dev.rondo.server.command.BlockTimeout;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.resp.Ascii;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BlockTimeoutTest {
+    private static final CommandTable COMMANDS = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
+
     @ParameterizedTest
     @CsvSource({
         "BLPOP 7 %s, 2, 0.500",
@@ -21,7 +26,8 @@ class BlockTimeoutTest {
         "XREADGROUP GROUP streams block BLOCK %s STREAMS a >, 1000, 1"
     })
     void onlyAFiniteTimeoutGetsShorter(String command, String before, String after) {
-        assertArrayEquals(words(command, after), BlockTimeout.shortened(words(command, before), 1500));
+        BlockTimeout timeout = COMMANDS.named(words(command, before)).blockTimeout();
+        assertArrayEquals(words(command, after), timeout.shortened(words(command, before), 1500));
     }
 
     private static byte[][] words(String command, String timeout) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
@@ -17,23 +18,27 @@ class MergeTest {
 
     @Test
     void repliesOfAllNodesBecomeOne() {
-        assertEquals(":7\r\n", merge(Merge.SUM, ":3\r\n", ":4\r\n"));
+        assertEquals(":7\r\n", merge(new Merge(ResponsePolicy.AGG_SUM, false), ":3\r\n", ":4\r\n"));
         assertEquals(
-                "*3\r\n+a\r\n+b\r\n+c\r\n", merge(Merge.ALL_ELEMENTS, "*1\r\n+a\r\n", "*0\r\n", "*2\r\n+b\r\n+c\r\n"));
-        assertEquals("*2\r\n:1\r\n:0\r\n", merge(Merge.EACH_MINIMUM, "*2\r\n:1\r\n:1\r\n", "*2\r\n:1\r\n:0\r\n"));
-        assertEquals("$1\r\nx\r\n", merge(Merge.ANY, "$-1\r\n", "$1\r\nx\r\n", "_\r\n"));
-        assertEquals("-ERR no\r\n", merge(Merge.SUM, ":1\r\n", "-ERR no\r\n"));
+                "*3\r\n+a\r\n+b\r\n+c\r\n",
+                merge(new Merge(ResponsePolicy.DEFAULT, false), "*1\r\n+a\r\n", "*0\r\n", "*2\r\n+b\r\n+c\r\n"));
+        assertEquals(
+                "*2\r\n:1\r\n:0\r\n",
+                merge(new Merge(ResponsePolicy.AGG_LOGICAL_AND, false), "*2\r\n:1\r\n:1\r\n", "*2\r\n:1\r\n:0\r\n"));
+        assertEquals("$1\r\nx\r\n", merge(new Merge(ResponsePolicy.RANDOM, false), "$-1\r\n", "$1\r\nx\r\n", "_\r\n"));
+        assertEquals("-ERR no\r\n", merge(new Merge(ResponsePolicy.AGG_SUM, false), ":1\r\n", "-ERR no\r\n"));
     }
 
     @Test
     void anErrorLooksLikeARefusalOnlyIfNothingWasChanged() {
         String refusal = "-" + CommitMode.LOG_FULL + "\r\n";
         String uncertain = "-" + CommitMode.NOT_REPLICATED + "\r\n";
-        assertEquals(refusal, merge(Merge.FIRST, refusal, refusal));
-        assertEquals(refusal, merge(Merge.REMOVED, ":0\r\n", refusal));
-        assertEquals(uncertain, merge(Merge.FIRST, refusal, uncertain));
-        for (String partial :
-                List.of(merge(Merge.FIRST, "+OK\r\n", refusal), merge(Merge.REMOVED, refusal, ":1\r\n"))) {
+        assertEquals(refusal, merge(new Merge(ResponsePolicy.ALL_SUCCEEDED, true), refusal, refusal));
+        assertEquals(refusal, merge(new Merge(ResponsePolicy.AGG_SUM, true), ":0\r\n", refusal));
+        assertEquals(uncertain, merge(new Merge(ResponsePolicy.ALL_SUCCEEDED, true), refusal, uncertain));
+        for (String partial : List.of(
+                merge(new Merge(ResponsePolicy.ALL_SUCCEEDED, true), "+OK\r\n", refusal),
+                merge(new Merge(ResponsePolicy.AGG_SUM, true), refusal, ":1\r\n"))) {
             assertTrue(partial.startsWith("-PARTIAL ") && !partial.contains(CommitMode.NOTHING_CHANGED), partial);
         }
     }
@@ -58,7 +63,7 @@ class MergeTest {
                         "db0:keys=2,expires=1,avg_ttl=100",
                         ""));
         String other = "# Keyspace\r\ndb0:keys=5,expires=3,avg_ttl=500\r\n";
-        String merged = merge(Merge.INFO, bulk(text), bulk(other), bulk("# Keyspace\r\n"));
+        String merged = merge(new Merge(ResponsePolicy.INFO, false), bulk(text), bulk(other), bulk("# Keyspace\r\n"));
         assertTrue(merged.contains("redis_mode:standalone\r\n"), merged);
         assertTrue(merged.contains("connected_slaves:0\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n\r\n# Key"), merged);
         assertTrue(merged.endsWith("db0:keys=7,expires=4,avg_ttl=400\r\n\r\n"), merged);

@@ -3,6 +3,8 @@ package dev.rondo.server.gateway;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.server.Commands;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
@@ -14,6 +16,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SplitTest {
+    private static final CommandTable COMMANDS = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
+
+    private static Split split(byte[][] request) {
+        return Split.of(COMMANDS.named(request), request);
+    }
+
     private static byte[][] words(String text) {
         return Stream.of(text.split(" ", -1)).map(Ascii::bytes).toArray(byte[][]::new);
     }
@@ -26,15 +34,13 @@ class SplitTest {
 
     @Test
     void eachSlotHasOneCommand() {
-        assertEquals(List.of("DEL {a}1 {a}2", "DEL b"), commands(Split.of(Split.Kind.COUNT, words("DEL {a}1 b {a}2"))));
-        assertEquals(
-                List.of("MSET {a}1 x {a}2 z", "MSET b y"),
-                commands(Split.of(Split.Kind.PAIRS, words("MSET {a}1 x b y {a}2 z"))));
+        assertEquals(List.of("DEL {a}1 {a}2", "DEL b"), commands(split(words("DEL {a}1 b {a}2"))));
+        assertEquals(List.of("MSET {a}1 x {a}2 z", "MSET b y"), commands(split(words("MSET {a}1 x b y {a}2 z"))));
     }
 
     @Test
     void valuesReturnToTheirPlaces() {
-        Split split = Split.of(Split.Kind.VALUES, words("MGET k0 k1 {k0}2 k3 k1"));
+        Split split = split(words("MGET k0 k1 {k0}2 k3 k1"));
         List<byte[]> replies = new ArrayList<>();
         for (Split.Part part : split.parts()) {
             List<byte[]> values = new ArrayList<>();
@@ -53,7 +59,7 @@ class SplitTest {
     void keysOfAllSlotsKeepTheirOrderWhateverTheirValuesLookLike() {
         String keys = IntStream.range(0, 40_000).mapToObj(Integer::toString).collect(Collectors.joining(" "));
         byte[][] command = words("MGET " + keys);
-        Split split = Split.of(Split.Kind.VALUES, command);
+        Split split = split(command);
         assertEquals(
                 split.parts().size(),
                 split.parts().stream().map(Split.Part::slot).distinct().count());
@@ -73,7 +79,7 @@ class SplitTest {
 
     @Test
     void numbersAddUpAndAnErrorCounts() {
-        Split split = Split.of(Split.Kind.COUNT, words("EXISTS a b"));
+        Split split = split(words("EXISTS a b"));
         assertEquals(":3\r\n", Ascii.string(split.merge(List.of(Ascii.bytes(":1\r\n"), Ascii.bytes(":2\r\n")))));
         assertEquals(
                 "-OOM no\r\n", Ascii.string(split.merge(List.of(Ascii.bytes(":1\r\n"), Ascii.bytes("-OOM no\r\n")))));

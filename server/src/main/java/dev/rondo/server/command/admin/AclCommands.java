@@ -10,6 +10,9 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Redaction;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.dispatch.AccessControl;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
@@ -44,19 +47,27 @@ public final class AclCommands {
         AclFileCommands file = new AclFileCommands(parts);
         return List.of(command(ACL, -2)
                 .subcommands(
-                        sub("cat", -2).runs(this::categories),
-                        forAllNodes("deluser", -3).runs(this::deleteUsers),
-                        admin("dryrun", -4).runs(this::dryRun),
-                        sub("genpass", -2).runs(this::generatePassword),
-                        admin("getuser", 3).runs(this::user),
+                        sub("cat", -2).routing(Routing.LOCAL).runs(this::categories),
+                        forAllNodes("deluser", -3).redacts(Redaction.from(2)).runs(this::deleteUsers),
+                        admin("dryrun", -4)
+                                .routing(Routing.LOCAL)
+                                .redacts(Redaction.from(4))
+                                .runs(this::dryRun),
+                        sub("genpass", -2).routing(Routing.LOCAL).runs(this::generatePassword),
+                        admin("getuser", 3)
+                                .routing(Routing.LOCAL)
+                                .redacts(Redaction.from(2))
+                                .runs(this::user),
                         help(),
-                        admin("list", 2).runs(this::list),
-                        admin("load", 2).runs(file::load),
-                        admin("log", -2).runs(call -> AclLog.run(call, access().log())),
+                        admin("list", 2).routing(Routing.LOCAL).runs(this::list),
+                        admin("load", 2)
+                                .routing(Routing.allNodes(ResponsePolicy.ALL_SUCCEEDED))
+                                .runs(file::load),
+                        admin("log", -2).routing(Routing.LOCAL).runs(call -> AclLog.run(call, access().log())),
                         forAllNodes("save", 2).runs(file::save),
-                        forAllNodes("setuser", -3).runs(this::setUser),
-                        admin("users", 2).runs(this::users),
-                        sub("whoami", 2).runs(call -> call.reply()
+                        forAllNodes("setuser", -3).redacts(Redaction.from(2)).runs(this::setUser),
+                        admin("users", 2).routing(Routing.LOCAL).runs(this::users),
+                        sub("whoami", 2).routing(Routing.LOCAL).runs(call -> call.reply()
                                 .bulk(Client.of(call).account().name())))
                 .container());
     }

@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandLog;
@@ -79,7 +80,9 @@ final class CommandLogCommands {
     }
 
     private static CommandSpec sub(String container, String name, int arity) {
-        return CommandSpec.subcommand(container, name, arity).flags(Flag.ADMIN, Flag.LOADING, Flag.STALE);
+        return CommandSpec.subcommand(container, name, arity)
+                .flags(Flag.ADMIN, Flag.LOADING, Flag.STALE)
+                .routing(Routing.LOCAL);
     }
 
     private CommandLog log(CommandLog.Kind kind) {

@@ -10,6 +10,8 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Redaction;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
@@ -52,7 +54,7 @@ public final class ConfigCommands {
     public List<CommandSpec> commands() {
         return List.of(command(CONFIG, -2)
                 .subcommands(
-                        admin("get", -3).runs(this::get),
+                        admin("get", -3).routing(Routing.LOCAL).runs(this::get),
                         help(),
                         admin("resetstat", 2)
                                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
@@ -62,12 +64,18 @@ public final class ConfigCommands {
                                 .runs(this::rewrite),
                         admin("set", -4)
                                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                                .redacts(Redaction.behindWords(ConfigCommands::secretsBehind))
                                 .runs(this::set))
                 .container());
     }
 
     private static CommandSpec admin(String name, int arity) {
         return CommandSpec.subcommand(CONFIG, name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE);
+    }
+
+    private static int secretsBehind(byte[] name) {
+        Directive<?> directive = Config.find(Ascii.string(name));
+        return directive != null && directive.isSecret() ? 1 : 0;
     }
 
     private static CommandSpec help() {

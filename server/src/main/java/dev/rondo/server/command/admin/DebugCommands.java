@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Value;
@@ -76,6 +77,7 @@ public final class DebugCommands {
         return List.of(command("debug", -2)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
                 .wholeKeyspace()
+                .routing(Routing.LOCAL)
                 .runs(this::debug));
     }
 

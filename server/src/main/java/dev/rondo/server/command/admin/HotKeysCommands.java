@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.HotKeys;
 import dev.rondo.server.dispatch.LoadMeter;
 import dev.rondo.server.dispatch.NodeParts;
@@ -55,7 +56,9 @@ final class HotKeysCommands {
     }
 
     private static CommandSpec sub(String name, int arity) {
-        return CommandSpec.subcommand(HOTKEYS, name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT);
+        return CommandSpec.subcommand(HOTKEYS, name, arity)
+                .flags(Flag.ADMIN, Flag.NOSCRIPT)
+                .routing(Routing.LOCAL);
     }
 
     private LoadMeter load() {

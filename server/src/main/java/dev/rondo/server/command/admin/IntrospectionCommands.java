@@ -11,7 +11,9 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.Redaction;
 import dev.rondo.server.command.RepeatedNames;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.resp.Ascii;
@@ -47,18 +49,20 @@ public final class IntrospectionCommands {
                         sub("count", 2).runs(call -> call.reply()
                                 .integer(table().commands().size())),
                         sub("docs", -2).tips("nondeterministic_output_order").runs(this::docs),
-                        sub("getkeys", -3).runs(call -> keys(call, false)),
-                        sub("getkeysandflags", -3).runs(call -> keys(call, true)),
+                        sub("getkeys", -3).redacts(Redaction.from(3)).runs(call -> keys(call, false)),
+                        sub("getkeysandflags", -3).redacts(Redaction.from(3)).runs(call -> keys(call, true)),
                         help(),
                         sub("info", -2).tips("nondeterministic_output_order").runs(this::info),
                         sub("list", -2).tips("nondeterministic_output_order").runs(this::list))
+                .routing(Routing.LOCAL)
                 .runs(this::describeAll));
     }
 
     private static CommandSpec sub(String name, int arity) {
         return CommandSpec.subcommand(COMMAND, name, arity)
                 .flags(Flag.LOADING, Flag.STALE)
-                .acl(Category.CONNECTION);
+                .acl(Category.CONNECTION)
+                .routing(Routing.LOCAL);
     }
 
     private static CommandSpec help() {

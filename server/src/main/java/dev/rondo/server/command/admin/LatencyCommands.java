@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.RepeatedNames;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
@@ -62,7 +63,9 @@ public final class LatencyCommands {
     }
 
     private static CommandSpec admin(String name, int arity) {
-        return CommandSpec.subcommand(LATENCY, name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE);
+        return CommandSpec.subcommand(LATENCY, name, arity)
+                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
+                .routing(Routing.LOCAL);
     }
 
     private static CommandSpec telling(String name, int arity) {

@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.MemoryFigures;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.encoding.ScoreText;
@@ -47,15 +48,23 @@ public final class MemoryCommands {
     public List<CommandSpec> commands() {
         return List.of(command(MEMORY, -2)
                 .subcommands(
-                        subcommand(MEMORY, "doctor", 2).tips(ON_ALL_SHARDS).runs(this::doctor),
+                        subcommand(MEMORY, "doctor", 2)
+                                .tips(ON_ALL_SHARDS)
+                                .routing(Routing.LOCAL)
+                                .runs(this::doctor),
                         help(),
                         subcommand(MEMORY, "malloc-stats", 2)
                                 .tips(ON_ALL_SHARDS)
+                                .routing(Routing.LOCAL)
                                 .runs(call -> call.reply().verbatim("txt", Ascii.bytes(pools()))),
                         subcommand(MEMORY, "purge", 2)
                                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                                .routing(Routing.LOCAL)
                                 .runs(this::purge),
-                        subcommand(MEMORY, "stats", 2).tips(ON_ALL_SHARDS).runs(this::stats),
+                        subcommand(MEMORY, "stats", 2)
+                                .tips(ON_ALL_SHARDS)
+                                .routing(Routing.LOCAL)
+                                .runs(this::stats),
                         subcommand(MEMORY, "usage", -3)
                                 .flags(Flag.READONLY)
                                 .keys(2, 2, 1, "RO")

@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
 import java.util.List;
 
 /** MODULE. Rondo has no modules and can't load any. */
@@ -24,6 +25,7 @@ public final class ModuleCommands {
                         subcommand(MODULE, "list", 2)
                                 .flags(Flag.ADMIN, Flag.NOSCRIPT)
                                 .tips("nondeterministic_output_order")
+                                .routing(Routing.LOCAL)
                                 .runs(call -> call.reply().array(0)),
                         loading("load", -3),
                         loading("loadex", -3),
@@ -34,6 +36,7 @@ public final class ModuleCommands {
     private static CommandSpec loading(String name, int arity) {
         return subcommand(MODULE, name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING)
+                .routing(Routing.LOCAL)
                 .runs(ModuleCommands::refuse);
     }
 

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.OutputPolicy;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ public final class ObserverCommands {
     public List<CommandSpec> commands() {
         List<CommandSpec> commands = new ArrayList<>(new CommandLogCommands(parts).commands());
         commands.add(command("monitor", 1)
-                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
+                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ENDLESS_REPLY)
+                .routing(Routing.LOCAL)
                 .runs(this::monitor));
         commands.add(new HotKeysCommands(parts).command());
         return commands;

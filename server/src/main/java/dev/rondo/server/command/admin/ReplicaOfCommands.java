@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import java.util.List;
 import java.util.Locale;
 
@@ -27,16 +28,18 @@ public final class ReplicaOfCommands {
                 sync("sync", 1),
                 command("replconf", -1)
                         .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ALLOW_BUSY)
+                        .routing(Routing.LOCAL)
                         .runs(ReplicaOfCommands::refuseSync));
     }
 
     private static CommandSpec manual(String name, int arity) {
-        return command(name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.STALE);
+        return command(name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.STALE).routing(Routing.LOCAL);
     }
 
     private static CommandSpec sync(String name, int arity) {
         return command(name, arity)
-                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING, Flag.NO_MULTI)
+                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING, Flag.NO_MULTI, Flag.ENDLESS_REPLY)
+                .routing(Routing.LOCAL)
                 .runs(ReplicaOfCommands::refuseSync);
     }
 

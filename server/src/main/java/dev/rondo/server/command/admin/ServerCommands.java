@@ -9,6 +9,8 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
@@ -41,14 +43,20 @@ public final class ServerCommands {
                         .flags(Flag.LOADING, Flag.STALE)
                         .acl(Category.DANGEROUS)
                         .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
+                        .routing(Routing.allShards(ResponsePolicy.INFO))
                         .runs(this::info),
-                command("lolwut", -1).flags(Flag.READONLY, Flag.FAST).runs(this::lolwut),
+                command("lolwut", -1)
+                        .flags(Flag.READONLY, Flag.FAST)
+                        .routing(Routing.LOCAL)
+                        .runs(this::lolwut),
                 command("shutdown", -1)
                         .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.NO_MULTI, Flag.ALLOW_BUSY)
+                        .routing(Routing.LOCAL)
                         .runs(this::shutdown),
                 command("time", 1)
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST)
                         .tips("nondeterministic_output")
+                        .routing(Routing.ANY_NODE)
                         .runs(this::time));
     }
 

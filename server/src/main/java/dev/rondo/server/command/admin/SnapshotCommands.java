@@ -9,6 +9,7 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.disk.AppendLog;
 import dev.rondo.server.disk.Snapshots;
 import dev.rondo.server.dispatch.NodeParts;
@@ -44,11 +45,14 @@ public final class SnapshotCommands {
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST)
                         .acl(Category.ADMIN, Category.DANGEROUS)
                         .tips("nondeterministic_output")
+                        .routing(Routing.LOCAL)
                         .runs(this::lastSave));
     }
 
     private static CommandSpec saving(String name, int arity) {
-        return command(name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING);
+        return command(name, arity)
+                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING)
+                .routing(Routing.LOCAL);
     }
 
     private Snapshots snapshots() {

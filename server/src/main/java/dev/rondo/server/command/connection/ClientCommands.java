@@ -11,9 +11,11 @@ import dev.rondo.server.command.ClientLine;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.RepeatedNames;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
@@ -49,16 +51,19 @@ public final class ClientCommands {
                         own("info", 2).tips("nondeterministic_output").runs(ClientCommands::info),
                         admin("kill", -3).runs(this::kill),
                         admin("list", -2).tips("nondeterministic_output").runs(this::list),
-                        own("maint_notifications", -3).runs(this::moveNotices),
+                        own("maint_notifications", -3)
+                                .routing(Routing.CLUSTER_ONLY)
+                                .runs(this::moveNotices),
                         admin("no-evict", 3).runs(ClientCommands::noEvict),
                         own("no-touch", 3).runs(ClientCommands::noTouch),
                         admin("pause", -3).runs(this::pause),
-                        own("reply", 3).runs(ClientCommands::reply),
+                        own("reply", 3).flags(Flag.CONNECTION_STATE).runs(ClientCommands::reply),
                         own("setinfo", 4)
                                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                                 .runs(ClientCommands::setInfo),
                         own("setname", 3)
                                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                                .flags(Flag.CONNECTION_STATE)
                                 .runs(ClientCommands::setName),
                         admin("unblock", -3).runs(this::unblock),
                         admin("unpause", 2).runs(this::unpause))
@@ -69,7 +74,8 @@ public final class ClientCommands {
     static CommandSpec own(String name, int arity) {
         return CommandSpec.subcommand(CLIENT, name, arity)
                 .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
-                .acl(Category.CONNECTION);
+                .acl(Category.CONNECTION)
+                .routing(Routing.LOCAL);
     }
 
     private static CommandSpec admin(String name, int arity) {
@@ -300,7 +306,7 @@ public final class ClientCommands {
         }
         boolean on = onOrOff(call.argument(2));
         if (on && !parts.node().get().ownership().isCluster()) {
-            throw new CommandException("ERR This instance has cluster support disabled");
+            throw new CommandException(Errors.CLUSTER_DISABLED);
         }
         if (on && Client.of(call).protocol() != 3) {
             throw new CommandException("ERR CLIENT MAINT_NOTIFICATIONS needs RESP3. Send HELLO 3 first.");

@@ -8,7 +8,10 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.TransactionRole;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Redaction;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.AccessControl;
 import dev.rondo.server.dispatch.NodeParts;
@@ -38,29 +41,52 @@ public final class ConnectionCommands {
                 command("auth", -2)
                         .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.NO_AUTH, Flag.ALLOW_BUSY)
                         .acl(Category.CONNECTION)
+                        .routing(Routing.LOCAL)
+                        .redacts(Redaction.from(1))
                         .runs(this::auth),
                 command("echo", 2)
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST)
                         .acl(Category.CONNECTION)
+                        .routing(Routing.ANY_NODE)
                         .runs(call -> call.reply().bulk(call.argument(1))),
                 command("hello", -1)
                         .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.NO_AUTH, Flag.ALLOW_BUSY)
                         .acl(Category.CONNECTION)
+                        .routing(Routing.LOCAL)
+                        .redacts(Redaction.behindWords(word -> Arguments.is(word, "auth") ? 2 : 0))
                         .runs(this::hello),
                 command("ping", -1)
-                        .flags(Flag.FAST)
+                        .flags(Flag.FAST, Flag.ALLOW_SUBSCRIBED, Flag.HEALTH_CHECK)
                         .acl(Category.CONNECTION)
                         .tips("request_policy:all_shards", "response_policy:all_succeeded")
+                        .routing(Routing.ANY_NODE)
                         .runs(ConnectionCommands::ping),
                 command("quit", -1)
-                        .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.NO_AUTH, Flag.ALLOW_BUSY)
+                        .flags(
+                                Flag.NOSCRIPT,
+                                Flag.LOADING,
+                                Flag.STALE,
+                                Flag.FAST,
+                                Flag.NO_AUTH,
+                                Flag.ALLOW_BUSY,
+                                Flag.ALLOW_SUBSCRIBED)
                         .acl(Category.CONNECTION)
                         .notQueued()
+                        .routing(Routing.LOCAL)
                         .runs(ConnectionCommands::quit),
                 command("reset", 1)
-                        .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.NO_AUTH, Flag.ALLOW_BUSY)
+                        .flags(
+                                Flag.NOSCRIPT,
+                                Flag.LOADING,
+                                Flag.STALE,
+                                Flag.FAST,
+                                Flag.NO_AUTH,
+                                Flag.ALLOW_BUSY,
+                                Flag.ALLOW_SUBSCRIBED)
                         .acl(Category.CONNECTION)
                         .notQueued()
+                        .routing(Routing.LOCAL)
+                        .transactionRole(TransactionRole.RESET)
                         .runs(this::reset));
     }
 

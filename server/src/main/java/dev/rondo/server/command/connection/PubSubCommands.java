@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.OutputPolicy;
 import dev.rondo.server.pubsub.Kind;
@@ -40,10 +41,12 @@ public final class PubSubCommands {
         return List.of(
                 subscribing("psubscribe", -2)
                         .channels(ChannelUse.SUBSCRIBE_PATTERN)
+                        .flags(Flag.ENDLESS_REPLY)
                         .runs(call -> subscribe(call, Kind.PATTERN)),
                 command("publish", 3)
                         .flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.MAY_REPLICATE)
                         .channels(ChannelUse.PUBLISH)
+                        .routing(Routing.ANY_NODE)
                         .runs(this::publish),
                 introspection(),
                 subscribing("punsubscribe", -1).runs(call -> unsubscribe(call, Kind.PATTERN)),
@@ -55,8 +58,14 @@ public final class PubSubCommands {
                 subscribing("ssubscribe", -2)
                         .keys(1, -1, 1, "not_key")
                         .channels(ChannelUse.SUBSCRIBE)
+                        .flags(Flag.ENDLESS_REPLY)
+                        .routing(Routing.unsupported(
+                                "ERR Shard channels do not work through the gateway; use SUBSCRIBE and PUBLISH"))
                         .runs(call -> subscribe(call, Kind.SHARD_CHANNEL)),
-                subscribing("subscribe", -2).channels(ChannelUse.SUBSCRIBE).runs(call -> subscribe(call, Kind.CHANNEL)),
+                subscribing("subscribe", -2)
+                        .channels(ChannelUse.SUBSCRIBE)
+                        .flags(Flag.ENDLESS_REPLY)
+                        .runs(call -> subscribe(call, Kind.CHANNEL)),
                 subscribing("sunsubscribe", -1)
                         .keys(1, -1, 1, "not_key")
                         .runs(call -> unsubscribe(call, Kind.SHARD_CHANNEL)),
@@ -64,7 +73,9 @@ public final class PubSubCommands {
     }
 
     private static CommandSpec subscribing(String name, int arity) {
-        return command(name, arity).flags(Flag.PUBSUB, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE);
+        return command(name, arity)
+                .flags(Flag.PUBSUB, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ALLOW_SUBSCRIBED)
+                .routing(Routing.LOCAL);
     }
 
     private CommandSpec introspection() {
@@ -93,7 +104,9 @@ public final class PubSubCommands {
     }
 
     private static CommandSpec sub(String name, int arity) {
-        return CommandSpec.subcommand(PUBSUB, name, arity).flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE);
+        return CommandSpec.subcommand(PUBSUB, name, arity)
+                .flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE)
+                .routing(Routing.LOCAL);
     }
 
     // ---- publishing ----

@@ -5,6 +5,8 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
@@ -32,9 +34,12 @@ final class TrackingCommands {
 
     CommandSpec[] subcommands() {
         return new CommandSpec[] {
-            ClientCommands.own("caching", 3).runs(TrackingCommands::caching),
+            ClientCommands.own("caching", 3).flags(Flag.CONNECTION_STATE).runs(TrackingCommands::caching),
             ClientCommands.own("getredir", 2).runs(TrackingCommands::getRedirection),
-            ClientCommands.own("tracking", -3).runs(this::tracking),
+            ClientCommands.own("tracking", -3)
+                    .flags(Flag.CONNECTION_STATE)
+                    .routing(Routing.unsupported("ERR Client-side caching does not work through the gateway"))
+                    .runs(this::tracking),
             ClientCommands.own("trackinginfo", 2).runs(TrackingCommands::info)
         };
     }

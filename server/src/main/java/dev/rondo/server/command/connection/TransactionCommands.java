@@ -7,7 +7,9 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.TransactionRole;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.Transaction;
 import java.util.List;
 
@@ -17,21 +19,37 @@ public final class TransactionCommands {
 
     public static List<CommandSpec> commands() {
         return List.of(
-                spec("multi", 1).flags(Flag.FAST, Flag.ALLOW_BUSY).notQueued().runs(TransactionCommands::multi),
-                spec("exec", 1).flags(Flag.SKIP_SLOWLOG).notQueued().runs(TransactionCommands::exec),
-                spec("discard", 1).flags(Flag.FAST, Flag.ALLOW_BUSY).notQueued().runs(TransactionCommands::discard),
-                spec("watch", -2)
+                spec("multi", 1, TransactionRole.MULTI)
+                        .flags(Flag.FAST, Flag.ALLOW_BUSY)
+                        .notQueued()
+                        .routing(Routing.LOCAL)
+                        .runs(TransactionCommands::multi),
+                spec("exec", 1, TransactionRole.EXEC)
+                        .flags(Flag.SKIP_SLOWLOG)
+                        .notQueued()
+                        .routing(Routing.LOCAL)
+                        .runs(TransactionCommands::exec),
+                spec("discard", 1, TransactionRole.DISCARD)
+                        .flags(Flag.FAST, Flag.ALLOW_BUSY)
+                        .notQueued()
+                        .routing(Routing.LOCAL)
+                        .runs(TransactionCommands::discard),
+                spec("watch", -2, TransactionRole.WATCH)
                         .flags(Flag.FAST, Flag.ALLOW_BUSY)
                         .keys(1, -1, 1, "RO")
                         .notQueued()
                         .runs(TransactionCommands::watch),
-                spec("unwatch", 1).flags(Flag.FAST, Flag.ALLOW_BUSY).runs(TransactionCommands::unwatch));
+                spec("unwatch", 1, TransactionRole.UNWATCH)
+                        .flags(Flag.FAST, Flag.ALLOW_BUSY)
+                        .routing(Routing.LOCAL)
+                        .runs(TransactionCommands::unwatch));
     }
 
-    private static CommandSpec spec(String name, int arity) {
+    private static CommandSpec spec(String name, int arity, TransactionRole role) {
         return command(name, arity)
-                .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
-                .acl(Category.TRANSACTION);
+                .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.CONNECTION_STATE)
+                .acl(Category.TRANSACTION)
+                .transactionRole(role);
     }
 
     private static void multi(Call call) {

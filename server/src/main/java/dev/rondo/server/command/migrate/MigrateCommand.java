@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
+import dev.rondo.server.command.Redaction;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
@@ -68,12 +69,13 @@ public final class MigrateCommand {
 
     public List<CommandSpec> commands() {
         return List.of(command("migrate", -6)
-                .flags(Flag.WRITE, Flag.MOVABLEKEYS)
+                .flags(Flag.WRITE, Flag.MOVABLEKEYS, Flag.NETWORK_IO)
                 .acl(Category.KEYSPACE, Category.DANGEROUS)
                 .keys(3, 3, 1, "RW", "access", "delete")
                 .keysBehind("KEYS", -2, "RW", "access", "delete", "incomplete")
                 .keyFinder(MigrateOptions::keyPositions)
                 .tips("nondeterministic_output")
+                .redacts(Redaction.behindWords(MigrateOptions::secretsBehind))
                 .runs(this::migrate));
     }
 

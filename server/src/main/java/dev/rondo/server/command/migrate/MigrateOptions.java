@@ -82,6 +82,14 @@ record MigrateOptions(
         return port == null || port < 0 || port > MAX_PORT ? 0 : (int) (long) port;
     }
 
+    /** The number of secret arguments that follow a word. */
+    static int secretsBehind(byte[] word) {
+        if (Arguments.is(word, "auth2")) {
+            return 2;
+        }
+        return Arguments.is(word, "auth") ? 1 : 0;
+    }
+
     /** The key argument or, if it is empty, the keys after the word KEYS. */
     static int[] keyPositions(byte[][] arguments) {
         int[] one = {KEY};

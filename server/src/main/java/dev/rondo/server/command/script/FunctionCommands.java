@@ -7,8 +7,11 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.ScriptArgument;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.dispatch.LibraryChanges;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.ScriptRun;
 import dev.rondo.server.dispatch.ScriptRunner;
@@ -49,18 +52,29 @@ public final class FunctionCommands {
                         .runs(call -> call(call, true)),
                 command(FUNCTION, -2)
                         .subcommands(
-                                changing("delete", 3).runs(this::delete),
+                                changing("delete", 3)
+                                        .aofReplay(call -> replay(all -> all.delete(Ascii.string(call.argument(2)))))
+                                        .runs(this::delete),
                                 help(),
                                 telling("kill", 2)
                                         .flags(Flag.ALLOW_BUSY)
                                         .tips("request_policy:all_shards", "response_policy:one_succeeded")
                                         .runs(this::kill),
-                                changing("restore", -3).flags(Flag.DENYOOM).runs(this::restore),
-                                changing("load", -3).flags(Flag.DENYOOM).runs(this::load),
-                                changing("flush", -2).runs(this::flush),
-                                telling("dump", 2).runs(this::dump),
+                                changing("restore", -3)
+                                        .flags(Flag.DENYOOM)
+                                        .aofReplay(this::replayRestore)
+                                        .runs(this::restore),
+                                changing("load", -3)
+                                        .flags(Flag.DENYOOM)
+                                        .aofReplay(this::replayLoad)
+                                        .runs(this::load),
+                                changing("flush", -2)
+                                        .aofReplay(call -> replay(FunctionLibraries::flush))
+                                        .runs(this::flush),
+                                telling("dump", 2).routing(Routing.LOCAL).runs(this::dump),
                                 telling("list", -2)
                                         .tips("nondeterministic_output_order")
+                                        .routing(Routing.LOCAL)
                                         .runs(this::list),
                                 telling("stats", 2)
                                         .flags(Flag.ALLOW_BUSY)
@@ -68,6 +82,7 @@ public final class FunctionCommands {
                                                 "nondeterministic_output",
                                                 "request_policy:all_shards",
                                                 "response_policy:special")
+                                        .routing(Routing.LOCAL)
                                         .runs(this::stats))
                         .container());
     }
@@ -76,7 +91,8 @@ public final class FunctionCommands {
         return command(name, -3)
                 .flags(Flag.NOSCRIPT, Flag.STALE, Flag.SKIP_MONITOR, Flag.NO_MANDATORY_KEYS, Flag.MOVABLEKEYS)
                 .acl(Category.SCRIPTING)
-                .on(CommandSpec.Lane.FUNCTIONS);
+                .on(CommandSpec.Lane.FUNCTIONS)
+                .scriptArgument(ScriptArgument.FUNCTION);
     }
 
     private static CommandSpec telling(String name, int arity) {
@@ -90,7 +106,8 @@ public final class FunctionCommands {
         return telling(name, arity)
                 .flags(Flag.WRITE)
                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                .on(CommandSpec.Lane.FUNCTIONS);
+                .on(CommandSpec.Lane.FUNCTIONS)
+                .routing(Routing.LOCAL);
     }
 
     private static CommandSpec help() {
@@ -300,5 +317,30 @@ public final class FunctionCommands {
         reply.integer(libraries.all().size());
         reply.bulk("functions_count");
         reply.integer(libraries.functionCount());
+    }
+
+    // ---- replay of the AOF ----
+
+    private void replayLoad(Call call) {
+        replay(all -> all.load(call.argument(call.count() - 1), call.count() > 3));
+    }
+
+    private void replayRestore(Call call) {
+        FunctionLibraries.Restoring how =
+                call.count() == 3 ? FunctionLibraries.Restoring.APPEND : restoring(call.argument(3));
+        try {
+            List<byte[]> codes = FunctionPayload.parse(call.argument(2));
+            replay(all -> all.restore(codes, how));
+        } catch (FunctionPayload.FormatException e) {
+            throw new CommandException("ERR " + e.getMessage());
+        }
+    }
+
+    private void replay(LibraryChanges.Work change) {
+        try {
+            lanes.libraryChanges().run(change);
+        } catch (ScriptException e) {
+            throw new CommandException("ERR " + e.getMessage());
+        }
     }
 }

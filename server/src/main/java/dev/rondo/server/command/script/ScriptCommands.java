@@ -7,9 +7,11 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.ScriptArgument;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.ScriptRun;
 import dev.rondo.server.dispatch.ScriptRunner;
@@ -35,10 +37,10 @@ public final class ScriptCommands {
 
     public List<CommandSpec> commands() {
         return List.of(
-                writing("eval").runs(call -> eval(call, false)),
-                writing("evalsha").runs(call -> evalSha(call, false)),
-                reading("eval_ro").runs(call -> eval(call, true)),
-                reading("evalsha_ro").runs(call -> evalSha(call, true)),
+                writing("eval").scriptArgument(ScriptArgument.SOURCE).runs(call -> eval(call, false)),
+                writing("evalsha").scriptArgument(ScriptArgument.DIGEST).runs(call -> evalSha(call, false)),
+                reading("eval_ro").scriptArgument(ScriptArgument.SOURCE).runs(call -> eval(call, true)),
+                reading("evalsha_ro").scriptArgument(ScriptArgument.DIGEST).runs(call -> evalSha(call, true)),
                 command(SCRIPT, -2)
                         .subcommands(
                                 help(),
@@ -52,11 +54,12 @@ public final class ScriptCommands {
                                         .flags(Flag.ALLOW_BUSY)
                                         .tips("request_policy:all_shards", "response_policy:one_succeeded")
                                         .runs(this::kill),
-                                sub("debug", 3).runs(ScriptCommands::debug),
+                                sub("debug", 3).routing(Routing.LOCAL).runs(ScriptCommands::debug),
                                 sub("load", 3)
                                         .flags(Flag.STALE)
                                         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                                         .on(CommandSpec.Lane.SCRIPTS)
+                                        .scriptArgument(ScriptArgument.SOURCE_TO_LOAD)
                                         .runs(this::load))
                         .container());
     }

@@ -8,12 +8,14 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.SlotScope;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.Ascii;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -31,17 +33,24 @@ public final class KeyspaceCommands {
                         .tips("request_policy:all_shards", "response_policy:agg_sum")
                         .wholeKeyspace()
                         .runs(SlotScope.reporting(KeyspaceCommands::dbSize)),
-                flush("flushdb").runs(SlotScope.reporting(KeyspaceCommands::flushDb)),
-                flush("flushall").runs(SlotScope.reporting(KeyspaceCommands::flushAll)),
+                flush("flushdb")
+                        .aofReplay(call -> replayFlush(call, call.keyspace()))
+                        .runs(SlotScope.reporting(KeyspaceCommands::flushDb)),
+                flush("flushall")
+                        .aofReplay(call -> call.databases().existing().forEach(each -> replayFlush(call, each)))
+                        .runs(SlotScope.reporting(KeyspaceCommands::flushAll)),
                 command("swapdb", 3)
                         .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.KEYSPACE, Category.DANGEROUS)
                         .wholeKeyspace()
                         .databases(1, 2)
+                        .routing(Routing.LOCAL)
+                        .aofReplay(KeyspaceCommands::replaySwap)
                         .runs(KeyspaceCommands::swap),
                 command("select", 2)
-                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST)
+                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE, Flag.SELECTS_DATABASE)
                         .acl(Category.CONNECTION)
+                        .routing(Routing.LOCAL)
                         .runs(KeyspaceCommands::select));
     }
 
@@ -184,5 +193,36 @@ public final class KeyspaceCommands {
                 call.swap(one.slot(i), other.slot(i));
             }
         });
+    }
+
+    // ---- replay of the AOF ----
+
+    private static void replayFlush(Call call, Keyspace keyspace) {
+        for (Slot slot = keyspace.nextWithKeys(0); slot != null; slot = keyspace.nextWithKeys(slot.index() + 1)) {
+            slot.lock();
+            slot.flush(slot.nextVersion(call.nowMs()), true);
+            slot.unlock();
+        }
+    }
+
+    /** Visits only slots with keys. Empty ones have nothing to exchange, since no snapshot runs during a load. */
+    private static void replaySwap(Call call) {
+        Keyspace one = call.databases().get(Arguments.toInt(call.argument(1)));
+        Keyspace other = call.databases().get(Arguments.toInt(call.argument(2)));
+        BitSet filled = new BitSet();
+        for (Keyspace each : List.of(one, other)) {
+            for (Slot slot = each.nextWithKeys(0); slot != null; slot = each.nextWithKeys(slot.index() + 1)) {
+                filled.set(slot.index());
+            }
+        }
+        SlotLocks both = new SlotLocks();
+        for (int i = filled.nextSetBit(0); i >= 0; i = filled.nextSetBit(i + 1)) {
+            both.clear();
+            both.add(one.slot(i));
+            both.add(other.slot(i));
+            both.lock();
+            one.slot(i).swap(other.slot(i));
+            both.unlock();
+        }
     }
 }

@@ -8,6 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionRules;
@@ -76,6 +77,7 @@ public final class ObjectCommands {
                         subcommand("object", "help", 2)
                                 .flags(Flag.LOADING, Flag.STALE)
                                 .acl(Category.KEYSPACE)
+                                .routing(Routing.LOCAL)
                                 .runs(ObjectCommands::help))
                 .container());
     }

@@ -10,6 +10,8 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.command.Scan;
 import dev.rondo.server.command.ScanCursor;
 import dev.rondo.server.command.ScanOptions;
@@ -48,12 +50,14 @@ public final class ScanCommands {
                         .acl(Category.KEYSPACE)
                         .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                         .wholeKeyspace()
+                        .routing(Routing.BY_CURSOR)
                         .runs(ScanCommands::scan),
                 command("randomkey", 1)
                         .flags(Flag.READONLY)
                         .acl(Category.KEYSPACE)
                         .tips("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
                         .wholeKeyspace()
+                        .routing(Routing.allShards(ResponsePolicy.RANDOM))
                         .runs(SlotScope.reporting(ScanCommands::randomKey)));
     }
 

@@ -3,6 +3,7 @@ package dev.rondo.server.types.list;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
@@ -41,15 +42,16 @@ public final class ListMoveCommands {
                 pop("blpop").runs(call -> popOrWait(call, true)),
                 pop("brpop").runs(call -> popOrWait(call, false)),
                 move("blmove", 6)
-                        .flags(Flag.BLOCKING)
+                        .blocks(BlockTimeout.secondsAt(-1))
                         .runs(call -> moveOrWait(call, Move.between(call), call.argument(5))),
                 move("brpoplpush", 4)
-                        .flags(Flag.BLOCKING)
+                        .blocks(BlockTimeout.secondsAt(-1))
                         .runs(call -> moveOrWait(call, Move.RIGHT_TO_LEFT, call.argument(3))),
                 command("blmpop", -5)
-                        .flags(Flag.WRITE, Flag.BLOCKING, Flag.MOVABLEKEYS)
+                        .flags(Flag.WRITE, Flag.MOVABLEKEYS)
                         .acl(Category.LIST)
                         .countedKeys(2, "RW", "access", "delete")
+                        .blocks(BlockTimeout.secondsAt(1))
                         .runs(ListMoveCommands::popFromFirstOrWait));
     }
 
@@ -63,9 +65,10 @@ public final class ListMoveCommands {
 
     private static CommandSpec pop(String name) {
         return command(name, -3)
-                .flags(Flag.WRITE, Flag.BLOCKING)
+                .flags(Flag.WRITE)
                 .acl(Category.LIST)
-                .keys(1, -2, 1, "RW", "access", "delete");
+                .keys(1, -2, 1, "RW", "access", "delete")
+                .blocks(BlockTimeout.secondsAt(-1));
     }
 
     private static boolean isLeft(byte[] word) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.types.stream;
 
 import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.KeyWait;
@@ -72,6 +73,19 @@ final class StreamRead implements KeyWait.Taker {
             }
         }
         return null;
+    }
+
+    /** The index of the value of BLOCK, or {@link BlockTimeout#ABSENT}. */
+    static int timeoutPosition(byte[][] arguments) {
+        int found = BlockTimeout.ABSENT;
+        for (int i = 1; i + 1 < arguments.length && !Arguments.is(arguments[i], "streams"); i++) {
+            if (Arguments.is(arguments[i], "group")) {
+                i += 2;
+            } else if (Arguments.is(arguments[i], "block")) {
+                found = ++i;
+            }
+        }
+        return found;
     }
 
     // ---- request ----

@@ -3,6 +3,7 @@ package dev.rondo.server.types.stream;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
@@ -21,16 +22,18 @@ public final class StreamReadCommands {
                 range("xrange").runs(call -> range(call, false)),
                 range("xrevrange").runs(call -> range(call, true)),
                 command("xread", -4)
-                        .flags(Flag.READONLY, Flag.BLOCKING, Flag.MOVABLEKEYS)
+                        .flags(Flag.READONLY, Flag.MOVABLEKEYS)
                         .acl(Category.STREAM)
                         .firstHalfBehind("STREAMS", 1, "RO", "access")
                         .keyFinder(StreamRead::keyPositions)
+                        .blocks(BlockTimeout.millisecondsAt(StreamRead::timeoutPosition))
                         .runs(call -> StreamRead.of(call, false).serveOrWait(call)),
                 command("xreadgroup", -7)
-                        .flags(Flag.WRITE, Flag.BLOCKING, Flag.MOVABLEKEYS)
+                        .flags(Flag.WRITE, Flag.MOVABLEKEYS)
                         .acl(Category.STREAM)
                         .firstHalfBehind("STREAMS", 4, "RO", "access")
                         .keyFinder(StreamRead::keyPositions)
+                        .blocks(BlockTimeout.millisecondsAt(StreamRead::timeoutPosition))
                         .runs(call -> StreamRead.of(call, true).serveOrWait(call)));
     }
 

@@ -8,6 +8,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RepeatedKeys;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
@@ -58,6 +59,7 @@ public final class HyperLogLogCommands {
                 command("pfselftest", 1)
                         .flags(Flag.ADMIN)
                         .acl(Category.HYPERLOGLOG)
+                        .routing(Routing.LOCAL)
                         .runs(HyperLogLogCommands::selfTest));
     }
 

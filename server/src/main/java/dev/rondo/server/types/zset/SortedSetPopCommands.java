@@ -3,6 +3,7 @@ package dev.rondo.server.types.zset;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
@@ -43,17 +44,19 @@ public final class SortedSetPopCommands {
                 waiting("bzpopmin").runs(call -> popOrWait(call, false)),
                 waiting("bzpopmax").runs(call -> popOrWait(call, true)),
                 command("bzmpop", -5)
-                        .flags(Flag.WRITE, Flag.BLOCKING, Flag.MOVABLEKEYS)
+                        .flags(Flag.WRITE, Flag.MOVABLEKEYS)
                         .acl(Category.SORTEDSET)
                         .countedKeys(2, "RW", "access", "delete")
+                        .blocks(BlockTimeout.secondsAt(1))
                         .runs(SortedSetPopCommands::popFromFirstOrWait));
     }
 
     private static CommandSpec waiting(String name) {
         return command(name, -3)
-                .flags(Flag.WRITE, Flag.BLOCKING, Flag.FAST)
+                .flags(Flag.WRITE, Flag.FAST)
                 .acl(Category.SORTEDSET)
-                .keys(1, -2, 1, "RW", "access", "delete");
+                .keys(1, -2, 1, "RW", "access", "delete")
+                .blocks(BlockTimeout.secondsAt(-1));
     }
 
     private static void pop(Call call, boolean highest) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MonitoringTest {
     private static final Path DASHBOARD = Path.of("..", "examples", "monitoring", "grafana-dashboard.json");
     private static final Path ALERTS = Path.of("..", "examples", "monitoring", "alerts.yml");
-    private static final Path MANUAL = Path.of("docs", "operating", "monitoring.md");
+    private static final Path MANUAL = Path.of("docs", "reference", "metrics.md");
     private static final Pattern METRIC = Pattern.compile("\\b(rondo|jvm|process)_[a-z0-9_]*[a-z0-9]");
 
     private final HttpClient http = HttpClient.newHttpClient();

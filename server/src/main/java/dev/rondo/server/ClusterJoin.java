@@ -7,6 +7,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.disk.LoadException;
+import dev.rondo.server.disk.SlotReplay;
 import dev.rondo.server.disk.Storage;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.Replayer;
@@ -74,7 +75,7 @@ record ClusterJoin(
     }
 
     /** Takes what a cluster node has on disk besides the keys of a snapshot. */
-    private record LoadedSlots(Replayer replayer, ScriptLanes scripts) implements Storage.SlotReplay {
+    private record LoadedSlots(Replayer replayer, ScriptLanes scripts) implements SlotReplay {
         @Override
         public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
             return replayer.apply(slot, version, nowMs, command);

@@ -70,7 +70,7 @@ final class PeriodicTasks {
     /** Must be called once, when the node serves. The tasks end when the housekeeping is closed. */
     void start() {
         heap.start();
-        Evictor evictor = new Evictor(node);
+        Evictor evictor = node.newEvictor();
         ClientEvictor clientEvictor = new ClientEvictor(node, config);
         housekeeping.every(TICK_MS, () -> {
             pauseGate.tick(clock.nowMs());

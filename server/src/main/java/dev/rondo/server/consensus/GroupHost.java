@@ -220,7 +220,7 @@ final class GroupHost implements AutoCloseable {
         metrics.times(
                 "rondo_raft_fsync_duration_seconds",
                 "Time until the disk has confirmed writes of the Raft log",
-                store.fsyncs()::addTo);
+                times -> times.add(store.fsyncs(), store.fsyncNs() / 1e9));
     }
 
     /** The number of other nodes that have a group's committed changes, or will get them. */

@@ -24,12 +24,12 @@ public final class SlotContent implements LoadedContent {
 
     private final Keyspace keyspace;
     private final SlotHistory history;
-    private final Storage.SlotReplay replay;
+    private final SlotReplay replay;
     private final @Nullable String[] terms = new String[KeySlot.SLOTS]; // null if the contents are incomplete
     private @Nullable SlotNote note; // on the next unit
 
     /** Loads into empty slots. */
-    public SlotContent(Keyspace keyspace, SlotHistory history, Storage.SlotReplay replay) {
+    public SlotContent(Keyspace keyspace, SlotHistory history, SlotReplay replay) {
         this.keyspace = keyspace;
         this.history = history;
         this.replay = replay;

@@ -11,7 +11,6 @@ import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
@@ -37,24 +36,6 @@ public final class Storage {
 
         /** Runs a command of the append-only log. */
         void run(int database, byte[][] command, long nowMs) throws LoadException;
-    }
-
-    /** Applies what a cluster node has kept besides the keys of its snapshot. Used by one thread. */
-    public interface SlotReplay {
-        /**
-         * Runs a command on a locked slot.
-         *
-         * @param version the version of the keys that it writes
-         * @param nowMs the time at which it ran
-         * @return false if it fails
-         */
-        boolean apply(Slot slot, long version, long nowMs, byte[][] command);
-
-        /** Takes a change of a function library. The code is empty if it was deleted. */
-        void library(String name, long version, byte[] code);
-
-        /** The name of a function library. */
-        String libraryName(byte[] code) throws LoadException;
     }
 
     /** A load of all keys, which may be in progress. Any thread may ask. */

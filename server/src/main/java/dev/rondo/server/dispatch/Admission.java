@@ -60,7 +60,7 @@ final class Admission {
         this.commitMode = node.commitMode();
         this.storage = node.storage();
         this.execution = execution;
-        this.evictor = new Evictor(node);
+        this.evictor = node.newEvictor();
         this.memory = node.databases().memory();
         this.allowance = new AllowanceGate(memory, evictor);
     }

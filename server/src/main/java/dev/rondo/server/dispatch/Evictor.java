@@ -57,7 +57,7 @@ public final class Evictor {
 
     private final Databases databases;
     private final MemoryUse memory;
-    private final Node node;
+    private final BooleanSupplier mayEvict;
     private final Clock clock;
     private final Call call;
     private final SplittableRandom random = new SplittableRandom();
@@ -69,12 +69,16 @@ public final class Evictor {
     private long evictedBytes;
     private long aheadBytes; // what keepPace has evicted beyond its aim
 
-    public Evictor(Node node) {
-        this.node = node;
-        databases = node.databases();
+    /**
+     * @param call removes the keys; only this evictor may use it
+     * @param mayEvict whether the node may remove keys by itself at the moment
+     */
+    public Evictor(Call call, Clock clock, BooleanSupplier mayEvict) {
+        this.call = call;
+        this.clock = clock;
+        this.mayEvict = mayEvict;
+        databases = call.databases();
         memory = databases.memory();
-        clock = node.clock();
-        call = new Call(databases, node.commitMode().path(), node.commandStats().newShard(), random, node.events());
         sampler = new SlotSampler(databases);
     }
 
@@ -88,7 +92,7 @@ public final class Evictor {
      * request is too short if large values replace small ones. Unlike maxmemory, a heap can't be exceeded for a while.
      */
     void keepPace(long writtenBytes) {
-        if (!lacksHeap() || !node.mayRemoveKeys()) {
+        if (!lacksHeap() || !mayEvict.getAsBoolean()) {
             return;
         }
         aheadBytes -= Math.min(PACE * (writtenBytes + KEY_OVERHEAD_BYTES), memory.clientLimitBytes());
@@ -100,7 +104,7 @@ public final class Evictor {
     /** Evicts so many bytes, also if memory is not exhausted, as far as the time for a request allows. */
     void evictBytes(long bytes) {
         long aimBytes = evictedBytes + bytes;
-        evictWhile(() -> evictedBytes < aimBytes && node.mayRemoveKeys(), MAX_NS);
+        evictWhile(() -> evictedBytes < aimBytes && mayEvict.getAsBoolean(), MAX_NS);
     }
 
     private boolean lacksHeap() {
@@ -117,7 +121,7 @@ public final class Evictor {
      * this regularly. Returns false if memory is exhausted and no key may be evicted.
      */
     public boolean makeRoom(long budgetNs) {
-        Outcome outcome = node.mayRemoveKeys() ? evictWhile(memory::isOver, budgetNs) : Outcome.DONE;
+        Outcome outcome = mayEvict.getAsBoolean() ? evictWhile(memory::isOver, budgetNs) : Outcome.DONE;
         memory.exceeds(outcome != Outcome.DONE);
         return outcome != Outcome.FAILED;
     }

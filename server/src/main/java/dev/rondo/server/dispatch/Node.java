@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandTable;
@@ -10,6 +11,7 @@ import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.pubsub.KeyspaceEvents;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.stats.ErrorStats;
+import java.util.SplittableRandom;
 
 /**
  * The parts of a node that its dispatchers share. Immutable; the parts are thread-safe.
@@ -57,5 +59,12 @@ public record Node(
      */
     boolean mayRemoveKeys() {
         return pauseGate.isOpen() && !ownership.lease().isOver(System.nanoTime(), clock.nowMs());
+    }
+
+    /** Creates an evictor for one thread. */
+    public Evictor newEvictor() {
+        Call call =
+                new Call(databases(), commitMode().path(), commandStats().newShard(), new SplittableRandom(), events());
+        return new Evictor(call, clock(), this::mayRemoveKeys);
     }
 }

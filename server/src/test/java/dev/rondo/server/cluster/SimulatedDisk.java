@@ -7,7 +7,7 @@ import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.disk.BaseListener;
 import dev.rondo.server.disk.SlotContent;
 import dev.rondo.server.disk.SlotLog;
-import dev.rondo.server.disk.Storage;
+import dev.rondo.server.disk.SlotReplay;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import java.io.IOException;
@@ -73,7 +73,7 @@ final class SimulatedDisk implements SlotLog.Target {
         content.end();
     }
 
-    private static final class Commands implements Storage.SlotReplay {
+    private static final class Commands implements SlotReplay {
         @Override
         public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
             return SimulatedCommands.run(slot, version, command);

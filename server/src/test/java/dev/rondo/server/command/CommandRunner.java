@@ -3,9 +3,7 @@ package dev.rondo.server.command;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.KeyspaceEvents;
-import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
@@ -24,6 +22,18 @@ public final class CommandRunner {
     private final Slot slot;
     final Call call;
 
+    private static final class NoSubscribers implements KeyspaceEvents.Channels {
+        @Override
+        public boolean isUnheard() {
+            return true;
+        }
+
+        @Override
+        public int deliver(byte[] channel, byte[] message) {
+            return 0;
+        }
+    }
+
     /** @param commitPath receives the effects */
     public CommandRunner(CommandTable table, Databases databases, CommitPath commitPath) {
         this.table = table;
@@ -34,7 +44,7 @@ public final class CommandRunner {
                 commitPath,
                 new CommandStats(table.size()).newShard(),
                 new SplittableRandom(1),
-                new KeyspaceEvents(new Broker(Relay.NONE)),
+                new KeyspaceEvents(new NoSubscribers()),
                 true);
     }
 

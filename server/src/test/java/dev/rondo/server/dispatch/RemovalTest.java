@@ -25,7 +25,7 @@ class RemovalTest {
     private final ServingLease lease = new ServingLease();
     private final PauseGate pauseGate = new PauseGate();
     private final Node node = node();
-    private final Evictor evictor = new Evictor(node);
+    private final Evictor evictor = node.newEvictor();
     private final Expirer expirer = new Expirer(nodes.primary, () -> nodes.nowMs, new ExpiredKeys(node));
 
     /** A node with only the parts that these tests need. */

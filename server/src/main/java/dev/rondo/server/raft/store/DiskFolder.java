@@ -1,6 +1,5 @@
 package dev.rondo.server.raft.store;
 
-import dev.rondo.server.rdb.Folders;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +23,7 @@ final class DiskFolder implements LogFolder {
         if (!Files.isDirectory(path)) {
             Files.createDirectory(path);
         }
-        Folders.force(path.toAbsolutePath().getParent());
+        new DiskFolder(path.toAbsolutePath().resolve("..")).force();
         return new DiskFolder(path);
     }
 
@@ -56,7 +55,9 @@ final class DiskFolder implements LogFolder {
 
     @Override
     public void force() throws IOException {
-        Folders.force(path);
+        try (FileChannel folder = FileChannel.open(path, StandardOpenOption.READ)) {
+            folder.force(true);
+        }
     }
 
     @Override

@@ -5,12 +5,12 @@ import dev.rondo.server.raft.MemberId;
 import dev.rondo.server.raft.Output;
 import dev.rondo.server.raft.StoredState;
 import dev.rondo.server.raft.store.SegmentHeader.Identity;
-import dev.rondo.server.stats.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,8 @@ public final class WriteAheadLog implements GroupStore {
     private final int segmentBytes;
     private final RandomGenerator random;
     private final LogIndex index;
-    private final Durations fsyncs = new Durations();
+    private final LongAdder fsyncs = new LongAdder();
+    private final LongAdder fsyncNs = new LongAdder();
     private SegmentWriter writer;
     /** The oldest segment, while entries are copied from it. */
     private @Nullable SegmentReader oldest;
@@ -188,14 +189,20 @@ public final class WriteAheadLog implements GroupStore {
     }
 
     /** The time that the disk has taken to confirm writes, since the start. Any thread may call it. */
-    public Durations fsyncs() {
-        return fsyncs;
+    public long fsyncNs() {
+        return fsyncNs.sum();
+    }
+
+    /** How many times the disk has confirmed writes. Any thread may call it. */
+    public long fsyncs() {
+        return fsyncs.sum();
     }
 
     private void sync() throws IOException {
         long startNs = System.nanoTime();
         writer.sync();
-        fsyncs.since(startNs);
+        fsyncNs.add(System.nanoTime() - startNs);
+        fsyncs.increment();
         while (index.segments().size() > 1 && index.oldest().liveBytes == 0) {
             closeOldest();
             folder.delete(Segment.fileName(index.oldest().start));

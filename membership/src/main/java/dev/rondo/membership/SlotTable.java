@@ -291,20 +291,6 @@ public final class SlotTable {
         return !sameOwners(previous) || born.stream().anyMatch(slot -> !previous.isBorn(slot));
     }
 
-    /** Whether slots move in this table, and no member or slot has come or gone since the previous one. */
-    public boolean isProgressAfter(SlotTable previous) {
-        return hasMoves() && lost.isEmpty() && previous.lost.isEmpty() && hasExactly(previous.members);
-    }
-
-    /** Whether these are the members of this table, in the same incarnations. Their weights may differ. */
-    public boolean hasExactly(List<Member> others) {
-        return others.size() == members.size()
-                && others.stream().allMatch(other -> {
-                    Member member = member(other.id());
-                    return member != null && member.incarnation() == other.incarnation();
-                });
-    }
-
     private boolean differsInRun(SlotTable other, int first) {
         return runEnd(first) != other.runEnd(first)
                 || !owners[first].equals(other.owners[first])

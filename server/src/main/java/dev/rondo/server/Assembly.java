@@ -52,7 +52,6 @@ import dev.rondo.server.pubsub.KeyspaceEvents;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationSettings;
-import dev.rondo.server.replication.rate.SpareTimeRate;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.script.LibraryNews;
 import dev.rondo.server.security.Users;
@@ -351,13 +350,7 @@ final class Assembly {
             of.replication().publish(ClusterMessages.library(news));
             logLibrary(news, news.version());
         });
-        of.replication()
-                .limitCopies(new SpareTimeRate(
-                        () -> config.get(Config.COPY_RATE),
-                        of::movingForNs,
-                        of::urgentForNs,
-                        () -> of.replication().refillLastsNs() >= 0,
-                        newLull()));
+        of.replication().limitCopies(() -> config.get(Config.COPY_RATE));
         new ClusterInfo(
                         of,
                         node.get().databases().get(0),

@@ -40,7 +40,7 @@ class ArchitectureTest {
             .layer("cluster")
             .definedBy(SERVER + "cluster..")
             .layer("replication")
-            .definedBy(SERVER + "replication", SERVER + "replication.large", SERVER + "replication.rate")
+            .definedBy(SERVER + "replication", SERVER + "replication.large")
             .layer("streams")
             .definedBy(SERVER + "replication.stream..")
             .layer("info")

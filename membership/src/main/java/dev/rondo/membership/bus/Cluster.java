@@ -160,13 +160,13 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Notes that the slots held by this node have changed. The next report covers all changes until then. It is sent
-     * when they have paused, or after 700 ms; see {@code ReportSchedule}.
+     * within 100 ms.
      */
     public void holdingsChanged() {
         membership.holdingsChanged();
     }
 
-    /** As {@link #holdingsChanged}, but the report does not wait until the changes pause. */
+    /** As {@link #holdingsChanged}, but the report may follow the last one closely. */
     public void reportSoon() {
         membership.reportSoon();
     }

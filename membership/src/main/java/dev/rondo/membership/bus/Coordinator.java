@@ -6,7 +6,6 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.LastOwners;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.PlanSchedule;
 import dev.rondo.membership.RestoredCopies;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
@@ -37,8 +36,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Coordinator {
 
-    /** Delay before a plan, so that reports that arrive together are planned together. */
-    private static final long DEBOUNCE_NS = 20_000_000;
+    /** Minimum time between two plans while slots move. A change of the view is planned at once. */
+    private static final long PLAN_INTERVAL_NS = 200_000_000;
     /** How long the view must be unchanged before a new cluster assigns its slots without one of its seeds. */
     private static final long BIRTH_QUIET_NS = 300_000_000;
     /** The same while other nodes are known to be starting and have not joined yet. */
@@ -80,7 +79,7 @@ final class Coordinator {
     private final int seeds;
     private final RandomGenerator random;
     private final Epochs epochs;
-    private final PlanSchedule schedule = new PlanSchedule();
+    private final Debounce nextPlan = new Debounce(PLAN_INTERVAL_NS);
 
     private List<Identity> view = List.of();
     private long viewId;
@@ -93,9 +92,6 @@ final class Coordinator {
     private boolean mustExplainWait;
     private boolean asked;
     private boolean planned;
-    private long plannedNs;
-    private boolean dirty;
-    private long dirtySinceNs;
     private final Map<Identity, Entry> reports = new HashMap<>();
     private final Set<Identity> answered = new HashSet<>();
     private final Set<Identity> refused = new HashSet<>();
@@ -153,10 +149,8 @@ final class Coordinator {
         viewId = newViewId;
         round = random.nextLong();
         viewNs = nowNs;
-        schedule.news(nowNs);
         asked = false;
         planned = false;
-        dirty = false;
         answered.clear();
         refused.retainAll(view);
         reports.keySet().retainAll(view);
@@ -208,21 +202,15 @@ final class Coordinator {
             return;
         }
         reports.put(from, new Entry(report, number));
-        if (known == null
-                || !known.report.member().equals(report.member())
-                || !known.report.settings().equals(report.settings())) {
-            schedule.news(nowNs);
-        }
         if (report.table().epoch() > 0 && !isStranger(report)) {
             adopt(report.table());
         }
         epochs.saw(Math.max(report.epoch(), report.table().epoch()));
-        if (inRound == round && answered.add(from)) {
-            schedule.news(nowNs); // the last plan may have been made without this member
-        }
-        if (!dirty) {
-            dirty = true;
-            dirtySinceNs = nowNs;
+        boolean isFirstAnswer = inRound == round && answered.add(from); // the last plan may have lacked it
+        if (isFirstAnswer || !newest.hasMoves()) {
+            nextPlan.requestUrgently(nowNs);
+        } else {
+            nextPlan.request(nowNs);
         }
     }
 
@@ -269,8 +257,7 @@ final class Coordinator {
         boolean someBehind = !planned && admitted.stream().anyMatch(r -> r.epoch() != newest.epoch());
         boolean news = someBehind || next.isNewsAfter(newest) || !settings.equals(newest.settings());
         planned = true;
-        plannedNs = nowNs;
-        dirty = false;
+        nextPlan.running(nowNs);
         if (news) {
             adopt(next);
             lastTellNs = nowNs;
@@ -350,11 +337,7 @@ final class Coordinator {
         if (!planned) {
             return 0;
         }
-        if (!dirty) {
-            return idleNs(complete, nowNs);
-        }
-        long periodNs = schedule.periodNs(newest, this::reported, view.size(), plannedNs);
-        return Math.max(0, Math.max(dirtySinceNs + DEBOUNCE_NS, plannedNs + periodNs) - nowNs);
+        return Math.min(nextPlan.waitNs(nowNs), idleNs(complete, nowNs));
     }
 
     /** How long there is nothing to do if no report comes. */
@@ -416,11 +399,6 @@ final class Coordinator {
     /** Whether this node has an empty folder and is alone, while the nodes that it knows of may have data on disk. */
     private boolean mayLackData() {
         return diskPatienceNs > 0 && newest.epoch() == 0 && view.size() == 1 && seeds > 0;
-    }
-
-    private Holdings reported(Member member) {
-        Entry entry = reports.get(Identity.of(member));
-        return entry == null ? Holdings.NONE : entry.report.holdings();
     }
 
     /** The reports to plan with: one for each node, and none of members that must be refused. */

@@ -4,7 +4,6 @@ import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.ReportAlarm;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
 import java.io.IOException;
@@ -46,6 +45,9 @@ final class Membership implements AutoCloseable {
      */
     private static final long STANDSTILL_NS = 100_000_000;
 
+    /** Minimum time between two reports of changes. Each report walks through all slots. */
+    private static final long REPORT_INTERVAL_NS = 100_000_000;
+
     private static final long NOT_DUE = Long.MAX_VALUE;
     /** 1.5 times the timeout of failure detection, in nanoseconds for each millisecond of that timeout. */
     private static final long ALONE_PER_HEARTBEAT_TIMEOUT_NS = 1_500_000;
@@ -58,7 +60,7 @@ final class Membership implements AutoCloseable {
     private final Bus bus;
     private final MembershipCheck membershipCheck;
     private final Mailbox mailbox;
-    private final ReportAlarm reportAlarm;
+    private final Debounce nextReport = new Debounce(REPORT_INTERVAL_NS);
 
     // Read by all threads.
     private volatile Member self;
@@ -117,7 +119,6 @@ final class Membership implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
-        this.reportAlarm = new ReportAlarm(executor, () -> view.members().size(), this::wake);
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         try {
@@ -165,7 +166,9 @@ final class Membership implements AutoCloseable {
     }
 
     void holdingsChanged() {
-        reportAlarm.changed();
+        if (nextReport.request(System.nanoTime())) {
+            wake();
+        }
     }
 
     void setWeight(int weight) {
@@ -184,7 +187,9 @@ final class Membership implements AutoCloseable {
     }
 
     void reportSoon() {
-        reportAlarm.hurry();
+        if (nextReport.requestUrgently(System.nanoTime())) {
+            wake();
+        }
     }
 
     void doubtMembership() {
@@ -278,7 +283,7 @@ final class Membership implements AutoCloseable {
         if (missing != null) {
             rejoin(missing);
         }
-        return waitNs;
+        return Math.min(waitNs, nextReport.waitNs(nowNs));
     }
 
     private void rejoin(Identity missing) {
@@ -386,7 +391,7 @@ final class Membership implements AutoCloseable {
             tellReachable();
             tellSettings();
             listener.tableChanged(actedBy, next);
-            reportAlarm.tableApplied(actedBy, next, nowNs);
+            nextReport.request(nowNs); // confirms the table
             actedBy = next;
             clusterId = next.member(identity.id()) == null ? clusterId : next.clusterId();
         }
@@ -469,13 +474,13 @@ final class Membership implements AutoCloseable {
             boolean news =
                     question.request().newestEpoch() < coordinator.newest().epoch();
             sendReport(question.from(), news ? coordinator.newest() : SlotTable.NONE);
-        } else if (reportAlarm.isDue()) {
+        } else if (nextReport.waitNs(nowNs) == 0) {
             sendReport(view.members().isEmpty() ? identity : view.members().get(0), SlotTable.NONE);
         }
     }
 
     private void sendReport(Identity to, SlotTable with) {
-        reportAlarm.reporting(nowNs);
+        nextReport.running(nowNs);
         if (to.equals(identity)) {
             reportToMyself();
         } else {

@@ -2,7 +2,11 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.server.replication.SlotState;
+import dev.rondo.server.replication.SlotState.Phase;
+import dev.rondo.server.replication.SlotStates;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * ask again.
  *
  * <p>A node counts as gone from the moment its sockets close. This ends when it answers, or 3 s after it left the view.
- * By then there is a table without it, unless this node can't hear the nodes that make the tables. With a
- * {@link SlotAuthority} it also ends when the node is heard again: it can lead groups while it is outside the view.
+ * By then there is a table without it, unless this node can't hear the nodes that make the tables. In mode
+ * {@code raft} it also ends when the node is heard again: it can lead groups while it is outside the view.
  * Thread-safe.
  */
 final class ClientRouting {
@@ -42,7 +47,8 @@ final class ClientRouting {
 
     private final Member self;
     private final Supplier<SlotTable> table;
-    private final SlotRoles roles;
+    private final SlotStates states;
+    private final BiPredicate<NodeId, Long> wasHeardAfter;
     private final LongSupplier nanoTime;
     private final ReportedHandovers news = new ReportedHandovers();
     private final Map<Boolean, Kept> kept = new ConcurrentHashMap<>(); // for clients with and without TLS
@@ -50,18 +56,19 @@ final class ClientRouting {
     private final Map<Identity, Long> leftAtNs = new HashMap<>(); // guarded by this
     private Set<Identity> suspects = Set.of(); // guarded by this
     private volatile Set<Identity> gone = Set.of();
-    private volatile @Nullable SlotAuthority authority; // null if the slot tables decide
 
-    ClientRouting(Member self, Supplier<SlotTable> table, SlotRoles roles, LongSupplier nanoTime) {
+    /** @param wasHeardAfter see {@link SlotAuthority#wasHeardAfter} */
+    ClientRouting(
+            Member self,
+            Supplier<SlotTable> table,
+            SlotStates states,
+            BiPredicate<NodeId, Long> wasHeardAfter,
+            LongSupplier nanoTime) {
         this.self = self;
         this.table = table;
-        this.roles = roles;
+        this.states = states;
+        this.wasHeardAfter = wasHeardAfter;
         this.nanoTime = nanoTime;
-    }
-
-    /** Lets another authority than the slot tables decide who serves the slots. */
-    void governBy(SlotAuthority other) {
-        authority = other;
     }
 
     // ---- events ----
@@ -99,16 +106,12 @@ final class ClientRouting {
         }
         long nowNs = nanoTime.getAsLong();
         leftAtNs.values().removeIf(atNs -> nowNs - atNs >= GONE_NS);
-        SlotAuthority other = authority;
-        if (other != null) {
-            leftAtNs.entrySet()
-                    .removeIf(left -> other.wasHeardAfter(left.getKey().id(), left.getValue()));
-        }
+        leftAtNs.entrySet().removeIf(left -> wasHeardAfter.test(left.getKey().id(), left.getValue()));
         Set<Identity> next = new HashSet<>(leftAtNs.keySet());
         next.addAll(suspects);
         if (!next.equals(gone)) {
             gone = next;
-            roles.releaseParked();
+            states.releaseParked();
         }
     }
 
@@ -141,7 +144,7 @@ final class ClientRouting {
 
     private @Nullable Member primary(int slot) {
         SlotTable now = table.get();
-        Member handedTo = roles.handedTo(slot);
+        Member handedTo = states.of(slot).newOwner();
         Member newOwner = handedTo == null ? news.servedBy(now, slot) : now.member(handedTo.id());
         return newOwner != null ? newOwner : now.primary(slot);
     }
@@ -164,7 +167,7 @@ final class ClientRouting {
     Layout layout(boolean withTls) {
         SlotTable now = table.get();
         Set<Identity> goneNow = gone;
-        if (!roles.inHandover().isEmpty() || news.addsTo(now)) {
+        if (!states.inHandover().isEmpty() || news.addsTo(now)) {
             return layout(now, ranges(now), withTls);
         }
         Kept last = kept.get(withTls);
@@ -209,7 +212,7 @@ final class ClientRouting {
 
     private List<SlotTable.Range> ranges(SlotTable now) {
         Member here = now.member(self.id());
-        BitSet inHandover = roles.inHandover(); // a look at the state of each slot would take a millisecond
+        BitSet inHandover = states.inHandover(); // a look at the state of each slot would take a millisecond
         BitSet mayHaveMoved = news.slots();
         mayHaveMoved.or(inHandover);
         return ServedRanges.of(
@@ -219,12 +222,23 @@ final class ClientRouting {
                     if (!inHandover.get(slot)) {
                         return news.servedBy(now, slot);
                     }
-                    Member newOwner = roles.handedOverTo(slot);
+                    Member newOwner = handedOverTo(slot);
                     if (newOwner != null) {
                         return now.member(newOwner.id());
                     }
-                    return roles.isTaken(slot) ? here : news.servedBy(now, slot);
+                    return isTaken(slot) ? here : news.servedBy(now, slot);
                 },
                 this::isPresent);
+    }
+
+    /** The member that has taken the slot from this node since the newest table, if any. Needs no lock. */
+    private @Nullable Member handedOverTo(int slot) {
+        SlotState state = states.of(slot);
+        return state.phase() == Phase.HANDING_OVER ? null : state.newOwner();
+    }
+
+    /** Whether this node serves the slot after a handover that the table does not show yet. Needs no lock. */
+    private boolean isTaken(int slot) {
+        return states.of(slot).takenEpoch() != 0 && states.of(slot).phase() == Phase.PRIMARY;
     }
 }

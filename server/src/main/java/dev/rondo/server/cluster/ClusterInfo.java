@@ -55,7 +55,7 @@ public final class ClusterInfo {
     }
 
     private void replication(InfoText text) {
-        List<Follower> replicas = cluster.copiesElsewhere().followers();
+        List<Follower> replicas = cluster.followers();
         long offset = cluster.replication().offset();
         SyncFigures syncs = cluster.replication().syncFigures();
         long unconfirmed = cluster.reachable().stream()

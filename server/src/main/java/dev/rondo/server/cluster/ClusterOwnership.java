@@ -21,7 +21,7 @@ final class ClusterOwnership implements Ownership {
     private final Supplier<SlotTable> table;
     private final SlotStates states;
     private final ClientRouting clientRouting;
-    private final DueSlots dueSlots;
+    private final Supplier<SlotAuthority> authority;
     private final ServingLease lease;
     private volatile long redirectedAtNs = System.nanoTime();
 
@@ -30,13 +30,13 @@ final class ClusterOwnership implements Ownership {
             Supplier<SlotTable> table,
             SlotStates states,
             ClientRouting clientRouting,
-            DueSlots dueSlots,
+            Supplier<SlotAuthority> authority,
             ServingLease lease) {
         this.self = self;
         this.table = table;
         this.states = states;
         this.clientRouting = clientRouting;
-        this.dueSlots = dueSlots;
+        this.authority = authority;
         this.lease = lease;
     }
 
@@ -62,12 +62,12 @@ final class ClusterOwnership implements Ownership {
 
     @Override
     public boolean isDue(Slot slot) {
-        return dueSlots.isDue(slot);
+        return authority.get().isDue(slot);
     }
 
     @Override
     public int nextDue(int from) {
-        return dueSlots.next(from);
+        return authority.get().nextDue(from);
     }
 
     @Override

@@ -20,7 +20,6 @@ import dev.rondo.server.replication.EffectApplier;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationListener;
 import dev.rondo.server.replication.ReplicationSettings;
-import dev.rondo.server.replication.rate.WalkPauses;
 import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.stats.Watchdog;
@@ -28,12 +27,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -67,7 +66,7 @@ public final class ClusterService implements AutoCloseable {
     private final SlotRoles roles;
     private final HeldSlots heldSlots;
     private final CompletableFuture<Cluster> cluster = new CompletableFuture<>();
-    private final DirectMessages directMessages = new DirectMessages(() -> cluster.getNow(null));
+    private final DirectMessages directMessages = new DirectMessages(() -> cluster.getNow(null), this::authority);
     private final WriteAllowances allowances;
     private final Acceptance acceptance;
     private final Watchdog watchdog;
@@ -76,16 +75,11 @@ public final class ClusterService implements AutoCloseable {
     private volatile SlotTable table = SlotTable.NONE;
     private SlotTable reported = SlotTable.NONE; // by reportPeers; confined to the thread of the tasks
     private volatile List<Member> reachable;
-    private @Nullable SlotAuthority authority; // null if the slot tables decide
+    private volatile SlotAuthority authority;
     private final Keyspace keyspace;
-    private final DueSlots dueSlots;
     private final TombstoneBudget tombstoneBudget;
     private final ClientRouting clientRouting;
     private final ClusterOwnership ownership;
-    private final CopiesElsewhere copiesElsewhere;
-    private final MoveTimer allMoves = MoveTimer.ofAllMoves(System::nanoTime);
-    private final MoveTimer urgentMoves = MoveTimer.ofUrgentMoves(System::nanoTime);
-    private final RoutineMoves routineMoves = new RoutineMoves();
     private final AwayMembers awayMembers;
     private final ServingLease lease = new ServingLease();
     private final CompletableFuture<LeaseRenewal> leaseRenewal = new CompletableFuture<>();
@@ -136,14 +130,18 @@ public final class ClusterService implements AutoCloseable {
                 applier,
                 new SlotEvents(),
                 messages);
-        WalkPauses pauses = new WalkPauses(
-                () -> routineMoves.isRoutine() && replication.hasClients(), System::nanoTime, LockSupport::parkNanos);
-        this.roles = new SlotRoles(self.id(), replication, this::table, System::nanoTime, pauses, slotLeft);
-        this.heldSlots = new HeldSlots(replication, pauses);
-        this.clientRouting = new ClientRouting(self, this::table, roles, System::nanoTime);
-        this.dueSlots = new DueSlots(keyspace, self.id(), this::table, roles, clientRouting);
-        this.ownership = new ClusterOwnership(self, this::table, replication.states(), clientRouting, dueSlots, lease);
-        this.copiesElsewhere = new CopiesElsewhere(self, this::table, () -> reachable, replication);
+        this.roles = new SlotRoles(self.id(), replication, this::table, System::nanoTime, slotLeft);
+        this.heldSlots = new HeldSlots(replication);
+        this.clientRouting = new ClientRouting(
+                self,
+                this::table,
+                replication.states(),
+                (node, atNs) -> authority().wasHeardAfter(node, atNs),
+                System::nanoTime);
+        this.authority = new PlannerAuthority(
+                self.id(), replication, roles, awayMembers, clientRouting, this::table, this::publishAndKeep);
+        this.ownership =
+                new ClusterOwnership(self, this::table, replication.states(), clientRouting, this::authority, lease);
         this.allowances = new WriteAllowances(self, keyspace, directMessages::toAllowances, System::nanoTime);
         directMessages.whenToldByAllowances(allowances::received);
     }
@@ -157,15 +155,13 @@ public final class ClusterService implements AutoCloseable {
     public void join(BusConfig config, UnaryOperator<ClusterListener> seam) throws IOException, InterruptedException {
         cluster.complete(Cluster.start(config, self, known, seam.apply(new MembershipEvents())));
         Cluster bus = cluster.join();
-        if (authority == null) {
+        if (authority.needsLease()) {
             leaseRenewal.complete(new LeaseRenewal(
                     lease, config.heartbeatTimeoutMs() * LEASE_PER_HEARTBEAT_TIMEOUT_NS, bus::doubtMembership));
         }
         acceptance.await(bus);
         keepFirstTable.run();
-        if (authority == null) {
-            tasks.repeat(roles::requestMissing, RETRY_MS);
-        }
+        tasks.repeat(authority::retry, RETRY_MS);
         tasks.repeat(clientRouting::lookWhoIsGone, RETRY_MS);
         tasks.repeat(this::forgetDeletions, FORGET_PERIOD_MS);
         tasks.repeat(this::announceMoves, NOTICES_PERIOD_MS);
@@ -187,13 +183,14 @@ public final class ClusterService implements AutoCloseable {
         Guard.run(log, "Clients were not told which slots move", notices);
     }
 
-    /** Lets another authority than the slot tables decide who serves the slots. Must be called before {@link #join}. */
+    /** Replaces the planner by another authority. Must be called before {@link #join}. */
     public void governBy(SlotAuthority other) {
         authority = other;
-        clientRouting.governBy(other);
-        dueSlots.governBy(other);
-        copiesElsewhere.governBy(other);
-        directMessages.governBy(other);
+    }
+
+    /** Decides who owns each slot. */
+    SlotAuthority authority() {
+        return authority;
     }
 
     /**
@@ -207,7 +204,7 @@ public final class ClusterService implements AutoCloseable {
 
     /** Sends the requests that wait for a slot through all gates again. */
     public void releaseParked() {
-        roles.releaseParked();
+        replication.states().releaseParked();
     }
 
     /** Sets the table that clients and commands see. Only an authority calls this. */
@@ -216,7 +213,12 @@ public final class ClusterService implements AutoCloseable {
         table = next;
         clientRouting.tableChanged(previous, next);
         clientRouting.lookWhoIsGone();
-        roles.releaseParked();
+        replication.states().releaseParked();
+    }
+
+    private void publishAndKeep(SlotTable next) {
+        table = next;
+        keepLaterTable.run();
     }
 
     /** Messages to other nodes that do not belong to replication. */
@@ -274,10 +276,7 @@ public final class ClusterService implements AutoCloseable {
     private void announce(Watchdog.Verdict verdict) {
         boolean isStuck = verdict == Watchdog.Verdict.STUCK;
         Set<NodeId> successors = isStuck ? bus().workingPeers() : Set.of();
-        boolean isReplaceable = authority == null
-                ? isStuck && Withdrawal.isReplaceable(self.id(), table, successors)
-                : authority.yieldTo(successors);
-        bus().announce(withdrawal.next(verdict, isReplaceable));
+        bus().announce(withdrawal.next(verdict, authority.yieldTo(successors)));
     }
 
     /** How often this node has given up its slots because it was stuck. */
@@ -321,23 +320,9 @@ public final class ClusterService implements AutoCloseable {
         return self;
     }
 
-    /**
-     * How long slots have been moving for an urgent reason, and not only for balance, in nanoseconds; negative if none
-     * are.
-     */
-    public long urgentForNs() {
-        return Math.max(urgentMoves.lastsNs(), replication.refillLastsNs());
-    }
-
-    /** How long slots have been moving for any reason, in nanoseconds; negative if none are. */
-    public long movingForNs() {
-        return allMoves.lastsNs();
-    }
-
     /** The members in this node's view, itself included, sorted by id. */
     public List<Member> reachable() {
-        SlotAuthority other = authority;
-        return other == null || table.members().isEmpty() ? reachable : other.reachable(reachable);
+        return table.members().isEmpty() ? reachable : authority.reachable(reachable);
     }
 
     /** Every member that this node knows of, reachable or not. */
@@ -345,9 +330,17 @@ public final class ClusterService implements AutoCloseable {
         return new NodeNames(this).all().values();
     }
 
-    /** The copies that other nodes have of this node's slots. */
-    CopiesElsewhere copiesElsewhere() {
-        return copiesElsewhere;
+    /**
+     * The replicas that INFO and ROLE show. Clients pass their number to WAIT, which must be able to succeed for every
+     * slot. If more nodes have replicas, those with the largest lag are shown.
+     */
+    List<Follower> followers() {
+        return reachable.stream()
+                .filter(each -> !each.equals(self))
+                .map(each -> new Follower(each, replication.backlog(each.id()), replication.lagSeconds(each.id())))
+                .sorted(Comparator.comparingLong(Follower::lagSeconds).reversed())
+                .limit(authority.replicaCount())
+                .toList();
     }
 
     /** The traffic with each other node; empty before {@link #join}. */
@@ -502,30 +495,12 @@ public final class ClusterService implements AutoCloseable {
         @Override
         public void tableChanged(SlotTable previous, SlotTable next) {
             boolean named = next.member(self.id()) != null;
-            if (authority != null) {
-                authority.membersChanged(next.members());
+            authority.tableChanged(previous, next, () -> {
+                announceMoves(); // before the slots move
                 if (named) {
                     acceptance.prepare();
-                    acceptance.accepted();
                 }
-                return;
-            }
-            table = next;
-            keepLaterTable.run(); // first, because applying the table can wait for a slot, or fail
-            clientRouting.tableChanged(previous, next);
-            allMoves.tableChanged(next);
-            urgentMoves.tableChanged(next);
-            routineMoves.tableChanged(previous, next);
-            if (awayMembers.tableChanged(previous, next, System.currentTimeMillis())) {
-                replication.announceAway(); // before any node serves the slots of that member
-            }
-            log.debug(
-                    "Slot table {} of {} members", next.epoch(), next.members().size());
-            announceMoves(); // before the slots move
-            if (named) {
-                acceptance.prepare();
-            }
-            roles.apply(next, awayMembers.sideOf(self.id(), previous, next));
+            });
             if (named) {
                 acceptance.accepted();
             }
@@ -543,7 +518,6 @@ public final class ClusterService implements AutoCloseable {
             }
             replication.reachable(peers);
             clientRouting.viewChanged(reachable);
-            routineMoves.viewChanged(reachable);
         }
 
         private void tellWhoChanged(List<Member> before, List<Member> now) {
@@ -561,7 +535,6 @@ public final class ClusterService implements AutoCloseable {
 
         @Override
         public void suspected(Set<Identity> members) {
-            routineMoves.suspected(members);
             clientRouting.suspected(members);
         }
 

@@ -33,8 +33,6 @@ public final class Departure {
     private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long LONGEST_LINGER_NS = TimeUnit.SECONDS.toNanos(3);
-    /** The handovers to replicas may be spread over this share of the timeout. The copies need the rest. */
-    private static final double HANDOVER_SHARE = 1 / 4.0;
 
     private final ClusterService cluster;
     private final Keyspace keyspace;
@@ -82,7 +80,6 @@ public final class Departure {
         underWay = true;
         long startNs = System.nanoTime();
         log.info("Leaving the cluster: {} slots to hand over", served());
-        cluster.replication().spreadHandovers((long) (timeoutMs * 1_000_000L * HANDOVER_SHARE));
         cluster.bus().setWeight(0);
         try {
             String outcome = await(startNs, timeoutMs * 1_000_000L);

@@ -23,18 +23,14 @@ public final class DirectMessages {
     private static final byte FOR_ALLOWANCES = 110;
 
     private final Supplier<@Nullable Cluster> bus;
-    private volatile @Nullable SlotAuthority authority; // null if the slot tables decide
+    private final Supplier<SlotAuthority> authority;
     private volatile Consumer<byte[]> gateway = message -> {};
     private volatile BiConsumer<NodeId, ByteBuffer> allowances = (from, message) -> {};
 
     /** @param bus null before this node joins the cluster */
-    DirectMessages(Supplier<@Nullable Cluster> bus) {
+    DirectMessages(Supplier<@Nullable Cluster> bus, Supplier<SlotAuthority> authority) {
+        this.authority = authority;
         this.bus = bus;
-    }
-
-    /** Lets another authority than the slot tables decide who serves the slots. */
-    void governBy(SlotAuthority other) {
-        authority = other;
     }
 
     /** Sets the receiver of the messages that other nodes send with {@link #toGateway}. It must not block. */
@@ -82,10 +78,7 @@ public final class DirectMessages {
     /** Passes on a message from another node. Returns false if the message belongs to replication. */
     boolean received(NodeId from, byte[] buffer, int offset, int length) {
         if (buffer[offset] == FOR_AUTHORITY) {
-            SlotAuthority other = authority;
-            if (other != null) {
-                other.received(from, buffer, offset + 1, length - 1);
-            }
+            authority.get().received(from, buffer, offset + 1, length - 1);
             return true;
         }
         if (buffer[offset] == FOR_ALLOWANCES) {

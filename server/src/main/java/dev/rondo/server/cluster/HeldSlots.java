@@ -12,7 +12,6 @@ import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.SlotState;
 import dev.rondo.server.replication.SlotState.Phase;
 import dev.rondo.server.replication.SlotStates;
-import dev.rondo.server.replication.rate.WalkPauses;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,22 +22,20 @@ import org.jspecify.annotations.Nullable;
 final class HeldSlots {
     private final Replication replication;
     private final SlotStates states;
-    private final WalkPauses pauses;
     /**
      * Whether the nodes keep their slots on disk. Then an outdated copy must not be served while the disk of another
      * node may have a newer one.
      */
     volatile BooleanSupplier areKept = () -> false;
 
-    HeldSlots(Replication replication, WalkPauses pauses) {
-        this.pauses = pauses;
+    HeldSlots(Replication replication) {
         this.replication = replication;
         this.states = replication.states();
     }
 
     Holdings holdings() {
         Census census = new Census();
-        states.forEach(pauses, census::add);
+        states.forEach(census::add);
         return census.result();
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +32,15 @@ public final class Readiness {
         if (incomplete > 0) {
             return "Copies of " + incomplete + " slots are not complete on this node yet.";
         }
-        if (cluster.copiesElsewhere().areMissing()) {
+        if (cluster.replication().lacksReplicas()) {
             return "The slots of this node do not have all their copies on other nodes yet.";
         }
-        return cluster.urgentForNs() >= 0 ? "The cluster replaces missing copies, or a node is leaving." : null;
+        return isAnyoneLeaving(cluster.table()) ? "A node is leaving." : null;
+    }
+
+    /** Whether a node that leaves the cluster still has slots to give up. */
+    static boolean isAnyoneLeaving(SlotTable table) {
+        return table.anyRun(first -> table.owners(first).stream()
+                .anyMatch(owner -> owner.weight() == 0 && !table.target(first).contains(owner)));
     }
 }

@@ -170,8 +170,7 @@ public final class ReplicationCommands {
             roleOfReplica(call.reply(), cluster.clientRouting().ownPrimary(), cluster.reachable());
             return;
         }
-        List<Follower> replicas =
-                cluster == null ? List.of() : cluster.copiesElsewhere().followers();
+        List<Follower> replicas = cluster == null ? List.of() : cluster.followers();
         long offset = cluster == null ? 0 : cluster.replication().offset();
         call.reply().array(3);
         call.reply().bulk("master");
@@ -206,8 +205,9 @@ public final class ReplicationCommands {
         long replicas = call.longArgument(1);
         long timeoutMs = timeoutMs(call.argument(2));
         BitSet written = Client.of(call).writtenSlots();
-        int copies = cluster == null ? 0 : cluster.copiesElsewhere().ofWrites();
-        Progress progress = cluster == null || copies >= 0
+        boolean byQuorum = cluster != null && cluster.authority().commitsByQuorum();
+        int copies = cluster != null && byQuorum ? cluster.authority().replicaCount() : 0;
+        Progress progress = cluster == null || byQuorum
                 ? null
                 : cluster.replication().progress(written == null ? new BitSet() : written);
         Goal goal = new Goal(progress, copies, replicas, ANY_POSITION);

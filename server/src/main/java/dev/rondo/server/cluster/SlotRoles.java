@@ -10,7 +10,6 @@ import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.SlotState;
 import dev.rondo.server.replication.SlotState.Phase;
 import dev.rondo.server.replication.SlotStates;
-import dev.rondo.server.replication.rate.WalkPauses;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -65,7 +64,6 @@ final class SlotRoles {
     private final LongSupplier nanoTime;
     private final Consumer<Slot> slotLeft;
     private final SlotStates states;
-    private final WalkPauses pauses;
     /**
      * For each slot, the last table of this node's side of a split. It stays from the end of the split until a table
      * names a primary, which can take long if the slot waits for an owner's disk. Guarded by the slot's lock.
@@ -82,9 +80,7 @@ final class SlotRoles {
             Replication replication,
             Supplier<SlotTable> table,
             LongSupplier nanoTime,
-            WalkPauses pauses,
             Consumer<Slot> slotLeft) {
-        this.pauses = pauses;
         this.nanoTime = nanoTime;
         this.self = self;
         this.replication = replication;
@@ -129,7 +125,7 @@ final class SlotRoles {
         PendingWork pendingWork = new PendingWork(isSettled(next));
         List<Throwable> failures = new ArrayList<>();
         boolean endsSplit = !ownSide.equals(SlotTable.NONE);
-        states.forEachLocked(pauses, state -> {
+        states.forEachLocked(state -> {
             int slot = state.slot().index();
             if (endsSplit && sides[slot] == null) {
                 sides[slot] = ownSide;
@@ -395,35 +391,6 @@ final class SlotRoles {
         return state.appliedEpoch() < now.epoch()
                 && now.isPrimary(self, slot.index())
                 && !state.isHandedOverSince(now, self);
-    }
-
-    /** Sends the requests that wait for a slot's role through all gates again. They may have to wait again. */
-    void releaseParked() {
-        states.forEachLocked(state -> state.slot().releaseParked());
-    }
-
-    /**
-     * The member that the slot was or is being handed over to, since the newest table; null if there is none. Needs no
-     * lock.
-     */
-    @Nullable Member handedTo(int slot) {
-        return states.of(slot).newOwner();
-    }
-
-    /** The slots for which {@link #handedOverTo} or {@link #isTaken} may differ from the table. Needs no lock. */
-    BitSet inHandover() {
-        return states.inHandover();
-    }
-
-    /** As {@link #handedTo}, but also null while the new primary has not taken the slot yet. Needs no lock. */
-    @Nullable Member handedOverTo(int slot) {
-        SlotState state = states.of(slot);
-        return state.phase() == Phase.HANDING_OVER ? null : state.newOwner();
-    }
-
-    /** Whether this node serves the slot after a handover that the table does not show yet. Needs no lock. */
-    boolean isTaken(int slot) {
-        return states.of(slot).takenEpoch() != 0 && states.of(slot).phase() == Phase.PRIMARY;
     }
 
     /** Applies the newest table to a slot that a script or a handover has kept from it, if the script has ended. */

@@ -1,10 +1,7 @@
 package dev.rondo.server.cluster;
 
-import dev.rondo.membership.NodeId;
-import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.bus.NodeCondition;
 import dev.rondo.server.stats.Watchdog.Verdict;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,15 +33,6 @@ final class Withdrawal {
             log.warn("This node makes progress again, and returns to its cluster");
         }
         return condition;
-    }
-
-    /** Whether a working node shares a slot with this one, or would otherwise make it an owner of its first slots. */
-    static boolean isReplaceable(NodeId self, SlotTable table, Set<NodeId> working) {
-        if (!table.anyRun(slot -> table.isOwner(self, slot))) {
-            return !working.isEmpty();
-        }
-        return table.anyRun(
-                slot -> table.isOwner(self, slot) && working.stream().anyMatch(other -> table.isOwner(other, slot)));
     }
 
     /** How often this node has withdrawn since its start. */

@@ -2,6 +2,7 @@ package dev.rondo.server.consensus;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.bus.RareWarning;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.SlotAuthority;
@@ -91,6 +92,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final Roster roster;
     private final ServedGroups served = new ServedGroups();
     private final Patience patience = new Patience(System::nanoTime);
+    private final LeaderlessSlots leaderless;
     private final RaftCommits commits;
     private final ReplicatedSlots slots;
     private final CheckpointFolder checkpoints;
@@ -161,6 +163,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.roster = new Roster(service.self().id(), System::nanoTime);
         this.databases = databases;
         this.stop = stop;
+        this.leaderless = new LeaderlessSlots(databases.get(0), service::isServedElsewhere, patience::mayWait);
         Path raft = folder.resolve(FOLDER);
         this.checkpoints = new CheckpointFolder(raft.resolve("checkpoints"));
         this.file = new ClusterFile(raft);
@@ -605,8 +608,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     // ---- events ----
 
+    /** Only the members count. In this mode, the coordinator's tables have no slots. */
     @Override
-    public void membersChanged(List<Member> newMembers) {
+    public void tableChanged(SlotTable previous, SlotTable next, Runnable beforeServing) {
+        membersChanged(next.members());
+        beforeServing.run();
+    }
+
+    void membersChanged(List<Member> newMembers) {
         newMembers.forEach(member -> {
             roster.met(member.id());
             met.put(member.id(), member);
@@ -625,13 +634,23 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     @Override
-    public boolean isExpected(int slot) {
-        return patience.mayWait(SlotGroups.of(slot));
+    public void retry() {
+        // The groups have their own timers.
     }
 
     @Override
-    public int slotsPerGroup() {
-        return SlotGroups.SLOTS_PER_GROUP;
+    public boolean needsLease() {
+        return false; // a leader needs its quorum for each reply
+    }
+
+    @Override
+    public boolean isDue(Slot slot) {
+        return leaderless.isDue(slot);
+    }
+
+    @Override
+    public int nextDue(int from) {
+        return leaderless.next(from);
     }
 
     @Override
@@ -647,7 +666,12 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     @Override
-    public int copiesOfWrites() {
+    public boolean commitsByQuorum() {
+        return true;
+    }
+
+    @Override
+    public int replicaCount() {
         GroupHost running = host;
         return running == null ? 0 : running.copiesOfWrites();
     }

@@ -7,8 +7,6 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.Tombstones;
 import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.replication.large.PieceSender;
-import dev.rondo.server.replication.rate.CopyThrottle;
-import dev.rondo.server.replication.rate.CopyThrottle.Pace;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
@@ -38,8 +36,6 @@ final class Copies {
     /** The same in bytes, for a higher limit or none. */
     private static final long HURRY_BYTES = 16 << 20;
 
-    /** At full speed, a peer may have this many times the usual backlog. That needs fewer acknowledgements. */
-    private static final int FULL_SPEED_BACKLOG_FACTOR = 3;
     /** So many small parts cost as much as a chunk, because even an empty slot takes time. */
     private static final int SMALL_PARTS_OF_A_CHUNK = 32;
 
@@ -47,7 +43,6 @@ final class Copies {
     private final Feeds feeds;
     private final SlotStates states;
     private final BiConsumer<Slot, PeerStream> followed;
-    private final Predicate<Copy> lacksReplicas;
     private final Predicate<PeerStream> mustCatchUp;
     private final PieceSender pieces;
     private final RecordWriter record = new RecordWriter();
@@ -58,10 +53,8 @@ final class Copies {
     private final Set<Slot> awaited = ConcurrentHashMap.newKeySet();
 
     private volatile int size;
-    private volatile boolean isRefilling;
-    private volatile long refillingSinceNs;
 
-    final CopyThrottle throttle;
+    final FullSyncThrottle throttle;
     final LongAdder slotsCopied = new LongAdder();
     final LongAdder bytesCopied = new LongAdder();
     final SyncFigures figures = new SyncFigures();
@@ -71,7 +64,6 @@ final class Copies {
      *
      * @param followed called, under the slot's lock, when a peer has a complete copy and receives every effect from
      *     then on
-     * @param lacksReplicas whether the slot of a copy has too few other replicas
      * @param mustCatchUp whether a peer must apply what it was sent before it gets more
      */
     Copies(
@@ -79,9 +71,7 @@ final class Copies {
             Feeds feeds,
             SlotStates states,
             BiConsumer<Slot, PeerStream> followed,
-            Predicate<Copy> lacksReplicas,
             Predicate<PeerStream> mustCatchUp) {
-        this.lacksReplicas = lacksReplicas;
         this.mustCatchUp = mustCatchUp;
         this.settings = settings;
         this.feeds = feeds;
@@ -89,12 +79,7 @@ final class Copies {
         this.followed = followed;
         this.pieces =
                 new PieceSender(settings.chunkBytes(), settings.largeValueBytes(), bytesCopied, figures.largeValues);
-        this.throttle = new CopyThrottle(settings.nanoTime().getAsLong());
-    }
-
-    /** Whether there are copies that only the peers slow down, because this node has no clients. Any thread. */
-    boolean isAtFullSpeed() {
-        return size > 0 && throttle.pace() == Pace.FULL_SPEED;
+        this.throttle = new FullSyncThrottle(settings.nanoTime().getAsLong());
     }
 
     /** Whether a slow copy of a large value could fail, because too many changes would wait for it. */
@@ -110,14 +95,7 @@ final class Copies {
             old.drop();
         }
         Copy copy = new Copy(slot, stream, request, settings.nanoTime().getAsLong());
-        copy.isRefill = isRefill(copy);
         queue.add(copy, awaited.contains(slot));
-        count();
-    }
-
-    /** Decides anew which copies are refills. A request can arrive before the table that makes it one. */
-    void findRefills() {
-        byPeer.values().forEach(queue -> queue.findRefills(this::isRefill));
         count();
     }
 
@@ -125,10 +103,6 @@ final class Copies {
     void dropUnneeded(Predicate<Copy> isUnneeded) {
         byPeer.values().forEach(queue -> queue.dropIf(copy -> copy.feed == null && isUnneeded.test(copy)));
         count();
-    }
-
-    private boolean isRefill(Copy copy) {
-        return awaited.contains(copy.slot) || lacksReplicas.test(copy);
     }
 
     /**
@@ -144,27 +118,15 @@ final class Copies {
     void hurry(Slot slot) {
         if (awaited.contains(slot)) {
             byPeer.values().forEach(queue -> queue.hurry(slot));
-            count();
         }
     }
 
     private void count() {
         int sum = 0;
-        boolean hasRefills = false;
         for (CopyQueue queue : byPeer.values()) {
             sum += queue.size();
-            hasRefills |= queue.hasRefills();
         }
         size = sum;
-        if (hasRefills && !isRefilling) {
-            refillingSinceNs = settings.nanoTime().getAsLong();
-        }
-        isRefilling = hasRefills;
-    }
-
-    /** For how long there have been copies of slots that lack replicas; negative if there are none. Any thread. */
-    long refillLastsNs() {
-        return isRefilling ? Math.max(0, settings.nanoTime().getAsLong() - refillingSinceNs) : -1;
     }
 
     /** The number of copies that are queued or under way. */
@@ -172,19 +134,12 @@ final class Copies {
         return size;
     }
 
-    /**
-     * Sends parts of copies to each peer that has room: at least one, and as many as the rate allows. At full speed,
-     * sends about one full message. Returns whether there was work.
-     *
-     * @param hasOtherWork whether digests or merges are pending. They need a backlog below the usual limit, so copies
-     *     must not use the higher one
-     */
-    boolean step(boolean hasOtherWork) {
+    /** Sends up to about one chunk to each peer that has room. Returns whether there was work. */
+    boolean step() {
         if (byPeer.isEmpty()) {
             return false;
         }
-        Pace pace = throttle.nextPace(settings.nanoTime().getAsLong());
-        long share = Math.max(1, Math.min(settings.chunkBytes(), throttle.allowedBytes() / byPeer.size()));
+        boolean isOpen = throttle.isOpen(settings.nanoTime().getAsLong()); // once, so that each peer gets a turn
         boolean progress = false;
         Iterator<Map.Entry<PeerStream, CopyQueue>> each = byPeer.entrySet().iterator();
         while (each.hasNext()) {
@@ -193,37 +148,39 @@ final class Copies {
             if (stream.isClosed() || peer.getValue().size() == 0) {
                 peer.getValue().dropAll();
                 each.remove();
-            } else if ((pace != Pace.WAIT || mustHurry(stream)) && !mustCatchUp.test(stream)) {
-                long room = roomIn(stream, pace == Pace.FULL_SPEED && !hasOtherWork, share);
-                progress |= sendParts(stream, peer.getValue(), room);
+            } else if ((isOpen || mustHurry(stream)) && !mustCatchUp.test(stream)) {
+                progress |= sendParts(stream, peer.getValue(), isOpen);
             }
         }
         count();
         return progress;
     }
 
-    /** About how many bytes a peer may get in one step. Room for one byte allows exactly one part. */
-    private long roomIn(PeerStream stream, boolean mayBatch, long shareOfRate) {
-        long room = stream.roomBelow(settings.backlogBytes() * (mayBatch ? FULL_SPEED_BACKLOG_FACTOR : 1));
-        return Math.min(room, mayBatch ? settings.streams().messageBytes() : shareOfRate);
-    }
-
-    /** Sends parts of copies until they have about {@code roomBytes}. Returns whether it has sent any. */
-    private boolean sendParts(PeerStream stream, CopyQueue queue, long roomBytes) {
-        long copiedBefore = bytesCopied.sum();
-        long beginNs = settings.nanoTime().getAsLong();
+    /**
+     * Sends one part if the peer has room, and more while the throttle allows it. Returns whether it has sent any.
+     *
+     * @param isCharged false for a part that {@linkplain #mustHurry can't wait} for the throttle
+     */
+    private boolean sendParts(PeerStream stream, CopyQueue queue, boolean isCharged) {
+        long roomBytes = Math.min(settings.chunkBytes(), stream.roomBelow(settings.backlogBytes()));
+        long nowNs = settings.nanoTime().getAsLong();
         long used = 0;
-        while (used < roomBytes) {
-            Copy copy = queue.pollDue(beginNs);
+        while (used < roomBytes && (used == 0 || throttle.isOpen(nowNs))) {
+            Copy copy = queue.pollDue(nowNs);
             if (copy == null) {
                 stream.wantAnswerForAwaited();
                 break;
             }
+            long beginNs = nowNs;
+            long bytesBefore = bytesCopied.sum();
             used += sendPart(copy, queue);
+            long bytes = bytesCopied.sum() - bytesBefore;
+            nowNs = settings.nanoTime().getAsLong();
+            figures.sentBytes.add(bytes);
+            if (isCharged) {
+                throttle.sent(bytes, beginNs, nowNs);
+            }
         }
-        long copied = bytesCopied.sum() - copiedBefore;
-        figures.sentBytes.add(copied);
-        throttle.sent(copied, settings.nanoTime().getAsLong() - beginNs);
         stream.wakeIfMessageIsFull();
         return used > 0;
     }

@@ -14,11 +14,6 @@ final class Copy {
     final Slot slot;
     final PeerStream stream;
     final SyncRequest request;
-    /**
-     * Whether the slot lacks replicas, or writes wait for this copy. Other copies only balance the load. While the copy
-     * is queued, only its queue may change this.
-     */
-    boolean isRefill;
 
     private final long askedAtNs;
     long cursor;

@@ -26,7 +26,6 @@ final class CopyQueue {
     private final Line awaited = new Line();
     private final Line active = new Line();
     private final Line waiting = new Line();
-    private int refills;
 
     /** Adds a new copy behind the awaited ones, or behind all. */
     void add(Copy copy, boolean isAwaited) {
@@ -44,31 +43,16 @@ final class CopyQueue {
         return copy == null ? waiting.remove(slot) : copy;
     }
 
-    /** Moves the slot's copy behind the awaited ones and makes it a refill, if there is such a copy. */
+    /** Moves the slot's copy behind the awaited ones, if there is such a copy. */
     void hurry(Slot slot) {
         Copy copy = remove(slot);
         if (copy != null) {
-            copy.isRefill = true;
             awaited.add(copy);
         }
     }
 
     int size() {
         return awaited.copies.size() + active.copies.size() + waiting.copies.size();
-    }
-
-    /** Whether any copy is a {@linkplain Copy#isRefill refill}. */
-    boolean hasRefills() {
-        return refills > 0;
-    }
-
-    /** Decides anew for each copy whether it is a refill. */
-    void findRefills(Predicate<Copy> isRefill) {
-        refills = 0;
-        forEach(copy -> {
-            copy.isRefill = isRefill.test(copy);
-            refills += copy.isRefill ? 1 : 0;
-        });
     }
 
     /**
@@ -116,7 +100,7 @@ final class CopyQueue {
     }
 
     /** Copies in the order of their arrival. */
-    private final class Line {
+    private static final class Line {
         private final Map<Slot, Copy> copies = new LinkedHashMap<>();
         private boolean isPaused;
         private long pausedUntilNs;
@@ -124,13 +108,10 @@ final class CopyQueue {
         void add(Copy copy) {
             isPaused = false;
             copies.put(copy.slot, copy);
-            refills += copy.isRefill ? 1 : 0;
         }
 
         @Nullable Copy remove(Slot slot) {
-            Copy copy = copies.remove(slot);
-            refills -= copy != null && copy.isRefill ? 1 : 0;
-            return copy;
+            return copies.remove(slot);
         }
 
         /** Changes nothing in the line if no copy is due, which is the usual case after handovers. */

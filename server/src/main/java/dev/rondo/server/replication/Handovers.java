@@ -6,7 +6,6 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState.Phase;
-import dev.rondo.server.replication.rate.HandoverSchedule;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
@@ -18,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,16 +26,10 @@ import org.slf4j.LoggerFactory;
  * Hands slots over to the new primaries that the slot table names:
  *
  * <ol>
- *   <li>Ready slots wait until the {@link HandoverSchedule} allows the next group.
- *   <li>The new primary catches up until its backlog is small, so that clients wait only for a short time. If there are
- *       no clients, any backlog will do.
+ *   <li>The new primary catches up until its backlog is small, so that clients wait only for a short time.
  *   <li>The slot is parked, and the new primary is asked to take it. The question is repeated until there is an answer.
  *   <li>The new primary continues the sequence of effects after the old primary's last one.
  * </ol>
- *
- * <p>{@linkplain Copy#isRefill Refills} go first. While a node with clients sends any, it pauses after each group of
- * handovers. The requests for these few slots let the JVM of a new node compile its code. There are no such pauses
- * while a node is leaving.
  *
  * <p>No handover begins to a node that is leaving according to this node's table. The planner relies on this when it
  * takes such a move back.
@@ -57,12 +49,8 @@ final class Handovers {
      */
     private static final long PATIENCE_NS = 1_000_000_000;
 
-    /** The time between two groups of handovers while refills go first. */
-    private static final long PAUSE_NS = 2_000_000_000L;
     /** The time between two checks of all parked slots. */
     private static final long CHECK_NS = 5_000_000;
-    /** Without clients, this many times the usual number of slots may be parked. */
-    private static final int IDLE_PARKED_FACTOR = 8;
 
     /** A slot that is parked once its new primary has caught up to an offset. */
     private record Ready(PeerStream stream, long offset, long sinceNs) {}
@@ -98,14 +86,9 @@ final class Handovers {
     private final Map<PeerStream, Integer> readyByPeer = new HashMap<>();
     private final Map<Slot, Asked> asked = new LinkedHashMap<>();
     private final List<PeerStream> askedOver = new ArrayList<>(); // in this step
-    private volatile BooleanSupplier hasNoClients = () -> false;
-    private volatile boolean hadClients; // in the last step
-    private boolean isPaused; // refills go first
-    private boolean mustWait; // in the last step
     private long lastNumber;
     private long checkedAtNs;
     private volatile int size;
-    final HandoverSchedule schedule;
     final LongAdder handedOver = new LongAdder();
 
     Handovers(
@@ -126,17 +109,6 @@ final class Handovers {
         this.listener = listener;
         this.table = table;
         this.checkedAtNs = settings.nanoTime().getAsLong();
-        this.schedule = new HandoverSchedule(settings.maxParked(), checkedAtNs);
-    }
-
-    /** Sets the check for a node without clients. Such a node ignores the backlog, and parks more slots. Any thread. */
-    void hurryWhile(BooleanSupplier nobodyWouldWait) {
-        hasNoClients = nobodyWouldWait;
-    }
-
-    /** Whether this node had clients at the last step. Any thread. */
-    boolean hadClients() {
-        return hadClients;
     }
 
     /** The number of slots that are about to be handed over, or parked. */
@@ -174,10 +146,10 @@ final class Handovers {
     /**
      * Whether the peer must catch up before it gets more chunks, because many slots are ready to be handed over to it.
      * The clients of a parked slot wait until the new primary has applied everything before the HANDOVER record in the
-     * stream. False during a pause.
+     * stream.
      */
     boolean isWaitedFor(PeerStream stream) {
-        return !isPaused && readyByPeer.getOrDefault(stream, 0) >= settings.maxParked() && !hasNoClients.getAsBoolean();
+        return readyByPeer.getOrDefault(stream, 0) >= settings.maxParked();
     }
 
     private boolean follows(Slot slot, PeerStream stream) {
@@ -185,32 +157,13 @@ final class Handovers {
         return feed != null && !feed.copying;
     }
 
-    /**
-     * Does what is possible now, and returns whether a slot was parked.
-     *
-     * @param isCopying whether copies are under way, so that more slots may be ready soon
-     * @param isRefilling whether some of them are refills
-     */
-    boolean step(boolean isCopying, boolean isRefilling) {
-        long nowNs = settings.nanoTime().getAsLong();
-        // Asks even if there is no work, because the check looks at all requests since its last call. Otherwise the
-        // next copies would begin slowly, because of clients that have long gone.
-        boolean isIdle = hasNoClients.getAsBoolean();
-        hadClients = !isIdle;
+    /** Does what is possible now, and returns whether a slot was parked. */
+    boolean step() {
         if (size == 0) {
-            schedule.restart(nowNs);
             return false;
         }
-        boolean isAnyoneLeaving = isAnyoneLeaving();
-        pause(isRefilling && !isIdle && schedule.sinceLastGroupNs(nowNs) < PAUSE_NS && !isAnyoneLeaving, nowNs);
-        boolean mustHurry = isIdle || isRefilling && isAnyoneLeaving; // refills wait for ready slots (isWaitedFor)
-        mustWait = isPaused
-                || !mustHurry && schedule.isTooSoon(ready.size(), isAnyoneLeaving, nowNs)
-                || isCopying && isGathering(isIdle, nowNs);
-        boolean progress = !mustWait && handOverReady(isIdle, nowNs);
-        if (progress) {
-            schedule.restart(nowNs);
-        }
+        long nowNs = settings.nanoTime().getAsLong();
+        boolean progress = handOverReady(nowNs);
         if (nowNs - checkedAtNs >= CHECK_NS) {
             checkedAtNs = nowNs;
             askAgain();
@@ -221,46 +174,16 @@ final class Handovers {
         return progress;
     }
 
-    /** Whether there are handovers, and they wait for nothing but their time. */
-    boolean isResting() {
-        return size > 0 && mustWait && asked.isEmpty();
-    }
-
-    private boolean isGathering(boolean isIdle, long nowNs) {
-        return !ready.isEmpty()
-                && schedule.isGathering(
-                        ready.size(), nowNs - ready.values().iterator().next().sinceNs, isIdle);
-    }
-
-    /** After a pause, the peers must catch up again: they have received more copies meanwhile, or may have stopped. */
-    private void pause(boolean yes, long nowNs) {
-        if (isPaused && !yes) {
-            ready.replaceAll((slot, old) -> new Ready(old.stream, old.stream.end(), nowNs));
-        }
-        isPaused = yes;
-    }
-
-    /** Only so many slots of the cluster move at a time. So a pause here would also hold up another node's leave. */
-    private boolean isAnyoneLeaving() {
-        for (Member each : table.get().members()) {
-            if (each.weight() == 0) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean handOverReady(boolean isIdle, long nowNs) {
-        int maxParked = settings.maxParked() * (isIdle ? IDLE_PARKED_FACTOR : 1);
+    private boolean handOverReady(long nowNs) {
         boolean progress = false;
         Iterator<Map.Entry<Slot, Ready>> each = ready.entrySet().iterator();
-        while (each.hasNext() && asked.size() < maxParked) {
+        while (each.hasNext() && asked.size() < settings.maxParked()) {
             Map.Entry<Slot, Ready> next = each.next();
             PeerStream stream = next.getValue().stream;
             if (stream.isClosed()) {
                 each.remove();
                 count(null, stream);
-            } else if (hasCaughtUp(next.getValue(), isIdle, nowNs)) {
+            } else if (hasCaughtUp(next.getValue(), nowNs)) {
                 progress |= handOverUnlessOccupied(each, next.getKey(), stream);
             }
         }
@@ -268,12 +191,10 @@ final class Handovers {
         return progress;
     }
 
-    private boolean hasCaughtUp(Ready next, boolean isIdle, long nowNs) {
+    private boolean hasCaughtUp(Ready next, long nowNs) {
         PeerStream stream = next.stream;
         return stream.acknowledged() >= next.offset
-                && (isIdle
-                        || stream.backlog() <= settings.handoverBacklogBytes()
-                        || nowNs - next.sinceNs > PATIENCE_NS);
+                && (stream.backlog() <= settings.handoverBacklogBytes() || nowNs - next.sinceNs > PATIENCE_NS);
     }
 
     /** Hands the slot over, unless a script occupies it. Then the slot stays here until the script ends. */

@@ -11,7 +11,6 @@ import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.rate.CopyRate;
 import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.replication.stream.Messages;
 import dev.rondo.server.replication.stream.PeerStream;
@@ -235,7 +234,6 @@ public final class Replication implements SlotHistory, AutoCloseable {
                     stream.acknowledge(
                             Messages.offset(message, offset)); // after endFeed, so that ended feeds don't count
                     acknowledged.forEach(Runnable::run);
-                    sync.acknowledged();
                     if (stream.hasReachedAwaited()) {
                         listener.holdingsChanged();
                     }
@@ -337,7 +335,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return requests.isPending(state, primary);
     }
 
-    /** Hands over the slots that the new table gives to other nodes. Decides anew which copies are urgent. */
+    /** Hands over the slots that the new table gives to other nodes. */
     public void tableChanged() {
         sync.tableChanged();
     }
@@ -416,25 +414,18 @@ public final class Replication implements SlotHistory, AutoCloseable {
         journal.completed(slot);
     }
 
-    /** Limits the bytes per second that this node copies to other nodes; 0 = no limit. */
-    public void limitCopies(CopyRate bytesPerSecond) {
+    /** Sets the source of {@code copy-rate}. See {@link FullSyncThrottle}. */
+    public void limitCopies(LongSupplier bytesPerSecond) {
         sync.copies.throttle.limit(bytesPerSecond);
-        sync.handovers.hurryWhile(bytesPerSecond::hasNoClients);
     }
 
-    /** Whether this node had {@linkplain CopyRate#hasNoClients clients} a moment ago. */
-    public boolean hasClients() {
-        return sync.handovers.hadClients();
-    }
-
-    /** Called when this node begins to leave. If it has clients, its handovers may take this long. */
-    public void spreadHandovers(long overNs) {
-        sync.handovers.schedule.spreadUntil(settings.nanoTime().getAsLong() + overNs);
-    }
-
-    /** For how many nanoseconds this node has been copying slots that lack replicas; negative if it copies none. */
-    public long refillLastsNs() {
-        return sync.copies.refillLastsNs();
+    /** Whether this node serves a slot with fewer in-sync replicas than the slot table plans. Takes no locks. */
+    public boolean lacksReplicas() {
+        SlotTable now = table.get();
+        return keyspace.slots().stream()
+                .anyMatch(slot -> slot.isPrimary()
+                        && 1 + feeds.complete(slot.index())
+                                < now.target(slot.index()).size());
     }
 
     /** While no write can be confirmed here, the text also says where the acknowledged writes end. */

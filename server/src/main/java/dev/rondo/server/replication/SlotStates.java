@@ -4,7 +4,6 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
-import dev.rondo.server.replication.rate.WalkPauses;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link SlotState} of every slot. Thread-safe. */
 public final class SlotStates {
-    /** A walk may pause after so many slots. */
-    private static final int SLOTS_OF_A_STEP = 64;
 
     private final Keyspace keyspace;
     private final SlotSet unsettled = new SlotSet();
@@ -40,24 +37,15 @@ public final class SlotStates {
     }
 
     /** Runs an action on each state in ascending order, without a lock. */
-    public void forEach(WalkPauses pauses, Consumer<SlotState> action) {
-        Runnable pause = pauses.begin();
-        for (int i = 0; i < all.length; i++) {
-            if (i % SLOTS_OF_A_STEP == 0) {
-                pause.run();
-            }
-            action.accept(all[i]);
+    public void forEach(Consumer<SlotState> action) {
+        for (SlotState state : all) {
+            action.accept(state);
         }
     }
 
     /** Runs an action on each state in ascending order, under the lock of its slot. */
     public void forEachLocked(Consumer<SlotState> action) {
-        forEachLocked(WalkPauses.NONE, action);
-    }
-
-    /** The same with pauses, in which no slot is locked. */
-    public void forEachLocked(WalkPauses pauses, Consumer<SlotState> action) {
-        forEach(pauses, state -> {
+        forEach(state -> {
             Slot slot = state.slot();
             slot.lock();
             try {
@@ -103,5 +91,10 @@ public final class SlotStates {
             termTexts[slot.index()] = term == null ? null : HistoryText.of(term, of(slot).lineage());
         }
         return termTexts[slot.index()];
+    }
+
+    /** Sends the requests that wait for a slot's role through all gates again. They may have to wait again. */
+    public void releaseParked() {
+        forEachLocked(state -> state.slot().releaseParked());
     }
 }

@@ -41,10 +41,8 @@ import org.slf4j.LoggerFactory;
  */
 final class SlotSync implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SlotSync.class);
-    /** The time between two checks of peers that must catch up or answer. */
+    /** The time between two checks of the throttle, and of peers that must catch up or answer. */
     private static final long POLL_NS = 1_000_000;
-    /** The same while handovers only wait for their time. */
-    private static final long HANDOVER_REST_NS = 5_000_000;
 
     private static final long IDLE_PARK_NS = 200_000_000;
     /** Streams that could not be opened are retried after this time. */
@@ -53,7 +51,6 @@ final class SlotSync implements AutoCloseable {
     private final ReplicationSettings settings;
     private final Keyspace keyspace;
     private final NodeId self;
-    private final Feeds feeds;
     private final Streams streams;
     private final Requests requests;
     private final Supplier<SlotTable> table;
@@ -82,13 +79,12 @@ final class SlotSync implements AutoCloseable {
         this.settings = settings;
         this.keyspace = keyspace;
         this.self = self;
-        this.feeds = feeds;
         this.streams = streams;
         this.requests = requests;
         this.table = table;
         this.states = states;
         this.handovers = new Handovers(settings, feeds, streams, states, takeovers, listener, self, table);
-        this.copies = new Copies(settings, feeds, states, this::followed, this::lacksReplicas, handovers::isWaitedFor);
+        this.copies = new Copies(settings, feeds, states, this::followed, handovers::isWaitedFor);
         this.merges = new Merges(settings, streams, copies, states, requiresConfirmation);
         this.reopenedAtNs = settings.nanoTime().getAsLong();
     }
@@ -116,13 +112,6 @@ final class SlotSync implements AutoCloseable {
         submit(task);
     }
 
-    /** Called after each acknowledgement of a peer. */
-    void acknowledged() {
-        if (copies.isAtFullSpeed()) {
-            wake();
-        }
-    }
-
     void syncRequested(NodeId from, List<SyncRequest> requests) {
         submit(() -> {
             PeerStream stream = streams.to(from);
@@ -133,18 +122,6 @@ final class SlotSync implements AutoCloseable {
                 }
             }
         });
-    }
-
-    /**
-     * Whether this node serves the slot, and fewer peers have a complete copy than the table wants. The table alone
-     * does not show this. The peer that asks does not count. After a handover, replicas still ask the old primary,
-     * which no longer knows their number.
-     */
-    private boolean lacksReplicas(Copy copy) {
-        int slot = copy.slot.index();
-        Feeds.Feed own = feeds.find(slot, copy.stream);
-        int others = feeds.complete(slot) - (own != null && own.isComplete() ? 1 : 0);
-        return copy.slot.isPrimary() && 1 + others < table.get().target(slot).size();
     }
 
     /**
@@ -193,7 +170,6 @@ final class SlotSync implements AutoCloseable {
     void tableChanged() {
         submit(() -> {
             copies.dropUnneeded(this::isUnneeded);
-            copies.findRefills();
             SlotTable now = table.get();
             for (int first = 0; first < SlotTable.SLOTS; first = now.runEnd(first)) {
                 Member newOwner = newOwner(now, first);
@@ -235,9 +211,9 @@ final class SlotSync implements AutoCloseable {
             SlotSync.this::reopenStreams,
             SlotSync.this::runTasks,
             requests::step,
-            () -> copies.step(!requests.isEmpty() || !merges.isEmpty()),
+            copies::step,
             merges::step,
-            () -> handovers.step(copies.size() > 0, copies.refillLastsNs() >= 0),
+            handovers::step,
             SlotSync.this::goOnWithInventory
         };
 
@@ -265,16 +241,8 @@ final class SlotSync implements AutoCloseable {
 
         @Override
         public void await() {
-            if (!tasks.isEmpty()) {
-                return;
-            }
-            if (isIdle()) {
-                LockSupport.parkNanos(IDLE_PARK_NS);
-            } else {
-                long sleepNs = Math.max(POLL_NS, restNs());
-                long fromNs = settings.nanoTime().getAsLong();
-                LockSupport.parkNanos(sleepNs);
-                copies.throttle.slept(sleepNs, settings.nanoTime().getAsLong() - fromNs);
+            if (tasks.isEmpty()) {
+                LockSupport.parkNanos(isIdle() ? IDLE_PARK_NS : POLL_NS);
             }
         }
 
@@ -282,14 +250,6 @@ final class SlotSync implements AutoCloseable {
         public boolean isOver() {
             return closed;
         }
-    }
-
-    /** How long the thread may sleep although it has work. */
-    private long restNs() {
-        if (copies.size() > 0) {
-            return copies.throttle.restNs();
-        }
-        return handovers.isResting() && merges.isEmpty() && requests.isEmpty() ? HANDOVER_REST_NS : 0;
     }
 
     private boolean isIdle() {

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +31,9 @@ class ClientRoutingTest {
     private final SimulatedNode node =
             new SimulatedNode(self, new SimulatedBus(random), random, () -> 0, new SimulationTrace(false));
     private long nowNs = Long.MAX_VALUE - 1_000_000_000; // overflows during the tests
-    private final ClientRouting clientRouting = new ClientRouting(self, () -> node.table, node.roles, () -> nowNs);
+    private final Map<NodeId, Long> heardAtNs = new HashMap<>();
+    private final ClientRouting clientRouting =
+            new ClientRouting(self, () -> node.table, node.replication.states(), this::wasHeardAfter, () -> nowNs);
 
     @BeforeEach
     void aTableInWhichTheVictimServes() {
@@ -101,13 +106,11 @@ class ClientRoutingTest {
     /** After a short split, the bus can exclude a node when the links work again. Raft still lets it lead. */
     @Test
     void aLeaderOutsideTheViewGetsItsClientsAsSoonAsItIsHeardAgain() {
-        SimulatedAuthority groups = new SimulatedAuthority();
-        clientRouting.governBy(groups);
-        groups.heardAtNs.put(victim.id(), nowNs - 1);
+        heardAtNs.put(victim.id(), nowNs - 1);
         clientRouting.viewChanged(List.of(self, third));
         assertEquals(List.of(self, third, victim), served());
 
-        groups.heardAtNs.put(victim.id(), ++nowNs);
+        heardAtNs.put(victim.id(), ++nowNs);
         clientRouting.lookWhoIsGone();
         assertEquals(List.of(victim, victim, victim), served());
     }
@@ -154,7 +157,8 @@ class ClientRoutingTest {
     }
 
     private List<Member> copiesToldBy(Member asked) {
-        ClientRouting routing = new ClientRouting(asked, () -> node.table, node.roles, () -> nowNs);
+        ClientRouting routing =
+                new ClientRouting(asked, () -> node.table, node.replication.states(), this::wasHeardAfter, () -> nowNs);
         return routing.layout(false).served().get(0).copies();
     }
 
@@ -170,5 +174,9 @@ class ClientRoutingTest {
         assertEquals(0, retried[0]);
         clientRouting.suspected(Set.of());
         assertEquals(1, retried[0]);
+    }
+
+    private boolean wasHeardAfter(NodeId other, long atNs) {
+        return heardAtNs.getOrDefault(other, atNs) - atNs > 0;
     }
 }

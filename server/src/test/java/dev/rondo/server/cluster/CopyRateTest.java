@@ -11,13 +11,10 @@ import dev.rondo.membership.SlotTable;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.ReplicaCondition;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.net.Lull;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -123,40 +120,6 @@ class CopyRateTest {
         assertTrue(ms >= least * 0.95 && ms <= least * 1.2, ms + " ms, where " + least + " are due");
     }
 
-    @Test
-    void withoutClientsThePeerGetsALongerBacklogThatIsStillBounded() {
-        oldOwner.streamLimitBytes = 0;
-        begin();
-        IntStream.range(0, SLOTS).forEach(slot -> write(slot, "key", 10));
-        AtomicBoolean isIdle = new AtomicBoolean();
-        oldOwner.hasNoClientsWhile(isIdle::get);
-        requestCopiesAndHang();
-        long usual = oldOwner.replication.backlog(taker.id());
-
-        isIdle.set(true);
-        settle();
-        long longer = oldOwner.replication.backlog(taker.id());
-        assertTrue(longer > 2 * usual && longer < 4 * usual, longer + " bytes after " + usual);
-
-        bus.resume(taker.id());
-        settle();
-        assertTrue(areCopiedFrom(0));
-    }
-
-    @Test
-    void clientsThatHaveGoneDoNotSlowDownTheFirstCopies() {
-        AtomicLong commands = new AtomicLong();
-        Lull lull = new Lull(commands::get, () -> nowNs);
-        oldOwner.hasNoClientsWhile(lull);
-        begin();
-        commands.set(1_000_000);
-        for (int wakeUps = 0; wakeUps < 2; wakeUps++) {
-            nowNs += 200 * MS;
-            settle();
-        }
-        assertTrue(lull.getAsBoolean());
-    }
-
     private void requestCopiesAndHang() {
         publish(2, List.of(oldOwner.id(), taker.id()));
         while (oldOwner.replication.slotsMoving() == 0) { // the requests take several messages
@@ -173,7 +136,7 @@ class CopyRateTest {
         oldOwner.streamLimitBytes = 500;
         begin();
         IntStream.range(0, SLOTS).forEach(slot -> write(slot, "key", 10));
-        oldOwner.hasNoClientsWhile(() -> true);
+        oldOwner.replication.limitCopies(() -> 0);
         requestCopiesAndHang();
         assertEquals(0, oldOwner.replication.brokenStreams());
 
@@ -232,23 +195,22 @@ class CopyRateTest {
 
     /** The table names the new replica like any other one. Only the primary knows that it has no copy yet. */
     @Test
-    void copiesOfSlotsThatLackReplicasAreUrgentUntilTheyAreDone() {
+    void slotsLackReplicasUntilTheirFullSyncsAreDone() {
         begin();
         for (int slot = 0; slot < SLOTS; slot++) {
             write(slot, "k", 2000);
         }
-        assertTrue(oldOwner.replication.refillLastsNs() < 0);
+        assertFalse(oldOwner.replication.lacksReplicas());
         oldOwner.replication.limitCopies(() -> BYTES_PER_SECOND);
         publish(2, List.of(oldOwner.id(), taker.id()));
         settle();
-        nowNs += 100 * MS;
-        assertEquals(100 * MS, oldOwner.replication.refillLastsNs());
+        assertTrue(oldOwner.replication.lacksReplicas());
         for (int ms = 0; ms < 1000; ms++) {
             settle();
             nowNs += MS;
         }
         assertTrue(areCopiedFrom(0));
-        assertTrue(oldOwner.replication.refillLastsNs() < 0);
+        assertFalse(oldOwner.replication.lacksReplicas());
     }
 
     @Test

@@ -151,35 +151,6 @@ class HandoverTest {
         assertTrue(newOwner.holdings().isPrimary(SLOT));
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void whileOtherSlotsAreCopiedAReadyOneWaitsForThemButNotForLong(long seed) {
-        settle(seed);
-        write(MANY_WRITES);
-        oldOwner.replication.limitCopies(() -> 1);
-        List<NodeId> present = List.of(oldOwner.id(), newOwner.id());
-        List<NodeId> all = List.of(oldOwner.id(), newOwner.id(), witness.id());
-        List<NodeId> moved = List.of(oldOwner.id(), witness.id()); // for balance, so the copy is not a refill
-        publish(table(2).owners(SLOT, present).owners(OTHER_SLOT, all, moved));
-        quiet();
-        publish(table(3).owners(SLOT, present, List.of(newOwner.id(), oldOwner.id()))
-                .owners(OTHER_SLOT, all, moved));
-        quiet();
-        boolean isFullGroup = oldOwner.maxParked == 1;
-        assertEquals(isFullGroup, newOwner.holdings().isPrimary(SLOT));
-
-        nowNs += 200 * MS;
-        publish(table(4).owners(SLOT, present, List.of(newOwner.id(), oldOwner.id()))
-                .owners(OTHER_SLOT, all, moved));
-        quiet();
-        nowNs += 200 * MS;
-        quiet();
-        assertTrue(newOwner.holdings().isPrimary(SLOT));
-        assertFalse(witness.holdings().isInSync(OTHER_SLOT));
-        oldOwner.replication.limitCopies(() -> 0);
-        quiet();
-    }
-
     /** The planner relies on this when it takes the move back. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})

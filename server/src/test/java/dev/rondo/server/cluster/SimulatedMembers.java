@@ -84,9 +84,6 @@ final class SimulatedMembers {
         Member member = member(number, incarnation);
         SimulatedNode node =
                 new SimulatedNode(member, bus, random, nanoTime, trace, disk, () -> Keyspace.ofSlots(slots));
-        if (incarnations.size() % 3 == 1) { // its clients come and go about twice a second
-            node.hasNoClientsWhile(() -> (nanoTime.getAsLong() >> 28) % 2 == 0);
-        }
         nodes.put(member.id(), node);
         incarnations.add(node);
         return node;

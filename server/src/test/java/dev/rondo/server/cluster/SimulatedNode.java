@@ -19,8 +19,6 @@ import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationListener;
 import dev.rondo.server.replication.ReplicationSettings;
-import dev.rondo.server.replication.rate.CopyRate;
-import dev.rondo.server.replication.rate.WalkPauses;
 import dev.rondo.server.replication.stream.Loops;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.resp.Ascii;
@@ -31,7 +29,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -126,8 +123,8 @@ final class SimulatedNode {
                 new NoMessages());
         long bytesPerSecond = random.nextInt(3) == 0 ? 50_000 : 0;
         replication.limitCopies(() -> bytesPerSecond);
-        roles = new SlotRoles(member.id(), replication, () -> table, nanoTime, WalkPauses.NONE, slot -> {});
-        heldSlots = new HeldSlots(replication, WalkPauses.NONE);
+        roles = new SlotRoles(member.id(), replication, () -> table, nanoTime, slot -> {});
+        heldSlots = new HeldSlots(replication);
         disk.load(keyspace, replication);
         keyspace.slots().stream().filter(slot -> slot.size() > 0).forEach(journal::becameUncertain);
         bus.connect(
@@ -138,21 +135,6 @@ final class SimulatedNode {
     /** Makes the node report its copies as one with an append-only log does. */
     void reportAsWithLog() {
         heldSlots.areKept = () -> true;
-    }
-
-    /** Removes the limit of the rate. While the condition holds, the node moves slots as if it had no clients. */
-    void hasNoClientsWhile(BooleanSupplier condition) {
-        replication.limitCopies(new CopyRate() {
-            @Override
-            public long getAsLong() {
-                return 0;
-            }
-
-            @Override
-            public boolean hasNoClients() {
-                return condition.getAsBoolean();
-            }
-        });
     }
 
     NodeId id() {

@@ -62,8 +62,15 @@ final class SimulationTrace {
             line.append(' ').append(slot.role()).append(slot.isInSync() ? '+' : '-');
             line.append(slot.sequence()).append('/');
             line.append(source == null ? "_" : source.hex().substring(39));
-            if (node.roles.handedTo(index) != null) {
-                line.append('h').append(node.roles.handedTo(index).id().hex().substring(39));
+            if (node.replication.states().of(index).newOwner() != null) {
+                line.append('h')
+                        .append(node.replication
+                                .states()
+                                .of(index)
+                                .newOwner()
+                                .id()
+                                .hex()
+                                .substring(39));
             }
             line.append('#').append(SimulatedCommands.contents(slot).hashCode() & 0xfff);
         } finally {

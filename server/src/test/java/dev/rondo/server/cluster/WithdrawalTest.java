@@ -24,9 +24,9 @@ class WithdrawalTest {
 
     @Test
     void onlyAWorkingNodeWithACopyCanTakeOver() {
-        assertTrue(Withdrawal.isReplaceable(SELF, table(SELF, OTHER), Set.of(OTHER)));
-        assertFalse(Withdrawal.isReplaceable(SELF, table(SELF, OTHER), Set.of()));
-        assertFalse(Withdrawal.isReplaceable(SELF, table(SELF), Set.of(OTHER)));
+        assertTrue(PlannerAuthority.isReplaceable(SELF, table(SELF, OTHER), Set.of(OTHER)));
+        assertFalse(PlannerAuthority.isReplaceable(SELF, table(SELF, OTHER), Set.of()));
+        assertFalse(PlannerAuthority.isReplaceable(SELF, table(SELF), Set.of(OTHER)));
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.raft.GroupMessage;
@@ -54,6 +55,7 @@ class RaftClusterTest {
     private final ClusterClock clock = new ClusterClock(Clock.system(), System::nanoTime);
     private ClusterService service;
     private RaftCluster cluster;
+    private final Slot unserved = new Keyspace(0).slot(0);
 
     private static Member member(String digit, int port) {
         return new Member(new NodeId(digit.repeat(40)), 1, "127.0.0.1", port, port + 10_000, "", 100);
@@ -200,7 +202,7 @@ class RaftClusterTest {
 
     private void awaitTheEndOfPatience() {
         long beganAtNs = System.nanoTime();
-        assertTrue(cluster.isExpected(0));
+        assertTrue(cluster.isDue(unserved));
         await().until(() -> System.nanoTime() - beganAtNs > Patience.PATIENCE_NS);
     }
 
@@ -208,7 +210,7 @@ class RaftClusterTest {
     void clientsWaitAgainAfterTheSameLeaderHasReturned() throws IOException, InterruptedException {
         serve();
         awaitTheEndOfPatience();
-        await().until(() -> cluster.isExpected(0));
+        await().until(() -> cluster.isDue(unserved));
     }
 
     @Test
@@ -225,6 +227,6 @@ class RaftClusterTest {
         starting.setDaemon(true);
         starting.start();
         awaitTheEndOfPatience();
-        await().during(Duration.ofMillis(500)).until(() -> !cluster.isExpected(0));
+        await().during(Duration.ofMillis(500)).until(() -> !cluster.isDue(unserved));
     }
 }

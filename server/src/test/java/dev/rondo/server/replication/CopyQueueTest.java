@@ -1,10 +1,8 @@
 package dev.rondo.server.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -39,16 +37,6 @@ final class CopyQueueTest {
         slot.lock();
         slot.become(Slot.Role.PRIMARY, true);
         slot.unlock();
-    }
-
-    @Test
-    void aCopyForWhichWritesWaitIsARefillUntilItLeavesTheQueue() {
-        Copy copy = ask(7);
-        assertFalse(queue.hasRefills());
-        queue.hurry(copy.slot);
-        assertTrue(queue.hasRefills());
-        queue.remove(copy.slot);
-        assertFalse(queue.hasRefills());
     }
 
     @Test

@@ -99,8 +99,7 @@ class MergesTest {
     private final Streams streams = new Streams(settings.streams(), winner, 1, () -> 0, stream -> open(), stream -> {});
     private final SlotStates states = new SlotStates(keyspace);
     private final Feeds feeds = new Feeds(states, () -> SlotTable.NONE, peer -> null, () -> {});
-    private final Copies copies =
-            new Copies(settings, feeds, states, (slot, stream) -> {}, copy -> false, stream -> false);
+    private final Copies copies = new Copies(settings, feeds, states, (slot, stream) -> {}, stream -> false);
     private final Merges merges = new Merges(settings, streams, copies, states, () -> false);
     /** What was told of each merge when it was over. */
     private final List<Boolean> outcomes = new ArrayList<>();

@@ -7,9 +7,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.rate.CopyRate;
 import dev.rondo.server.resp.Ascii;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -17,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A single node gets a second one. All its slots lack a replica, and half of them should be handed over. */
-class RefillsFirstTest {
+class SecondNodeTest {
     private static final int SLOTS = 200;
     private static final int MOVING = SLOTS / 2;
     private static final int VALUE_BYTES = 100;
@@ -33,38 +31,17 @@ class RefillsFirstTest {
     private long nowNs = 1;
     private final SimulatedNode first = node(0);
     private final SimulatedNode second = node(1);
-    private final List<Member> members = new ArrayList<>(List.of(first.member, second.member));
-    private boolean isIdle;
+    private final List<Member> members = List.of(first.member, second.member);
 
     @Test
-    void onlyAFewSlotsAreHandedOverUntilTheOthersHaveReplicas() {
-        join();
-        runUntilCopied(SLOTS * 9 / 10);
-        assertTrue(handedOver() > 0 && handedOver() < MOVING / 4, handedOver() + " slots were handed over");
-    }
-
-    @Test
-    void afterTheRefillsTheClientsMoveGradually() {
-        join();
-        runUntilCopied(SLOTS);
-        step();
-        assertTrue(handedOver() < MOVING / 2, handedOver() + " slots were handed over");
-        for (int steps = 0; steps < 3 * MOVING; steps++) {
-            step();
-        }
-        assertEquals(MOVING, handedOver());
-    }
-
-    @Test
-    void aNodeWithoutClientsDoesNotWait() {
-        isIdle = true;
+    void slotsAreHandedOverWhileOthersAreStillBeingSynced() {
         join();
         runUntilCopied(SLOTS * 9 / 10);
         assertEquals(MOVING, handedOver());
     }
 
     @Test
-    void noSlotIsParkedForANodeThatHasStoppedDuringAPause() {
+    void noSlotIsParkedForANodeThatHasStopped() {
         join();
         runUntilCopied(SLOTS / 10);
         bus.stop(second.id());
@@ -72,42 +49,7 @@ class RefillsFirstTest {
             step();
         }
         assertTrue(IntStream.range(0, SLOTS)
-                .allMatch(slot -> first.keyspace.slot(slot).isPrimary()));
-    }
-
-    @Test
-    void handoversDoNotWaitWhileAnyNodeIsLeaving() {
-        members.add(SimulatedMembers.member(2).withWeight(0));
-        join();
-        runUntilCopied(SLOTS * 9 / 10);
-        assertEquals(MOVING, handedOver());
-    }
-
-    @Test
-    void aNodeThatLeavesSpreadsItsHandoversOverTheTimeThatItHas() {
-        join();
-        runUntilCopied(SLOTS);
-        int before = handedOver();
-        members.set(0, first.member.withWeight(0));
-        first.replication.spreadHandovers(20 * STEP_NS);
-        publish(shared(3));
-        for (int steps = 0; steps < 5; steps++) {
-            step();
-        }
-        assertTrue(handedOver() > before && handedOver() < MOVING, handedOver() + " slots were handed over");
-        for (int steps = 5; steps < 20; steps++) {
-            step();
-        }
-        assertEquals(MOVING, handedOver());
-    }
-
-    @Test
-    void aNodeThatLeavesDoesNotSpreadItsHandoversWhileSlotsLackReplicas() {
-        members.set(0, first.member.withWeight(0));
-        first.replication.spreadHandovers(MAX_STEPS * STEP_NS);
-        join();
-        runUntilCopied(SLOTS * 9 / 10);
-        assertEquals(MOVING, handedOver());
+                .noneMatch(slot -> first.keyspace.slot(slot).role() == Slot.Role.PARKED));
     }
 
     @Test
@@ -140,17 +82,7 @@ class RefillsFirstTest {
         for (int slot = 0; slot < SLOTS; slot++) {
             write(first.keyspace.slot(slot));
         }
-        first.replication.limitCopies(new CopyRate() {
-            @Override
-            public long getAsLong() {
-                return BYTES_PER_SECOND;
-            }
-
-            @Override
-            public boolean hasNoClients() {
-                return isIdle;
-            }
-        });
+        first.replication.limitCopies(() -> BYTES_PER_SECOND);
         publish(shared(2));
     }
 

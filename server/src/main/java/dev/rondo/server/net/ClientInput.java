@@ -42,7 +42,6 @@ final class ClientInput {
     private boolean isTurnDue; // whether a task will go on with the waiting input
     private int processedBytes; // size of the input that is being processed
     private boolean hasLongRequests; // in the input that was processed last
-    private int lastRead; // for Moderation
     private int undeliveredReads; // how many of its reads wait in SmallInputs
     private boolean hasEnded; // whether the client has closed its side
     private boolean isCutOff; // whether further input is dropped, because the node stops
@@ -62,7 +61,6 @@ final class ClientInput {
         this.decoder = new RequestDecoder(worker.spares);
         this.collects = !connection.usesTls() && worker.handler.wantsUpcomingKeys();
         this.movable = connection::tryMove;
-        this.lastRead = worker.moderation.opened();
         decoder.budget(worker.handler.budget());
     }
 
@@ -91,7 +89,6 @@ final class ClientInput {
     void read(ByteBuf bytes) {
         int received = bytes.readableBytes();
         listener.stats().received(received);
-        lastRead = worker.moderation.read(lastRead);
         byte[] input;
         int kept;
         try {

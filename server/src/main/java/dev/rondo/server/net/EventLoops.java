@@ -45,7 +45,7 @@ final class EventLoops {
         return group;
     }
 
-    /** A loop that is not one of these, as in tests, never naps and keeps its connections. */
+    /** A loop that is not one of these, as in tests, keeps its connections. */
     Rounds roundsOf(EventLoop loop) {
         return rounds.computeIfAbsent(loop, other -> new Rounds(loop, List.of()));
     }

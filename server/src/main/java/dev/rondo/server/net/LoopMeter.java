@@ -48,7 +48,7 @@ final class LoopMeter implements IoHandler, IoHandlerContext {
         long nowNs = System.nanoTime();
         long roundNs = nowNs - awakeSinceNs;
         busyNs += roundNs;
-        if (!between.end(roundNs, nowNs, !of.canBlock())) {
+        if (!between.end(roundNs, nowNs)) {
             awakeSinceNs = nowNs;
             return 0;
         }

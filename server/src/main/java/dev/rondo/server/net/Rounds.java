@@ -3,7 +3,6 @@ package dev.rondo.server.net;
 import dev.rondo.server.stats.Guard;
 import io.netty.channel.EventLoop;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +13,6 @@ import org.slf4j.LoggerFactory;
 final class Rounds {
     private static final Logger log = LoggerFactory.getLogger(Rounds.class);
 
-    final Moderation moderation = new Moderation();
     final Balancer balancer;
     private final LoopLoad load;
 
@@ -27,25 +25,15 @@ final class Rounds {
     /**
      * Ends a round that has taken {@code busyNs}. Never throws.
      *
-     * @param hasTasks whether tasks wait for the loop
      * @return false if the loop must run its tasks before it reads again
      */
-    boolean end(long busyNs, long nowNs, boolean hasTasks) {
-        long windowNs = load.roundEnded(busyNs, nowNs);
-        if (windowNs > 0) {
-            moderation.windowEnded(windowNs, load.share());
-        }
+    boolean end(long busyNs, long nowNs) {
+        load.roundEnded(busyNs, nowNs);
         try {
             balancer.roundEnded(nowNs);
         } catch (RuntimeException | Error e) { // otherwise the loop would end
             Guard.tell(log, "Connections can't be moved to another event loop", e);
         }
-        if (balancer.isMoving()) {
-            return false;
-        }
-        if (moderation.roundEnded(busyNs) && !hasTasks) {
-            LockSupport.parkNanos(Moderation.NAP_NS);
-        }
-        return true;
+        return !balancer.isMoving();
     }
 }

@@ -16,7 +16,6 @@ final class Worker {
     final Flushes flushes = new Flushes();
     final SocketBuffers buffers = new SocketBuffers();
     final SmallInputs smallInputs;
-    final Moderation moderation;
     final Balancer balancer;
     private final Function<EventLoop, Worker> siblings;
     private byte[] input = new byte[64 * 1024];
@@ -24,7 +23,6 @@ final class Worker {
     /** {@code siblings} gives the worker of the same port on any event loop. */
     Worker(Supplier<RequestHandler> handlers, Rounds rounds, Function<EventLoop, Worker> siblings) {
         this.handler = handlers.get(); // last, because a handler would leak if a buffer can't be allocated
-        this.moderation = rounds.moderation;
         this.balancer = rounds.balancer;
         this.siblings = siblings;
         this.smallInputs = new SmallInputs(handler);

@@ -471,14 +471,10 @@ final class Assembly {
         }
     }
 
+    /** By default, one core is left to replication, the disk and the garbage collector. */
     private int eventLoops() {
         int loops = config.get(Config.IO_THREADS);
         return loops > 0 ? loops : Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
-    }
-
-    /** By default, the last core gets clients only from event loops with a backlog. */
-    private int spareLoops() {
-        return config.get(Config.IO_THREADS) > 0 ? 0 : Runtime.getRuntime().availableProcessors() - eventLoops();
     }
 
     private ListenerSettings listenerSettings() {
@@ -488,7 +484,6 @@ final class Assembly {
                 config.get(Config.TCP_BACKLOG),
                 config.get(Config.MAX_CLIENTS),
                 eventLoops(),
-                spareLoops(),
                 (int) (long) config.get(Config.MAX_BULK_BYTES),
                 config.get(Config.MAX_QUERY_BYTES),
                 config.get(Config.TCP_KEEPALIVE));

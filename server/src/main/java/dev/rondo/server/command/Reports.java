@@ -54,7 +54,7 @@ public final class Reports implements AutoCloseable {
         }
         Job job = new Job(call.deferReply(), call.reply().isResp3(), report);
         thread.execute(job);
-        Client.of(call).connection().suspendMovable(job::cancel);
+        Client.of(call).connection().suspend(job::cancel);
     }
 
     private static boolean isLong(Call call) {

@@ -217,16 +217,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         return client;
     }
 
-    @Override
-    public boolean couldUseHelp() {
-        return !prefetcher.isInOneSlot(); // two loops on one busy key are slower than one
-    }
-
-    @Override
-    public void adopt(Connection connection) {
-        ((Client) connection.session()).home(this);
-    }
-
     /**
      * Gives up what Redis gives up too: commands that block, and requests held back by CLIENT PAUSE. Redis never delays
      * any other request, so those still run when they may.

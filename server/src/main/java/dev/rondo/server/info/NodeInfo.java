@@ -375,7 +375,6 @@ public final class NodeInfo {
                 .field("eventloop_duration_cmd_sum", TimeUnit.NANOSECONDS.toMicros(stats.eventLoopNs()))
                 .field("instantaneous_eventloop_cycles_per_sec", Math.round(loopRounds.mean()))
                 .field("instantaneous_eventloop_duration_usec", Math.round(roundNs.mean() / 1000))
-                .field("eventloop_connections_moved", network.connectionsMoved.sum())
                 .field("stalled_threads", watchdog.stalled().size())
                 .field("total_thread_stalls", watchdog.stalls())
                 .field("stuck_threads", watchdog.stuck().size())

@@ -217,11 +217,6 @@ public final class Prefetcher {
         return place + 1 < size && slotAt(place + 1) == slotAt(place);
     }
 
-    /** Whether there are several keys, and the first and the last one are in the same slot. */
-    public boolean isInOneSlot() {
-        return size > 1 && slotAt(0) == slotAt(size - 1);
-    }
-
     /** {@link KeySlot#of} the key. */
     public int slotAt(int place) {
         return slots[FIRST + place];

@@ -34,8 +34,7 @@ final class ClientInput {
     private final RequestDecoder decoder;
     private final boolean collects; // whether it uses SmallInputs
     private final Runnable finishRead = this::finishRead;
-    private final Balancer.Movable movable;
-    private Worker worker;
+    private final Worker worker;
     private byte[] leftover = NOTHING; // the rest of the input that was processed last
     private final WaitingInput waiting = new WaitingInput(); // what comes after that
     private volatile long waitingGrewAtNs = System.nanoTime();
@@ -60,14 +59,7 @@ final class ClientInput {
         this.worker = worker;
         this.decoder = new RequestDecoder(worker.spares);
         this.collects = !connection.usesTls() && worker.handler.wantsUpcomingKeys();
-        this.movable = connection::tryMove;
         decoder.budget(worker.handler.budget());
-    }
-
-    /** Uses the objects of another event loop from now on. */
-    void adopt(Worker newWorker) {
-        worker = newWorker;
-        decoder.spares(newWorker.spares);
     }
 
     /** Until the client has authenticated, only small requests are accepted, and nothing is read ahead. */
@@ -266,9 +258,6 @@ final class ClientInput {
                 requests += batch.size();
                 worker.handler.upcoming(connection, batch.requests(), Padding.FIRST, batch.size());
                 try {
-                    if (worker.handler.couldUseHelp()) {
-                        worker.balancer.willAnswer(movable, batch.size());
-                    }
                     worker.flushes.willAnswer(batch.size());
                     goesOn = answer(batch, reply);
                 } finally {

@@ -35,8 +35,8 @@ final class ClientOutput {
     private final boolean usesTls;
     private final Runnable whenChunkLeft;
     private final HeldOutput held;
-    private SocketBuffers buffers;
-    private SocketOutput socket;
+    private final SocketBuffers buffers;
+    private final SocketOutput socket;
     private boolean chunkUnderWay;
     private volatile long chunkSentAtNs = System.nanoTime();
     private volatile OutputLimit limit = OutputLimit.NONE;
@@ -50,11 +50,6 @@ final class ClientOutput {
         this.usesTls = usesTls;
         this.whenChunkLeft = whenChunkLeft;
         this.held = new HeldOutput(stats.shared);
-        adopt(worker);
-    }
-
-    /** Uses the buffers of this event loop from now on. Nothing may wait to be sent. */
-    void adopt(Worker worker) {
         buffers = worker.buffers;
         socket = new SocketOutput(context, worker.shortReplies, usesTls);
     }
@@ -144,11 +139,6 @@ final class ClientOutput {
 
     boolean hasHeld() {
         return !held.isEmpty();
-    }
-
-    /** Whether the socket has taken everything but the messages in {@link #pushes}. */
-    boolean isSent() {
-        return held.isEmpty() && !chunkUnderWay && socket.isEmpty();
     }
 
     /** Whether much output waits, and only the client's reading can change that. */

@@ -6,7 +6,6 @@ import dev.rondo.server.stats.Guard;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
@@ -44,11 +43,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     private static final long UNTIL_SENT = Long.MAX_VALUE;
 
-    private Worker worker;
+    private final Worker worker;
     private final Listener listener;
     private final Activity activity = new Activity();
     private ChannelHandlerContext context;
-    private ConnectionTasks tasks;
     private ClientInput input;
     private ClientOutput output;
     private Object session;
@@ -57,7 +55,6 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private volatile long suspendedBytes;
     private boolean isBlocked; // it is suspended, and nothing says that this will end
     private boolean awaitsStop; // it is suspended, and gets no reply
-    private boolean mustStay; // it was suspended, and objects of its event loop may still have tasks for it
     private boolean pushesWait;
     private @Nullable Runnable atEndOfPipeline;
     private long holdsOfPipeline; // so many holds must be released before that; UNTIL_SENT during a batch
@@ -191,7 +188,6 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
-        tasks = new ConnectionTasks(ctx.executor());
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
         output = new ClientOutput(ctx, worker, listener.stats(), usesTls, () -> executeAfterOthers(this::chunkSent));
         input = new ClientInput(this, output, ctx, listener, worker);
@@ -356,16 +352,6 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      */
     public void suspend() {
         suspended = true;
-        mustStay = true;
-    }
-
-    /**
-     * Like {@link #suspend(Runnable)}, but the connection may move to another event loop after it was resumed. So no
-     * object of the present loop may refer to the request.
-     */
-    public void suspendMovable(Runnable newWhenGone) {
-        whenGone = newWhenGone;
-        suspended = true;
     }
 
     /** Like {@link #suspend()}, for a request that gets no reply because the node stops. */
@@ -506,7 +492,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         } else if (output.arePushesOverLimit()) {
             // The event loop lags behind, so its own check of the limit would come too late.
             closing = true;
-            tasks.execute(() -> closeOverLimit(output.pushes.bytes()));
+            loop().execute(() -> closeOverLimit(output.pushes.bytes()));
         }
         activity.note();
     }
@@ -543,7 +529,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         listener.warnings.outputLimit.happened(remoteAddress + ", " + pendingBytes + " bytes of output unread");
         output.pushes.clear();
         // Deferred, since this call may come from the middle of a request.
-        tasks.execute(context::close);
+        loop().execute(context::close);
     }
 
     /** Closes the connection once the replies written so far are sent. Later requests are ignored. */
@@ -583,7 +569,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Closes the connection at once. Any thread may call it. */
     public void close() {
         closing = true; // stops all other work for the client
-        tasks.execute(context::close);
+        loop().execute(context::close);
     }
 
     /** Closes the connection at once because of what the client has sent. Counts and logs this. */
@@ -600,11 +586,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Runs a task on the connection's event loop. If it fails, the connection closes, since replies may be missing. */
     public void execute(Runnable task) {
-        tasks.execute(() -> runOrClose(task));
+        loop().execute(() -> runOrClose(task));
     }
 
+    /**
+     * Runs a task after the loop has looked at its sockets. Long work must go on in this way: Netty runs tasks that add
+     * further tasks for a whole second before it serves other clients.
+     */
     void executeAfterOthers(Runnable task) {
-        tasks.executeAfterOthers(() -> runOrClose(task));
+        loop().schedule(() -> runOrClose(task), 0, TimeUnit.NANOSECONDS);
     }
 
     private void runOrClose(Runnable task) {
@@ -616,37 +606,14 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The connection's present event loop. After {@link #suspend()}, the connection stays on it. */
+    /** The connection's event loop. */
     public ScheduledExecutorService loop() {
-        return tasks.loop();
+        return context.channel().eventLoop();
     }
 
     /** Whether the socket is open. */
     public boolean isOpen() {
         return context.channel().isActive();
-    }
-
-    // ---- moving to another event loop ----
-
-    /** See {@link Balancer.Movable#tryMove}. A connection moves only while nothing on its loop refers to it. */
-    boolean tryMove(EventLoop target, Runnable whenLeft) {
-        boolean mayMove = !usesTls && !suspended && !mustStay;
-        boolean isAnswered = !input.hasUndelivered() && input.waitingBytes() == 0 && worker.flushes.isEmpty();
-        return mayMove
-                && isAnswered
-                && output.isSent()
-                && !input.hasEnded()
-                && isServed()
-                && new Move(context.channel(), tasks, this::adopt, () -> channelInactive(context), listener.stats())
-                        .tryBegin(target, whenLeft);
-    }
-
-    /** Replaces everything that belongs to an event loop. Called on that loop, before it reads. */
-    private void adopt(EventLoop loop) {
-        worker = worker.sibling(loop);
-        input.adopt(worker);
-        output.adopt(worker);
-        worker.handler.adopt(this);
     }
 
     @Override
@@ -669,7 +636,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (input != null && input.hasUndelivered() && cause instanceof IOException) {
-            tasks.execute(ctx::close); // requests that have arrived before a reset still run
+            loop().execute(ctx::close); // requests that have arrived before a reset still run
         } else {
             ctx.close(); // first, since there may be no memory left for logging
         }

@@ -42,10 +42,6 @@ final class Flushes {
         }
     }
 
-    boolean isEmpty() {
-        return waiting.isEmpty();
-    }
-
     private boolean isDue() {
         return requests >= (waiting.size() >= ENOUGH_CONNECTIONS ? ENOUGH_REQUESTS : MAX_REQUESTS);
     }

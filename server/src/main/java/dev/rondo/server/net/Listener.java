@@ -3,14 +3,17 @@ package dev.rondo.server.net;
 import dev.rondo.server.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -18,6 +21,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -75,19 +79,14 @@ public final class Listener implements AutoCloseable {
 
         /** Must be called on {@code loop}. */
         Worker workerOf(EventLoop loop) {
-            Worker worker = workers.get(loop);
-            if (worker == null) {
-                worker = new Worker(handlers, loops.roundsOf(loop), this::workerOf);
-                workers.put(loop, worker);
-            }
-            return worker;
+            return workers.computeIfAbsent(loop, unused -> new Worker(handlers));
         }
     }
 
     final ClientWarnings warnings = new ClientWarnings();
 
     private final NetworkStats stats;
-    private final EventLoops loops;
+    private final EventLoopGroup loops;
     private final List<Channel> channels = new ArrayList<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final List<Door> doors = new ArrayList<>();
@@ -104,7 +103,12 @@ public final class Listener implements AutoCloseable {
         this.settings = settings;
         this.doors.add(new Door(settings.port(), handlers));
         this.stats = stats;
-        this.loops = new EventLoops(settings.eventLoops(), settings.spareLoops(), newIo(), stats);
+        this.loops =
+                new MultiThreadIoEventLoopGroup(settings.eventLoops(), new DefaultThreadFactory("client"), loop -> {
+                    LoopMeter meter = new LoopMeter(newIo().newHandler(loop));
+                    stats.loops.add(meter);
+                    return meter;
+                });
     }
 
     /**
@@ -185,7 +189,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private void bind(int port, Consumer<Channel> accept) throws IOException {
-        ServerBootstrap bootstrap = bootstrap(loops.group())
+        ServerBootstrap bootstrap = bootstrap(loops)
                 .option(ChannelOption.SO_BACKLOG, settings.backlog())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
@@ -267,8 +271,7 @@ public final class Listener implements AutoCloseable {
 
     private void reject(Channel channel, byte[] error) {
         stats.connectionsRejected.increment();
-        channel.writeAndFlush(io.netty.buffer.Unpooled.wrappedBuffer(error))
-                .addListener(io.netty.channel.ChannelFutureListener.CLOSE);
+        channel.writeAndFlush(Unpooled.wrappedBuffer(error)).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Rejects clients from other machines whenever {@code condition} is true. */
@@ -297,7 +300,7 @@ public final class Listener implements AutoCloseable {
     /** The event loops as executors. */
     public List<Executor> executors() {
         List<Executor> executors = new ArrayList<>();
-        loops.group().forEach(executors::add);
+        loops.forEach(executors::add);
         return executors;
     }
 
@@ -348,7 +351,7 @@ public final class Listener implements AutoCloseable {
     public void close() {
         stopAccepting();
         connections.forEach(Connection::close);
-        loops.group().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+        loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
         if (tlsEntrance != null) {
             tlsEntrance.close();
         }

@@ -9,8 +9,7 @@ import java.util.List;
  * @param port the TCP port; 0 = any free one, or none if there is a port with TLS
  * @param backlog the length of the kernel's accept queue
  * @param maxClients the maximum number of connections; further ones are refused with an error
- * @param eventLoops the number of threads that take new connections
- * @param spareLoops the number of further threads, which take connections from those with a backlog
+ * @param eventLoops the number of threads that serve connections
  * @param maxBulkBytes the maximum size of an argument (proto-max-bulk-len)
  * @param maxQueryBytes the maximum size of a request (client-query-buffer-limit)
  * @param keepAliveSeconds the TCP keep-alive interval; 0 switches it off
@@ -21,7 +20,6 @@ public record ListenerSettings(
         int backlog,
         int maxClients,
         int eventLoops,
-        int spareLoops,
         int maxBulkBytes,
         long maxQueryBytes,
         int keepAliveSeconds) {}

@@ -14,16 +14,14 @@ import jdk.internal.vm.annotation.Contended;
 @Contended
 final class LoopMeter implements IoHandler, IoHandlerContext {
     private final IoHandler io;
-    private final Rounds between;
     private IoHandlerContext loop;
     private long awakeSinceNs;
     private long activeNs;
     private long rounds;
     private long busyNs;
 
-    LoopMeter(IoHandler io, Rounds between) {
+    LoopMeter(IoHandler io) {
         this.io = io;
-        this.between = between;
     }
 
     long rounds() {
@@ -45,13 +43,7 @@ final class LoopMeter implements IoHandler, IoHandlerContext {
     /** Waits for input and handles it. The loop runs its tasks between two calls. */
     @Override
     public int run(IoHandlerContext of) {
-        long nowNs = System.nanoTime();
-        long roundNs = nowNs - awakeSinceNs;
-        busyNs += roundNs;
-        if (!between.end(roundNs, nowNs)) {
-            awakeSinceNs = nowNs;
-            return 0;
-        }
+        busyNs += System.nanoTime() - awakeSinceNs;
         rounds++;
         loop = of;
         activeNs = 0;

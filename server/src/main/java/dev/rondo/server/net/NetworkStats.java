@@ -12,9 +12,6 @@ public final class NetworkStats {
     /** Connections that ended because their TLS handshake failed. */
     public final LongAdder tlsHandshakesFailed = new LongAdder();
 
-    /** Connections that have gone to another event loop. */
-    public final LongAdder connectionsMoved = new LongAdder();
-
     public final LongAdder reads = new LongAdder();
     public final LongAdder writes = new LongAdder();
     public final LongAdder bytesReceived = new LongAdder();
@@ -68,7 +65,6 @@ public final class NetworkStats {
         connectionsReceived.reset();
         connectionsRejected.reset();
         tlsHandshakesFailed.reset();
-        connectionsMoved.reset();
         reads.reset();
         writes.reset();
         bytesReceived.reset();

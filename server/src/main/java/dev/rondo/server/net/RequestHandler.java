@@ -9,9 +9,6 @@ public interface RequestHandler {
     /** Called when a client has connected. The result is attached to the connection; see {@link Connection#session}. */
     Object opened(Connection connection);
 
-    /** Called when a connection has come from another event loop, between two of its requests. */
-    default void adopt(Connection connection) {}
-
     /** The memory for large requests and replies; null if there is no limit. */
     default @Nullable MemoryBudget budget() {
         return null;
@@ -27,14 +24,6 @@ public interface RequestHandler {
      * @param requests only {@code count} elements from {@code first} on are valid; the handler must not keep the array
      */
     default void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {}
-
-    /**
-     * Whether another event loop could help with requests like the {@linkplain #upcoming announced} ones. If so, their
-     * connection may move to that loop, unless it was ever suspended.
-     */
-    default boolean couldUseHelp() {
-        return false;
-    }
 
     /** Whether the event loop should collect the requests of several clients, and call {@link #upcomingKeys}. */
     default boolean wantsUpcomingKeys() {

@@ -64,11 +64,6 @@ final class SocketOutput {
         }
     }
 
-    /** Whether the socket has taken everything. */
-    boolean isEmpty() {
-        return shortBytes == 0 && isQueueEmpty();
-    }
-
     /** The size of the reply that waits outside of Netty's queue. Other threads may read an old value. */
     int shortBytes() {
         return shortBytes;

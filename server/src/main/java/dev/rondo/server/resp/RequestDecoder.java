@@ -68,11 +68,6 @@ public final class RequestDecoder {
         this.spares = spares;
     }
 
-    /** Takes spare requests from another source, because another thread uses the decoder from now on. */
-    public void spares(SpareRequests newSpares) {
-        spares = newSpares;
-    }
-
     /** The size of a request as a RESP array of bulk strings, in bytes. */
     public static long sizeOf(byte[][] arguments) {
         long bytes = 3L + Ascii.length(arguments.length); // *<count>\r\n

@@ -87,7 +87,7 @@ class ClientMemoryTest {
 
     @BeforeEach
     void connect() throws IOException {
-        ListenerSettings settings = new ListenerSettings(List.of("127.0.0.1"), 0, 511, 10, 1, 0, 1 << 20, 1 << 20, 0);
+        ListenerSettings settings = new ListenerSettings(List.of("127.0.0.1"), 0, 511, 10, 1, 1 << 20, 1 << 20, 0);
         listener = new Listener(settings, Answers::new, new NetworkStats());
         listener.open();
         wire = WireClient.to(listener.port());

@@ -98,7 +98,7 @@ class HeldRepliesTest {
     @BeforeEach
     void listen() throws IOException {
         ListenerSettings settings =
-                new ListenerSettings(List.of("127.0.0.1"), 0, 511, 10_000, 1, 0, 1 << 20, 1 << 20, 300);
+                new ListenerSettings(List.of("127.0.0.1"), 0, 511, 10_000, 1, 1 << 20, 1 << 20, 300);
         listener = new Listener(settings, Answers::new, new NetworkStats());
         listener.open();
     }

@@ -87,7 +87,7 @@ class ConnectionTest {
     }
 
     private static ListenerSettings settings(int maxClients, int maxBulkBytes) {
-        return new ListenerSettings(List.of("127.0.0.1"), 0, 511, maxClients, 2, 0, maxBulkBytes, MAX_QUERY_BYTES, 300);
+        return new ListenerSettings(List.of("127.0.0.1"), 0, 511, maxClients, 2, maxBulkBytes, MAX_QUERY_BYTES, 300);
     }
 
     @AfterEach

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class FinishTest {
     private static final ListenerSettings SETTINGS =
-            new ListenerSettings(List.of("127.0.0.1"), 0, 511, 8, 1, 0, 1 << 20, 1 << 20, 0);
+            new ListenerSettings(List.of("127.0.0.1"), 0, 511, 8, 1, 1 << 20, 1 << 20, 0);
 
     private final class Answers implements RequestHandler {
         @Override

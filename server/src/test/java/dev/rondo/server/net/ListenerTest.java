@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ListenerTest {
     private final NetworkStats stats = new NetworkStats();
     private final Listener listener =
-            new Listener(new ListenerSettings(List.of("127.0.0.1"), 0, 1, 1, 1, 0, 1024, 1024, 0), Silent::new, stats);
+            new Listener(new ListenerSettings(List.of("127.0.0.1"), 0, 1, 1, 1, 1024, 1024, 0), Silent::new, stats);
 
     @AfterEach
     void close() {

@@ -22,7 +22,7 @@ enum Stage {
     WRITE(
             "io/netty/channel/AbstractChannelHandlerContext.write",
             "io/netty/channel/AbstractChannelHandlerContext.flush",
-            "dev/rondo/server/net/SocketOutput",
+            "dev/rondo/server/net/ClientOutput",
             "dev/rondo/server/net/Connection.send",
             "dev/rondo/server/net/Connection.releaseHeld"),
     /** Going to sleep, waking up, and finding the connections that have input. */

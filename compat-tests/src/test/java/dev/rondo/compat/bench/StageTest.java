@@ -37,6 +37,6 @@ class StageTest {
 
     @Test
     void aReplyThatBypassesNettysQueueIsAWrite() {
-        assertEquals(Stage.WRITE, Stage.of(List.of("[client-1]", LOOP, "dev/rondo/server/net/SocketOutput.flush")));
+        assertEquals(Stage.WRITE, Stage.of(List.of("[client-1]", LOOP, "dev/rondo/server/net/ClientOutput.flush")));
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Messages from other threads wait in a {@link PushQueue}.
  *   <li>{@link HeldOutput} keeps what may not leave yet, and what the socket has no room for.
- *   <li>{@link SocketOutput} writes to the socket.
+ *   <li>Netty's outbound buffer has what was written to the channel.
  * </ol>
  *
  * <p>Confined to the connection's event loop, unless a method says otherwise.
@@ -32,26 +32,21 @@ final class ClientOutput {
 
     private final ChannelHandlerContext context;
     private final NetworkStats stats;
-    private final boolean usesTls;
     private final Runnable whenChunkLeft;
     private final HeldOutput held;
     private final SocketBuffers buffers;
-    private final SocketOutput socket;
     private boolean chunkUnderWay;
     private volatile long chunkSentAtNs = System.nanoTime();
     private volatile OutputLimit limit = OutputLimit.NONE;
     private long overSoftLimitSinceNs;
 
     /** @param whenChunkLeft must see to it that {@link #chunkSent} and {@link #release} are called later */
-    ClientOutput(
-            ChannelHandlerContext context, Worker worker, NetworkStats stats, boolean usesTls, Runnable whenChunkLeft) {
+    ClientOutput(ChannelHandlerContext context, Worker worker, NetworkStats stats, Runnable whenChunkLeft) {
         this.context = context;
         this.stats = stats;
-        this.usesTls = usesTls;
         this.whenChunkLeft = whenChunkLeft;
         this.held = new HeldOutput(stats.shared);
         buffers = worker.buffers;
-        socket = new SocketOutput(context, worker.shortReplies, usesTls);
     }
 
     // ---- sending ----
@@ -66,7 +61,8 @@ final class ClientOutput {
             return false;
         }
         stats.sent(reply.size());
-        socket.write(reply.array(), reply.size());
+        ByteBuf bytes = context.alloc().ioBuffer(reply.size()).writeBytes(reply.array(), 0, reply.size());
+        context.write(bytes, context.voidPromise());
         return true;
     }
 
@@ -77,7 +73,7 @@ final class ClientOutput {
     }
 
     void flush() {
-        socket.flush();
+        context.flush();
     }
 
     /** Adds replies that {@link #release} sends once their hold is settled. */
@@ -98,7 +94,7 @@ final class ClientOutput {
                 break;
             }
             stats.sent(chunk.readableBytes());
-            ChannelFuture sent = socket.writeAndFlush(chunk);
+            ChannelFuture sent = context.writeAndFlush(chunk);
             if (!sent.isDone() || chunks == CHUNKS_AT_ONCE) {
                 chunkUnderWay = true;
                 sent.addListener(done -> whenChunkLeft.run());
@@ -115,14 +111,13 @@ final class ClientOutput {
 
     /** Closes the socket after it has taken what was written. Held output is not waited for. */
     void closeWhenSent() {
-        socket.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Drops all output. Must be called when the connection has ended. */
     void clear() {
         pushes.clear();
         held.clear();
-        socket.dropShortReply();
     }
 
     // ---- what is left to send ----
@@ -155,10 +150,7 @@ final class ClientOutput {
     /** Bytes in all three places. Any thread may call it. */
     long pendingBytes() {
         ChannelOutboundBuffer queue = queue();
-        return pushes.bytes()
-                + held.bytes()
-                + socket.shortBytes()
-                + (queue == null ? 0 : queue.totalPendingWriteBytes());
+        return pushes.bytes() + held.bytes() + (queue == null ? 0 : queue.totalPendingWriteBytes());
     }
 
     /** The number of buffers that wait in Netty's queue. Any thread may call it. */

@@ -189,7 +189,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
-        output = new ClientOutput(ctx, worker, listener.stats(), usesTls, () -> executeAfterOthers(this::chunkSent));
+        output = new ClientOutput(ctx, worker, listener.stats(), () -> executeAfterOthers(this::chunkSent));
         input = new ClientInput(this, output, ctx, listener, worker);
         if (!usesTls) {
             ctx.channel().config().setRecvByteBufAllocator(SocketBuffers.forReads(input::nextBuffer, 1));

@@ -10,7 +10,6 @@ final class Worker {
     final ReplyWriter reply = ReplyWriter.referring(64 * 1024);
     final RequestBatch batch = new RequestBatch();
     final SpareRequests spares = new SpareRequests();
-    final ShortReplies shortReplies = new ShortReplies();
     final Flushes flushes = new Flushes();
     final SocketBuffers buffers = new SocketBuffers();
     final SmallInputs smallInputs;

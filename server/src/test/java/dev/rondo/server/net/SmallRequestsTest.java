@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The path of clients without pipelines, through {@link SmallInputs} and {@link SocketOutput}. */
+/** Clients without pipelines that share an event loop. */
 class SmallRequestsTest {
     /** Answers "echo x". "later" and "stall" have no reply, and the second stops the event loop. */
     private final class Answers implements RequestHandler {
@@ -159,16 +159,6 @@ class SmallRequestsTest {
 
         await().until(() -> listener.connections().size() == 1);
         assertEquals(3, handled.get());
-    }
-
-    @Test
-    void aRoundMayHaveMoreRepliesThanTheSharedBufferHolds() {
-        List<WireClient> ready = ofStalledLoop(8);
-        String filler = "x".repeat(ShortReplies.CAPACITY_BYTES / 5);
-        ready.forEach(client -> client.send("echo", client.address() + filler));
-        stall.release();
-
-        ready.forEach(client -> assertEquals(client.address() + filler, client.read()));
     }
 
     @ParameterizedTest

@@ -178,16 +178,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         return execution.tryReclaim(arguments);
     }
 
-    @Override
-    public boolean wantsUpcomingKeys() {
-        return true;
-    }
-
-    @Override
-    public void upcomingKeys(Connection first, byte[] @Nullable [] keys, int count) {
-        prefetcher.fetchKeys(databases.get(((Client) first.session()).database()), keys, count);
-    }
-
     /** Must be called when the caller does other work between two requests, so that no command is charged with it. */
     public void otherWork() {
         laps.otherWork();

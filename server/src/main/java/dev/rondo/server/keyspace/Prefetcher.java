@@ -63,15 +63,6 @@ public final class Prefetcher {
         fetch(keyspace);
     }
 
-    /** Loads the data of the first {@code count} keys. */
-    public void fetchKeys(Keyspace keyspace, byte[] @Nullable [] wanted, int count) {
-        clear();
-        for (int i = 0; i < count; i++) {
-            add(wanted[i], KeySlot.of(wanted[i]));
-        }
-        fetch(keyspace);
-    }
-
     /** The argument that is the first key in most commands; null if there is none, or if it is long. */
     public static byte @Nullable [] probableKey(byte[][] request) {
         int first = request.length > KEYS_OF_SCRIPT && runsScript(request[0]) ? KEYS_OF_SCRIPT : 1;

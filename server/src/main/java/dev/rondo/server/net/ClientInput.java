@@ -23,8 +23,6 @@ final class ClientInput {
     private static final byte[] NOTHING = {};
     /** A client gets long reads if its requests have at least this average size. So one read has few requests. */
     private static final int LONG_REQUEST_BYTES = 8 * 1024;
-    /** The longest leftover that {@link #read} joins in place. The line before a bulk string fits. */
-    private static final int MAX_HEADER_BYTES = 16;
 
     private final Connection connection;
     private final ClientOutput output;
@@ -32,8 +30,6 @@ final class ClientInput {
     private final Channel channel;
     private final Listener listener;
     private final RequestDecoder decoder;
-    private final boolean collects; // whether it uses SmallInputs
-    private final Runnable finishRead = this::finishRead;
     private final Worker worker;
     private byte[] leftover = NOTHING; // the rest of the input that was processed last
     private final WaitingInput waiting = new WaitingInput(); // what comes after that
@@ -41,7 +37,6 @@ final class ClientInput {
     private boolean isTurnDue; // whether a task will go on with the waiting input
     private int processedBytes; // size of the input that is being processed
     private boolean hasLongRequests; // in the input that was processed last
-    private int undeliveredReads; // how many of its reads wait in SmallInputs
     private boolean hasEnded; // whether the client has closed its side
     private boolean isCutOff; // whether further input is dropped, because the node stops
 
@@ -58,7 +53,6 @@ final class ClientInput {
         this.listener = listener;
         this.worker = worker;
         this.decoder = new RequestDecoder(worker.spares);
-        this.collects = !connection.usesTls() && worker.handler.wantsUpcomingKeys();
         decoder.budget(worker.handler.budget());
     }
 
@@ -82,44 +76,18 @@ final class ClientInput {
         int received = bytes.readableBytes();
         listener.stats().received(received);
         byte[] input;
-        int kept;
         try {
-            if (received <= SmallInputs.MAX_BYTES && collects) {
-                worker.smallInputs.add(this, bytes, context.executor());
-                undeliveredReads++;
-                return;
-            }
-            worker.smallInputs.deliver(); // they were read first
-            // A read of a long pipeline often ends within a header. Joining its parts here needs no new array.
-            kept = leftover.length <= MAX_HEADER_BYTES && takesAtOnce() ? leftover.length : 0;
-            input = worker.input(kept + received);
-            bytes.readBytes(input, kept, received);
+            input = worker.input(received);
+            bytes.readBytes(input, 0, received);
         } finally {
             bytes.release();
         }
-        if (kept > 0) {
-            System.arraycopy(leftover, 0, input, 0, kept);
-            leftover = NOTHING;
-        }
-        take(input, 0, kept + received);
+        take(input, received);
     }
 
     /** Called when the socket has nothing more to read for now. */
     void readComplete() {
-        if (undeliveredReads == 0) { // otherwise takeSmallInput does this
-            worker.flushes.add(finishRead, context.executor());
-        }
-    }
-
-    /** Called by {@link SmallInputs} when it is the turn of this input. */
-    void takeSmallInput(byte[] input, int from, int to) {
-        undeliveredReads--;
-        try {
-            take(input, from, to);
-            worker.flushes.add(finishRead, context.executor());
-        } catch (RuntimeException | Error e) {
-            connection.inputLost(e);
-        }
+        worker.flushes.add(this::finishRead, context.executor());
     }
 
     /** Sends the replies to what was read, and reads on if the client takes them. */
@@ -136,17 +104,11 @@ final class ClientInput {
 
     /** Called when the client has closed its side of the connection. */
     void end() {
-        if (undeliveredReads > 0) {
-            worker.smallInputs.deliver(); // Netty may close the channel next
-        }
         hasEnded = true;
     }
 
     /** Drops the input that is read from now on. Earlier input is still processed. */
     void cutOff() {
-        if (undeliveredReads > 0) {
-            worker.smallInputs.deliver();
-        }
         isCutOff = true;
     }
 
@@ -192,31 +154,22 @@ final class ClientInput {
     // ---- processing ----
 
     /** Processes new input, or keeps it for later. */
-    private void take(byte[] input, int from, int to) {
-        if (dropsInput()) {
+    private void take(byte[] input, int length) {
+        if (connection.isClosing() || isCutOff) {
             return;
         }
-        if (!takesAtOnce()) {
-            waiting.add(input, from, to);
+        if (mustWait() || !waiting.isEmpty()) {
+            waiting.add(input, length);
             waitingGrewAtNs = System.nanoTime();
             updateReading();
         } else if (leftover.length == 0) {
-            process(input, from, to);
+            process(input, length);
         } else {
             int kept = leftover.length;
-            leftover = Arrays.copyOf(leftover, kept + to - from);
-            System.arraycopy(input, from, leftover, kept, to - from);
+            leftover = Arrays.copyOf(leftover, kept + length);
+            System.arraycopy(input, 0, leftover, kept, length);
             processLeftover();
         }
-    }
-
-    /** Whether new input comes after the last request that gets a reply. */
-    private boolean dropsInput() {
-        return connection.isClosing() || isCutOff;
-    }
-
-    private boolean takesAtOnce() {
-        return !dropsInput() && !mustWait() && waiting.isEmpty();
     }
 
     /** Processes a part of the input that had to wait, if possible. The next part comes after other clients. */
@@ -241,15 +194,15 @@ final class ClientInput {
     private void processLeftover() {
         byte[] input = leftover;
         leftover = NOTHING;
-        process(input, 0, input.length);
+        process(input, input.length);
     }
 
-    private void process(byte[] input, int from, int limit) {
+    private void process(byte[] input, int limit) {
         ReplyWriter reply = connection.beginBatch();
-        processedBytes = limit - from;
+        processedBytes = limit;
         ListenerSettings settings = listener.settings();
         decoder.limits(settings.maxBulkBytes(), settings.maxQueryBytes());
-        decoder.position(from);
+        decoder.position(0);
         int requests = 0;
         try {
             RequestBatch batch = worker.batch;
@@ -270,7 +223,7 @@ final class ClientInput {
             connection.endBatch();
             processedBytes = 0;
         }
-        hasLongRequests = (limit - from) / LONG_REQUEST_BYTES >= Math.max(1, requests);
+        hasLongRequests = limit / LONG_REQUEST_BYTES >= Math.max(1, requests);
         if (!connection.isClosing()) {
             int rest = decoder.position();
             leftover = rest == limit ? NOTHING : Arrays.copyOfRange(input, rest, limit);
@@ -337,14 +290,9 @@ final class ClientInput {
         return isCutOff;
     }
 
-    /** Whether {@link SmallInputs} still has input of this client. */
-    boolean hasUndelivered() {
-        return undeliveredReads > 0;
-    }
-
     /** Whether everything that was read has gone to the handler. Only valid between two batches. */
     boolean isDrained() {
-        return undeliveredReads == 0 && leftover.length == 0 && waiting.isEmpty() && !decoder.isWithinRequest();
+        return leftover.length == 0 && waiting.isEmpty() && !decoder.isWithinRequest();
     }
 
     /** Bytes that were read ahead. Any thread may call it. */
@@ -365,9 +313,5 @@ final class ClientInput {
     /** Bytes of received requests that have no reply yet. Any thread may call it. */
     long pendingBytes() {
         return processedBytes + leftover.length + waiting.bytes() + decoder.pendingBytes();
-    }
-
-    Connection connection() {
-        return connection;
     }
 }

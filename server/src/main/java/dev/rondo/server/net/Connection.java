@@ -627,19 +627,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Ends the connection because a part of its input is lost. */
-    void inputLost(Throwable cause) {
-        closing = true; // even if there is no memory for closing
-        exceptionCaught(context, cause);
-    }
-
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (input != null && input.hasUndelivered() && cause instanceof IOException) {
-            loop().execute(ctx::close); // requests that have arrived before a reset still run
-        } else {
-            ctx.close(); // first, since there may be no memory left for logging
+        if (cause instanceof Error) {
+            closing = true; // input may be lost, and closing can fail for lack of memory
         }
+        ctx.close(); // first, since there may be no memory left for logging
         if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             log.debug("Connection to {} failed: {}", remoteAddress, cause.toString());
         } else if (cause instanceof Exception) {

@@ -25,20 +25,6 @@ public interface RequestHandler {
      */
     default void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {}
 
-    /** Whether the event loop should collect the requests of several clients, and call {@link #upcomingKeys}. */
-    default boolean wantsUpcomingKeys() {
-        return false;
-    }
-
-    /**
-     * Announces the probable keys of the next requests of several clients. This is only a hint: the arrays may be any
-     * bytes that clients have sent, also before they have authenticated.
-     *
-     * @param first the client that is answered first
-     * @param keys only the first {@code count} elements are valid; the handler must not keep or change them
-     */
-    default void upcomingKeys(Connection first, byte[] @Nullable [] keys, int count) {}
-
     /** Called when no more of the {@linkplain #upcoming announced} requests will follow, also after a failure. */
     default void upcomingEnded() {}
 

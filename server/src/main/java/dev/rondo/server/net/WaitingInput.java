@@ -27,10 +27,10 @@ final class WaitingInput {
         return bytes;
     }
 
-    /** Adds a copy of {@code input[from..to)}. */
-    void add(byte[] input, int from, int to) {
-        pieces.add(Arrays.copyOfRange(input, from, to));
-        resize(bytes + to - from + OVERHEAD_BYTES);
+    /** Adds a copy of {@code input[0..length)}. */
+    void add(byte[] input, int length) {
+        pieces.add(Arrays.copyOf(input, length));
+        resize(bytes + length + OVERHEAD_BYTES);
     }
 
     /** Removes the oldest input, and returns it behind the bytes of {@code start}. */

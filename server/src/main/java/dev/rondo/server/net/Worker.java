@@ -12,12 +12,10 @@ final class Worker {
     final SpareRequests spares = new SpareRequests();
     final Flushes flushes = new Flushes();
     final SocketBuffers buffers = new SocketBuffers();
-    final SmallInputs smallInputs;
     private byte[] input = new byte[64 * 1024];
 
     Worker(Supplier<RequestHandler> handlers) {
         this.handler = handlers.get(); // last, because a handler would leak if a buffer can't be allocated
-        this.smallInputs = new SmallInputs(handler);
         reply.budget(handler.budget());
     }
 

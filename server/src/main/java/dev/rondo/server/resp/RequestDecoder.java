@@ -196,26 +196,6 @@ public final class RequestDecoder {
         return request;
     }
 
-    /**
-     * Copies the argument after the command's name into {@code target[index]}, and overwrites the array there if it
-     * has the same length. Consumes nothing.
-     *
-     * @return false unless {@code input[from..limit)} begins like a usual request with such an argument
-     */
-    public boolean peekFirstArgument(byte[] input, int from, int limit, byte[] @Nullable [] target, int index) {
-        scanned = from;
-        int nameLength = usualNumber(input, limit, '*') > 1 ? usualBulkLength(input, limit) : NONE;
-        if (nameLength == NONE) {
-            return false;
-        }
-        scanned += nameLength + 2;
-        int length = usualBulkLength(input, limit);
-        if (length != NONE) {
-            copyInto(target, index, input, length);
-        }
-        return length != NONE;
-    }
-
     /** Copies the bytes at {@link #scanned} into {@code target[index]}. Reuses an array of the same length. */
     private void copyInto(byte[] @Nullable [] target, int index, byte[] input, int length) {
         byte[] spare = target[index];

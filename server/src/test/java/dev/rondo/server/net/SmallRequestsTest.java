@@ -9,10 +9,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients without pipelines that share an event loop. */
 class SmallRequestsTest {
-    /** Answers "echo x". "later" and "stall" have no reply, and the second stops the event loop. */
+    /** Answers "echo x". "stall" has no reply, and stops the event loop. */
     private final class Answers implements RequestHandler {
         @Override
         public Object opened(Connection connection) {
@@ -35,26 +32,10 @@ class SmallRequestsTest {
         }
 
         @Override
-        public boolean wantsUpcomingKeys() {
-            return true;
-        }
-
-        @Override
-        public void upcomingKeys(Connection first, byte[][] keys, int count) {
-            List<String> texts =
-                    Arrays.stream(keys, 0, count).map(Ascii::string).toList();
-            if (texts.contains("unfetchable")) {
-                throw new OutOfMemoryError("simulated");
-            }
-            announced.add(texts);
-        }
-
-        @Override
         public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
             handled.incrementAndGet();
             switch (Ascii.string(arguments[0])) {
                 case "echo" -> reply.bulk(arguments[1]);
-                case "later" -> waiting.add(connection);
                 case "stall" -> stall.acquireUninterruptibly();
                 default -> throw new IllegalStateException("a bug in the handler");
             }
@@ -65,8 +46,6 @@ class SmallRequestsTest {
     }
 
     private final AtomicInteger handled = new AtomicInteger();
-    private final Queue<Connection> waiting = new ConcurrentLinkedQueue<>();
-    private final Queue<List<String>> announced = new ConcurrentLinkedQueue<>();
     private final Semaphore stall = new Semaphore(0);
     private final List<WireClient> clients = new ArrayList<>();
     private Listener listener;
@@ -103,43 +82,15 @@ class SmallRequestsTest {
     }
 
     @Test
-    void theKeysOfClientsThatAreReadyTogetherAreAnnouncedTogether() {
-        List<WireClient> ready = ofStalledLoop(SmallInputs.MAX_READS + 3);
-        ready.forEach(client -> client.send("echo", client.address()));
-
-        stall.release();
-
-        ready.forEach(client -> assertEquals(client.address(), client.read()));
-        assertEquals(
-                List.of(SmallInputs.MAX_READS, 3),
-                announced.stream().map(List::size).toList());
-        assertEquals(
-                ready.stream().map(WireClient::address).sorted().toList(),
-                announced.stream().flatMap(List::stream).sorted().toList());
-    }
-
-    @Test
-    void aLongInputDoesNotOvertakeAShortOne() {
-        List<WireClient> ready = ofStalledLoop(2);
-        ready.get(0).send("later");
-        ready.get(1).send("later", "x".repeat(SmallInputs.MAX_BYTES));
-
-        stall.release();
-
-        await().until(() -> waiting.size() == 2);
-        assertEquals(ready.get(0).address(), waiting.element().remoteAddress());
-    }
-
-    @Test
     void failuresDoNotAffectTheOtherClientsOfARound() {
         List<WireClient> ready = ofStalledLoop(3);
-        ready.get(0).send("echo", "unfetchable");
+        ready.get(0).send("echo", "before");
         ready.get(1).send("bug");
         ready.get(2).send("echo", "after");
 
         stall.release();
 
-        assertEquals("unfetchable", ready.get(0).read());
+        assertEquals("before", ready.get(0).read());
         assertTrue(ready.get(1).isClosedByServer());
         assertEquals("after", ready.get(2).read());
     }

@@ -2,14 +2,12 @@ package dev.rondo.server.resp;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,19 +45,6 @@ class RequestDecoderTest {
     @Test
     void emptyArraysAndLinesAreNoRequests() throws ProtocolException {
         assertEquals(List.of(List.of("PING")), decode("*0\r\n*-1\r\n\r\n\n  \r\n*1\r\n$4\r\nPING\r\n"));
-    }
-
-    @Test
-    void theFirstArgumentCanBeSeenOnlyIfItIsComplete() {
-        byte[] input = Ascii.bytes("..*3\r\n$3\r\nSET\r\n$10\r\n0123456789\r\n");
-        byte[][] target = new byte[1][];
-
-        assertTrue(decoder.peekFirstArgument(input, 2, input.length, target, 0));
-        assertEquals("0123456789", Ascii.string(target[0]));
-        assertFalse(decoder.peekFirstArgument(input, 0, input.length, target, 0));
-        for (int limit = 2; limit < input.length; limit++) {
-            assertFalse(decoder.peekFirstArgument(Arrays.copyOf(input, limit), 2, limit, target, 0));
-        }
     }
 
     @ParameterizedTest

@@ -21,8 +21,6 @@ import java.util.Arrays;
  */
 final class ClientInput {
     private static final byte[] NOTHING = {};
-    /** A client gets long reads if its requests have at least this average size. So one read has few requests. */
-    private static final int LONG_REQUEST_BYTES = 8 * 1024;
 
     private final Connection connection;
     private final ClientOutput output;
@@ -36,7 +34,6 @@ final class ClientInput {
     private volatile long waitingGrewAtNs = System.nanoTime();
     private boolean isTurnDue; // whether a task will go on with the waiting input
     private int processedBytes; // size of the input that is being processed
-    private boolean hasLongRequests; // in the input that was processed last
     private boolean hasEnded; // whether the client has closed its side
     private boolean isCutOff; // whether further input is dropped, because the node stops
 
@@ -62,14 +59,6 @@ final class ClientInput {
     }
 
     // ---- reading ----
-
-    /**
-     * Returns the buffer for the next read. Long reads save system calls. And a value that arrives in one read is
-     * copied into its array at once, so the JVM need not fill the array with zeros first.
-     */
-    ByteBuf nextBuffer() {
-        return worker.buffers.forRead(hasLongRequests && decoder.isAuthenticated());
-    }
 
     /** Takes what was read from the socket, and releases the buffer. */
     void read(ByteBuf bytes) {
@@ -203,12 +192,10 @@ final class ClientInput {
         ListenerSettings settings = listener.settings();
         decoder.limits(settings.maxBulkBytes(), settings.maxQueryBytes());
         decoder.position(0);
-        int requests = 0;
         try {
             RequestBatch batch = worker.batch;
             boolean goesOn = !connection.isClosing();
             while (goesOn && batch.fill(decoder, input, limit)) {
-                requests += batch.size();
                 worker.handler.upcoming(connection, batch.requests(), Padding.FIRST, batch.size());
                 try {
                     worker.flushes.willAnswer(batch.size());
@@ -223,7 +210,6 @@ final class ClientInput {
             connection.endBatch();
             processedBytes = 0;
         }
-        hasLongRequests = limit / LONG_REQUEST_BYTES >= Math.max(1, requests);
         if (!connection.isClosing()) {
             int rest = decoder.position();
             leftover = rest == limit ? NOTHING : Arrays.copyOfRange(input, rest, limit);

@@ -34,19 +34,17 @@ final class ClientOutput {
     private final NetworkStats stats;
     private final Runnable whenChunkLeft;
     private final HeldOutput held;
-    private final SocketBuffers buffers;
     private boolean chunkUnderWay;
     private volatile long chunkSentAtNs = System.nanoTime();
     private volatile OutputLimit limit = OutputLimit.NONE;
     private long overSoftLimitSinceNs;
 
     /** @param whenChunkLeft must see to it that {@link #chunkSent} and {@link #release} are called later */
-    ClientOutput(ChannelHandlerContext context, Worker worker, NetworkStats stats, Runnable whenChunkLeft) {
+    ClientOutput(ChannelHandlerContext context, NetworkStats stats, Runnable whenChunkLeft) {
         this.context = context;
         this.stats = stats;
         this.whenChunkLeft = whenChunkLeft;
         this.held = new HeldOutput(stats.shared);
-        buffers = worker.buffers;
     }
 
     // ---- sending ----
@@ -89,7 +87,7 @@ final class ClientOutput {
     /** Sends the held output that may leave now, as far as the client takes it. */
     void release() {
         for (int chunks = 1; !chunkUnderWay && context.channel().isActive(); chunks++) {
-            ByteBuf chunk = held.next(buffers::forWrite);
+            ByteBuf chunk = held.next(context.alloc()::ioBuffer);
             if (chunk == null) {
                 break;
             }

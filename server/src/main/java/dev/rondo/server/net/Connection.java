@@ -170,12 +170,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Creates a connection to another server, which belongs to the same event loop. */
     Upstream newUpstream(Upstream.Events events) {
         return new Upstream(
-                worker::input,
-                worker.buffers,
-                context.channel().eventLoop(),
-                listener.stats().shared,
-                newReservation(),
-                events);
+                worker::input, context.channel().eventLoop(), listener.stats().shared, newReservation(), events);
     }
 
     /** Creates an empty reservation, for replies that are not in the output of a connection yet. */
@@ -189,11 +184,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
         usesTls = ctx.pipeline().get(SslHandler.class) != null;
-        output = new ClientOutput(ctx, worker, listener.stats(), () -> executeAfterOthers(this::chunkSent));
+        output = new ClientOutput(ctx, listener.stats(), () -> executeAfterOthers(this::chunkSent));
         input = new ClientInput(this, output, ctx, listener, worker);
-        if (!usesTls) {
-            ctx.channel().config().setRecvByteBufAllocator(SocketBuffers.forReads(input::nextBuffer, 1));
-        }
         remoteAddress = Addresses.text(ctx.channel().remoteAddress());
         localAddress = Addresses.text(ctx.channel().localAddress());
         session = worker.handler.opened(this);

@@ -64,6 +64,10 @@ public final class Listener implements AutoCloseable {
                     + " accepting connections from the outside.\r\n")
             .getBytes(StandardCharsets.US_ASCII);
 
+    private static final int MIN_READ_BYTES = 16 * 1024;
+    /** A client gets one read in each round of its loop, so that a long pipeline does not hold up the others. */
+    private static final int MAX_READ_BYTES = 64 * 1024;
+
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
     /** A port, and the objects that the connections to it share on each event loop. */
@@ -197,7 +201,9 @@ public final class Listener implements AutoCloseable {
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(512, 16 * 1024, 64 * 1024))
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES)
+                                .maxMessagesPerRead(1))
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .childHandler(new ChannelInitializer<>() {
                     @Override

@@ -72,7 +72,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     }
 
     private static final int CONNECT_TIMEOUT_MS = 1000;
-    private static final int READS_IN_A_ROW = 16;
     private static final int SPILL_BYTES = 64 * 1024;
     /** Measured with the gateway: smaller groups cost too many system calls, and larger ones leave cores idle. */
     static final int GROUP_REQUESTS = 128;
@@ -83,7 +82,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private static final byte[] NOTHING = {};
 
     private final IntFunction<byte[]> scratch;
-    private final @Nullable SocketBuffers buffers; // null if the loop has none
     private final EventLoop loop;
     private final Events events;
     private final ReplyWriter requests = ReplyWriter.referring(1024);
@@ -112,13 +110,11 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     /** {@code scratch} returns an array of at least a given size, which is used only during a read. */
     Upstream(
             IntFunction<byte[]> scratch,
-            @Nullable SocketBuffers buffers,
             EventLoop loop,
             SharedBytes shared,
             BufferReservation reservation,
             Events events) {
         this.scratch = scratch;
-        this.buffers = buffers;
         this.loop = loop;
         this.held = new HeldOutput(shared);
         this.reservation = reservation;
@@ -132,7 +128,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     /** Begins to connect to a server without being near a client. */
     public static Upstream open(EventLoop loop, Endpoint server, int maxReplyBytes, Events events) {
-        return new Upstream(byte[]::new, null, loop, new SharedBytes(), new BufferReservation(null), events)
+        return new Upstream(byte[]::new, loop, new SharedBytes(), new BufferReservation(null), events)
                 .open(server, maxReplyBytes);
     }
 
@@ -163,11 +159,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .option(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        buffers == null || server.tls() != null
-                                ? null
-                                : SocketBuffers.forReads(() -> buffers.forRead(false), READS_IN_A_ROW))
                 .handler(pipeline(server))
                 .connect(address);
         channel = opening.channel();
@@ -255,7 +246,7 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         firstGroupEnd = secondGroupEnd;
         secondGroupEnd = written;
         if (requests.size() <= SPILL_BYTES && !requests.hasReferences() && held.isEmpty()) {
-            ByteBuf out = buffers == null ? open.alloc().ioBuffer(requests.size()) : buffers.forWrite(requests.size());
+            ByteBuf out = open.alloc().ioBuffer(requests.size());
             out.writeBytes(requests.array(), 0, requests.size());
             open.writeAndFlush(out, open.voidPromise());
             hasRoom = open.isWritable(); // with TLS, channelWritabilityChanged is called only in a later task

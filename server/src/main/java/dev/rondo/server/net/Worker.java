@@ -11,7 +11,6 @@ final class Worker {
     final RequestBatch batch = new RequestBatch();
     final SpareRequests spares = new SpareRequests();
     final Flushes flushes = new Flushes();
-    final SocketBuffers buffers = new SocketBuffers();
     private byte[] input = new byte[64 * 1024];
 
     Worker(Supplier<RequestHandler> handlers) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.net;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +10,7 @@ import java.io.ByteArrayOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Only clients with long requests get long reads. The field qbuf of CLIENT INFO shows the size of a read. */
+/** Input that takes many reads. The field qbuf of CLIENT INFO shows the size of a read. */
 class LongReadsTest {
     private static final int WRITES = 100;
     /** More than a usual read and an incomplete request together. */
@@ -43,10 +42,7 @@ class LongReadsTest {
     }
 
     @Test
-    void readsAreLongOnlyWhileTheRequestsAre() {
-        await().until(() -> longestRead(30_000) > LONG_READ_BYTES);
-        assertEquals("PONG", client.call("PING"));
-
+    void aLongPipelineIsReadInPieces() {
         assertTrue(longestRead(4_000) < LONG_READ_BYTES);
     }
 

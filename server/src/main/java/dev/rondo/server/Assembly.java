@@ -412,7 +412,7 @@ final class Assembly {
             RaftCluster made = new RaftCluster(
                     of,
                     databases,
-                    new WatchedEffects(seams.effects().apply(new ReplayedEffects(replayer)), watchdog),
+                    new WatchedEffects(seams.effects().apply(replayer::apply), watchdog),
                     new ConfiguredCommits(config),
                     time,
                     directory.path(),
@@ -440,7 +440,7 @@ final class Assembly {
                         .of(OutputLimits.ClientClass.REPLICA)
                         .hardBytes(),
                 command -> node.get().commands().keysOf(command),
-                seams.effects().apply(new ReplayedEffects(replayer)),
+                seams.effects().apply(replayer::apply),
                 new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
                 ReplicationSettings.DEFAULT.with(journal, eventLoops()),
                 watchdog,

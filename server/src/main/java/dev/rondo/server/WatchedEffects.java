@@ -15,9 +15,4 @@ record WatchedEffects(EffectApplier applier, Watchdog watchdog) implements Effec
             watchdog.endWork();
         }
     }
-
-    @Override
-    public boolean borrowsArguments(byte[][] command) {
-        return applier.borrowsArguments(command);
-    }
 }

@@ -1,6 +1,5 @@
 package dev.rondo.server.command;
 
-import dev.rondo.server.resp.SpareRequests;
 import dev.rondo.server.security.ChannelUse;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,7 +73,6 @@ public final class CommandSpec {
     private final List<String> tips = new ArrayList<>(0);
     private final Map<String, CommandSpec> subcommands = new LinkedHashMap<>(0);
     private boolean wholeKeyspace;
-    private boolean borrowsArguments;
     private boolean hasSingleKey;
     private int argumentsWithSingleKey; // for a command with a list of keys, such as MGET; otherwise 0
     private @Nullable ToIntFunction<byte[][]> otherDatabase;
@@ -269,17 +267,6 @@ public final class CommandSpec {
     /** Declares which arguments are numbers of databases. The command locks the slots of these databases. */
     public CommandSpec databases(int... argumentIndexes) {
         databaseArguments = argumentIndexes.clone();
-        return this;
-    }
-
-    /**
-     * Declares that the command keeps no argument of up to {@link SpareRequests#MAX_ARGUMENT_BYTES} after it has run.
-     * Later requests then overwrite these arrays. Such a command may read keys, write strings, and propagate its
-     * arguments. It must not block, or store an argument in a collection. Nor may it pass one to {@link Call#delete},
-     * because tombstones and observers keep that array.
-     */
-    public CommandSpec borrowsArguments() {
-        borrowsArguments = true;
         return this;
     }
 
@@ -518,10 +505,6 @@ public final class CommandSpec {
 
     public boolean readsUnnamedKeys(byte[][] arguments) {
         return readsUnnamedKeys.test(arguments);
-    }
-
-    public boolean isBorrowingArguments() {
-        return borrowsArguments;
     }
 
     public boolean isNotQueued() {

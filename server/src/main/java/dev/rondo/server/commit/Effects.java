@@ -118,7 +118,7 @@ public final class Effects {
         return bytes;
     }
 
-    /** The name and arguments. Whoever needs them after the commit must copy them, because requests reuse arrays. */
+    /** The name and arguments. They must not be changed. */
     public byte[][] command(int index) {
         return index == 0 ? Objects.requireNonNull(firstCommand) : commands[index];
     }

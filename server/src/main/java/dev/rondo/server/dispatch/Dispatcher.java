@@ -6,8 +6,8 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.ClientCache;
 import dev.rondo.server.command.ClientHome;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Faults;
@@ -62,7 +62,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     private final Node node;
     private final boolean isAtReplicaPort;
-    private final CommandFinder commands;
+    private final CommandTable commands;
     private final Databases databases;
     private final Ownership ownership;
     private final AccessControl access;
@@ -91,7 +91,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     public Dispatcher(Node node, boolean isAtReplicaPort) {
         this.node = node;
         this.isAtReplicaPort = isAtReplicaPort;
-        this.commands = new CommandFinder(node.commands());
+        this.commands = node.commands();
         this.databases = node.databases();
         this.ownership = node.ownership();
         this.access = node.access();
@@ -170,12 +170,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     @Override
     public void upcomingEnded() {
         lockedSlot.end();
-        prefetcher.clear(); // the same arrays may come again with other keys
-    }
-
-    @Override
-    public boolean tryReclaim(byte[][] arguments) {
-        return execution.tryReclaim(arguments);
     }
 
     /** Must be called when the caller does other work between two requests, so that no command is charged with it. */

@@ -37,7 +37,6 @@ final class Execution {
     private final CommandStats.Shard stats;
     private final ErrorStats errors;
     private final Observers observers;
-    private byte @Nullable [][] borrowed; // the last request, until it is reclaimed
     private long nowMs; // time of the batch: all commands of one read have the same time
 
     Execution(Node node, Call call) {
@@ -84,18 +83,7 @@ final class Execution {
         } finally { // even the error reply can fail, if there is no memory for it
             call.commit();
         }
-        borrowed = spec.isBorrowingArguments() ? arguments : null;
         return finish(spec, arguments, replyStart, startNs);
-    }
-
-    /**
-     * Whether {@link #runAndCommit} has just run this request, and has {@linkplain CommandSpec#borrowsArguments kept
-     * nothing of it}. Returns true only once for a run.
-     */
-    boolean tryReclaim(byte[][] arguments) {
-        boolean isFree = borrowed == arguments;
-        borrowed = null;
-        return isFree;
     }
 
     /** MONITOR shows a script before its commands. */

@@ -74,7 +74,7 @@ public final class HotKeys {
     /** A key and its hash, which takes much of the time of an update. */
     private record Item(Key key, int hash) {
         static Item of(byte[] bytes) {
-            Key key = Key.copyOf(bytes);
+            Key key = new Key(bytes);
             return new Item(key, key.hashCode());
         }
 

@@ -2,7 +2,6 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.CommitPath;
@@ -30,7 +29,7 @@ public final class Replayer {
     };
 
     /** What each thread has for itself. */
-    private record Tools(Call call, CommandFinder commands, ReplyWriter reply) {}
+    private record Tools(Call call, CommandTable commands, ReplyWriter reply) {}
 
     private final ThreadLocal<Tools> tools;
 
@@ -38,14 +37,8 @@ public final class Replayer {
         KeyspaceEvents noEvents = new KeyspaceEvents(new Broker(Relay.NONE));
         this.tools = ThreadLocal.withInitial(() -> new Tools(
                 new Call(databases, NO_COMMIT, stats.borrowShard(), new SplittableRandom(), noEvents),
-                new CommandFinder(table.get()),
+                table.get(),
                 new ReplyWriter(1024)));
-    }
-
-    /** Whether the command {@linkplain CommandSpec#borrowsArguments keeps nothing} of its arguments. */
-    public boolean borrowsArguments(byte[][] command) {
-        CommandSpec spec = tools.get().commands.named(command);
-        return spec != null && spec.isBorrowingArguments();
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.Client;
-import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.RequestSlots;
 import dev.rondo.server.command.SlotFence;
 import dev.rondo.server.command.Transaction;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * SlotFence}. A reply that can still become a refusal goes to its {@link UnconfirmedReads}. Confined to one event loop.
  */
 public final class RequestOrder {
-    private final CommandFinder commands;
+    private final CommandTable commands;
     private final Execution execution;
 
-    RequestOrder(CommandFinder commands, Execution execution) {
+    RequestOrder(CommandTable commands, Execution execution) {
         this.commands = commands;
         this.execution = execution;
     }

@@ -3,9 +3,9 @@ package dev.rondo.server.gateway;
 import dev.rondo.server.command.Blocked;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandFinder;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RequestSlots;
 import dev.rondo.server.command.ScanOptions;
@@ -61,7 +61,7 @@ final class GatewayHandler implements RequestHandler {
 
     private final Dispatcher local;
     private final Node node;
-    private final CommandFinder commands;
+    private final CommandTable commands;
     private final Route[] routes;
     private final Peers peers;
     private final Transactions transactions;
@@ -77,7 +77,7 @@ final class GatewayHandler implements RequestHandler {
     GatewayHandler(Node node, Peers peers, EventFeed events, Advice advice) {
         this.local = new Dispatcher(node);
         this.node = node;
-        this.commands = new CommandFinder(node.commands());
+        this.commands = node.commands();
         this.routes = node.commands().all().stream().map(Route::of).toArray(Route[]::new);
         this.peers = peers;
         this.transactions = new Transactions(peers, advice);
@@ -141,12 +141,6 @@ final class GatewayHandler implements RequestHandler {
     @Override
     public void upcomingEnded() {
         local.upcomingEnded();
-    }
-
-    /** Only requests that have run here can be reclaimed. A forwarded one is kept, since it may be sent again. */
-    @Override
-    public boolean tryReclaim(byte[][] arguments) {
-        return local.tryReclaim(arguments);
     }
 
     @Override

@@ -5,7 +5,11 @@ import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
-import dev.rondo.server.resp.SpareRequests;
+import dev.rondo.server.datatype.BorrowedValue;
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +52,7 @@ public final class Entry extends HashTable.Node<Entry> {
         if (packing != null) {
             packing.write(value, bytes, KEY_START + key.length);
         }
-        this.value = packing == null ? owned(value) : packing;
+        this.value = packing == null ? value : packing;
     }
 
     private Entry(byte[] key, int hash, BorrowedValue small) {
@@ -147,14 +151,7 @@ public final class Entry extends HashTable.Node<Entry> {
         if (packing != null) {
             packing.write(newValue, bytes, start);
         }
-        value = packing == null ? owned(newValue) : packing;
-    }
-
-    /** Copies a short string that is not packed because of its long key. A later request may overwrite its array. */
-    private static Object owned(Object value) {
-        return value instanceof byte[] string && string.length <= SpareRequests.MAX_ARGUMENT_BYTES
-                ? string.clone()
-                : value;
+        value = packing == null ? newValue : packing;
     }
 
     /** Whether the value is a packed collection. */

@@ -9,10 +9,6 @@ import java.util.Arrays;
  * bytes that make look-ups slow. The array must not change.
  */
 public record Key(byte[] bytes) {
-    /** Copies the bytes. Use it to keep a key of a request, because later requests may overwrite its array. */
-    public static Key copyOf(byte[] bytes) {
-        return new Key(bytes.clone());
-    }
 
     @Override
     public boolean equals(Object other) {

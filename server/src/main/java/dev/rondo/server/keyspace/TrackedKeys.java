@@ -89,7 +89,7 @@ final class TrackedKeys {
         int hash = HashTable.hash(key);
         Readers readers = byKey.find(key, hash);
         if (readers == null) {
-            readers = new Readers(key.clone(), hash); // later requests may overwrite the array
+            readers = new Readers(key, hash);
             byKey.add(readers);
             count(key, 1, 0);
         }

@@ -27,7 +27,7 @@ final class ClientInput {
     private final ChannelHandlerContext context;
     private final Channel channel;
     private final Listener listener;
-    private final RequestDecoder decoder;
+    private final RequestDecoder decoder = new RequestDecoder();
     private final Worker worker;
     private byte[] leftover = NOTHING; // the rest of the input that was processed last
     private final WaitingInput waiting = new WaitingInput(); // what comes after that
@@ -49,7 +49,6 @@ final class ClientInput {
         this.channel = context.channel();
         this.listener = listener;
         this.worker = worker;
-        this.decoder = new RequestDecoder(worker.spares);
         decoder.budget(worker.handler.budget());
     }
 
@@ -222,22 +221,15 @@ final class ClientInput {
 
     /** Answers requests one after the other. Returns false if no further request can be answered now. */
     private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
-        Connection client = connection;
-        RequestHandler handler = worker.handler;
-        boolean isWritable = channel.isWritable(); // in this loop, only sending changes it
         for (int i = 0; i < batch.size(); i++) {
             byte[][] request = batch.take(i);
-            handler.request(client, request, reply);
-            if (handler.tryReclaim(request)) {
-                worker.spares.add(request);
-            }
+            worker.handler.request(connection, request, reply);
             if (reply.size() >= ClientOutput.SPILL_BYTES) {
-                client.send(reply);
+                connection.send(reply);
                 output.flush();
-                isWritable = channel.isWritable();
             }
-            if (client.isSuspended() || client.isClosing() || !isWritable) {
-                client.countIfSuspended(request);
+            if (mustWait() || connection.isClosing()) {
+                connection.countIfSuspended(request);
                 batch.stopBehind(i, decoder);
                 return false;
             }

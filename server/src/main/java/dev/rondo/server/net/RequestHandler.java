@@ -36,11 +36,6 @@ public interface RequestHandler {
      */
     void request(Connection connection, byte[][] arguments, ReplyWriter reply);
 
-    /** Whether nothing refers to the request that was just answered. If so, its arrays may be overwritten. */
-    default boolean tryReclaim(byte[][] arguments) {
-        return false;
-    }
-
     /**
      * Takes the replies written since the last call (or since {@link #beginBatch}) if they may not be sent yet. The
      * handler calls {@link Connection#releaseHeld} when they may.

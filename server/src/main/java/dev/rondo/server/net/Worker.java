@@ -1,7 +1,6 @@
 package dev.rondo.server.net;
 
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.resp.SpareRequests;
 import java.util.function.Supplier;
 
 /** Objects that the connections of one event loop share. Confined to that loop's thread. */
@@ -9,7 +8,6 @@ final class Worker {
     final RequestHandler handler;
     final ReplyWriter reply = ReplyWriter.referring(64 * 1024);
     final RequestBatch batch = new RequestBatch();
-    final SpareRequests spares = new SpareRequests();
     final Flushes flushes = new Flushes();
     private byte[] input = new byte[64 * 1024];
 

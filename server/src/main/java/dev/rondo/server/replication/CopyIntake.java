@@ -2,6 +2,7 @@ package dev.rondo.server.replication;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
@@ -46,7 +47,7 @@ final class CopyIntake {
     private final BiConsumer<NodeId, BitSet> requestSync;
     private final LongSupplier nanoTime;
     private final DoubtfulKeys doubtful = new DoubtfulKeys();
-    private final ThreadLocal<ArrivingEffects> effects = ThreadLocal.withInitial(ArrivingEffects::new);
+    private final ThreadLocal<Effects> effects = ThreadLocal.withInitial(Effects::new);
 
     final LongAdder recordsApplied = new LongAdder();
     final LongAdder gaps = new LongAdder();
@@ -397,37 +398,34 @@ final class CopyIntake {
         if (!isNext(state, sequence)) {
             return false;
         }
-        ArrivingEffects arriving = effects.get();
-        arriving.applied.begin(slot);
+        Effects applied = effects.get();
+        applied.begin(slot);
         try {
-            if (!apply(state, version, nowMs, record, arriving)) {
+            if (!apply(state, version, nowMs, record, applied)) {
                 return false;
             }
             slot.sequence(sequence, version);
-            journal.applied(arriving.applied, nowMs);
-            if (slot.isInSync()) { // otherwise a command may have failed, and DoubtfulKeys keeps its key
-                arriving.reclaim(applier);
-            }
+            journal.applied(applied, nowMs);
         } finally {
-            arriving.applied.clear(); // a large value must not stay in memory until the next record
+            applied.clear(); // a large value must not stay in memory until the next record
         }
         recordsApplied.increment();
         return true;
     }
 
     /** Runs the commands of a record and collects them. Returns false if one failed, so that the copy is void. */
-    private boolean apply(SlotState state, long version, long nowMs, RecordReader record, ArrivingEffects arriving) {
+    private boolean apply(SlotState state, long version, long nowMs, RecordReader record, Effects applied) {
         Slot slot = state.slot();
         for (long commands = record.number(); commands > 0; commands--) {
             long age = record.number();
-            byte[][] command = arriving.next(record);
+            byte[][] command = EffectsRecord.command(record);
             if (!applier.apply(slot, version - age, nowMs, command) && !isStateToCome(slot, command)) {
                 log.error("Slot {}: {} of its primary fails here", slot.index(), Ascii.string(command[0]));
                 journal.becameUncertain(slot);
                 voidWrongCopy(state);
                 return false;
             }
-            arriving.applied.add(version - age, command, slot.database());
+            applied.add(version - age, command, slot.database());
         }
         return true;
     }

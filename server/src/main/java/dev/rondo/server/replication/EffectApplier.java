@@ -13,9 +13,4 @@ public interface EffectApplier {
      * @return false if the command failed
      */
     boolean apply(Slot slot, long version, long nowMs, byte[][] command);
-
-    /** Whether the arguments of the command may be overwritten after it was applied. */
-    default boolean borrowsArguments(byte[][] command) {
-        return false;
-    }
 }

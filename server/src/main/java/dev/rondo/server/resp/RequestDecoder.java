@@ -28,11 +28,9 @@ public final class RequestDecoder {
     private static final int MAX_USUAL_ARGUMENTS = 64;
     private static final int MAX_USUAL_NUMBER = 99_999;
     private static final int SHORTEST_LINE_BYTES = 4;
-    private static final int MAX_HEAD_BYTES = 40;
     private static final int NONE = -1;
     private static final byte[] EMPTY = {};
 
-    private SpareRequests spares;
     private @Nullable MemoryBudget budget;
 
     private int maxBulkBytes = DEFAULT_MAX_BULK_BYTES;
@@ -41,15 +39,7 @@ public final class RequestDecoder {
 
     private int position;
     private int scanned; // how far usualRequest has come
-    /**
-     * The head of the last usual request: all bytes up to the end of the command's name. Requests of a pipeline often
-     * have the same head. The decoder skips a repeated head.
-     */
-    private final byte[] head = new byte[MAX_HEAD_BYTES];
 
-    private int headBytes; // 0 until there is one
-    private int headArguments;
-    private byte[] headName = EMPTY;
     private byte[] @Nullable [] arguments;
     private int expectedArguments;
     private int argumentCount;
@@ -57,16 +47,6 @@ public final class RequestDecoder {
     private byte @Nullable [] bulk; // an argument that arrives in more than one piece
     private int bulkReceived;
     private long requestBytes; // size of the arguments so far, with the overhead of their arrays
-
-    /** Creates a decoder that gives each request new arrays. */
-    public RequestDecoder() {
-        this(new SpareRequests());
-    }
-
-    /** Creates a decoder that overwrites spare requests. It needs a new array only where a length differs. */
-    public RequestDecoder(SpareRequests spares) {
-        this.spares = spares;
-    }
 
     /** The size of a request as a RESP array of bulk strings, in bytes. */
     public static long sizeOf(byte[][] arguments) {
@@ -139,8 +119,7 @@ public final class RequestDecoder {
 
     /**
      * Returns the next complete request in {@code input[position..limit)}, or null if more bytes are needed. The array
-     * has exactly as many elements as the request has arguments. They must not be changed, because requests may share
-     * the name. They are valid until the request is added to the {@link SpareRequests}.
+     * has exactly as many elements as the request has arguments. The caller may keep them.
      *
      * @throws ProtocolException if the bytes can't be a request; the connection must be closed
      */
@@ -175,17 +154,18 @@ public final class RequestDecoder {
      * consumes nothing and returns null.
      */
     private byte @Nullable [][] usualRequest(byte[] input, int limit) {
-        if (!repeatsHead(input, limit) && !readHead(input, limit)) {
+        scanned = position;
+        int count = usualNumber(input, limit, '*');
+        if (count <= 0 || count > MAX_USUAL_ARGUMENTS) {
             return null;
         }
-        byte[][] request = spares.take(headArguments);
-        request[0] = headName;
-        for (int i = 1; i < request.length; i++) {
+        byte[][] request = new byte[count][];
+        for (int i = 0; i < count; i++) {
             int length = usualBulkLength(input, limit);
             if (length == NONE) {
                 return null;
             }
-            copyInto(request, i, input, length);
+            request[i] = copy(input, scanned, length);
             scanned += length + 2;
         }
         int mostBytes = scanned - position + request.length * ARRAY_OVERHEAD_BYTES;
@@ -194,40 +174,6 @@ public final class RequestDecoder {
         }
         position = scanned;
         return request;
-    }
-
-    /** Copies the bytes at {@link #scanned} into {@code target[index]}. Reuses an array of the same length. */
-    private void copyInto(byte[] @Nullable [] target, int index, byte[] input, int length) {
-        byte[] spare = target[index];
-        if (spare != null && spare.length == length) {
-            System.arraycopy(input, scanned, spare, 0, length);
-        } else {
-            target[index] = copy(input, scanned, length);
-        }
-    }
-
-    /** Whether the request has the same head as the last one. Sets {@link #scanned} to where that head would end. */
-    private boolean repeatsHead(byte[] input, int limit) {
-        scanned = position + headBytes;
-        return headBytes > 0
-                && headBytes <= limit - position
-                && Arrays.equals(head, 0, headBytes, input, position, scanned);
-    }
-
-    /** Reads the head of a request, and sets {@link #scanned} to its end. Returns false if it is not a usual one. */
-    private boolean readHead(byte[] input, int limit) {
-        scanned = position;
-        int count = usualNumber(input, limit, '*');
-        int length = count > 0 && count <= MAX_USUAL_ARGUMENTS ? usualBulkLength(input, limit) : NONE;
-        if (length == NONE || scanned + length + 2 - position > head.length) {
-            return false;
-        }
-        headArguments = count;
-        headName = spares.name(input, scanned, scanned + length);
-        scanned += length + 2;
-        headBytes = scanned - position;
-        System.arraycopy(input, position, head, 0, headBytes);
-        return true;
     }
 
     /** Reads the length of a bulk string like {@link #usualNumber}. Returns {@link #NONE} unless all of it is there. */

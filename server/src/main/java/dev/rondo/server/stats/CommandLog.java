@@ -69,7 +69,7 @@ public final class CommandLog {
 
     private static byte[] cut(byte[] argument) {
         if (argument.length <= MAX_BYTES) {
-            return argument.clone();
+            return argument;
         }
         byte[] rest = Ascii.bytes("... (" + (argument.length - MAX_BYTES) + " more bytes)");
         byte[] kept = Arrays.copyOf(argument, MAX_BYTES + rest.length);

@@ -65,7 +65,7 @@ public final class LargeValues {
         boolean isPostponed = batch == null ? sender.isLarge(entry) : entry.unpacked() != null;
         if (isPostponed) {
             foundByScan.remove(key);
-            usedByCommands.add(Key.copyOf(key.bytes()));
+            usedByCommands.add(key);
         }
         return isPostponed;
     }

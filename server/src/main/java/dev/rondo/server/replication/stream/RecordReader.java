@@ -106,15 +106,6 @@ public final class RecordReader {
         return spare;
     }
 
-    /** As {@link #bytes}, but returns {@code known} if it has the same contents. Never writes to {@code known}. */
-    public byte[] bytesLike(byte[] known) {
-        int length = length();
-        position += length;
-        return Arrays.equals(bytes, position - length, position, known, 0, known.length)
-                ? known
-                : Arrays.copyOfRange(bytes, position - length, position);
-    }
-
     /** The length of the next field of bytes, which stays unread. */
     public int peekLength() {
         int before = position;

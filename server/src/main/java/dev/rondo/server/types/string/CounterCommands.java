@@ -35,8 +35,7 @@ public final class CounterCommands {
         return command(name, arity)
                 .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
                 .acl(Category.STRING)
-                .keys(1, 1, 1, "RW", "access", "update")
-                .borrowsArguments();
+                .keys(1, 1, 1, "RW", "access", "update");
     }
 
     private static void decrBy(Call call) {

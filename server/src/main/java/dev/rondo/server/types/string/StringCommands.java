@@ -33,32 +33,27 @@ public final class StringCommands {
                         .flags(Flag.READONLY, Flag.FAST)
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "RO", "access")
-                        .borrowsArguments()
                         .runs(StringCommands::get),
                 command("set", -3)
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "RW", "access", "update", "variable_flags")
                         .keyFlags(StringCommands::setFlags)
-                        .borrowsArguments()
                         .runs(StringCommands::set),
                 command("setnx", 3)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "OW", "insert")
-                        .borrowsArguments()
                         .runs(StringCommands::setNx),
                 command("setex", 4)
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "OW", "update")
-                        .borrowsArguments()
                         .runs(call -> setEx(call, true)),
                 command("psetex", 4)
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "OW", "update")
-                        .borrowsArguments()
                         .runs(call -> setEx(call, false)),
                 command("getset", 3)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
@@ -80,14 +75,12 @@ public final class StringCommands {
                         .acl(Category.STRING)
                         .keys(1, -1, 1, "RO", "access")
                         .tips("request_policy:multi_shard")
-                        .borrowsArguments()
                         .runs(StringCommands::mGet),
                 command("mset", -3)
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .acl(Category.STRING)
                         .keys(1, -1, 2, "OW", "update")
                         .tips("request_policy:multi_shard", "response_policy:all_succeeded")
-                        .borrowsArguments()
                         .runs(StringCommands::mSet),
                 command("msetnx", -3)
                         .flags(Flag.WRITE, Flag.DENYOOM)

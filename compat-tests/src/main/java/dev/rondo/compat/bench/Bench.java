@@ -37,8 +37,7 @@ import picocli.CommandLine.Spec;
             GatewayBench.class,
             MemoryBench.class,
             FillBench.class,
-            TailBench.class,
-            LoopsBench.class
+            TailBench.class
         },
         description = "Runs redis-benchmark against Redis and Rondo side by side.")
 public final class Bench implements Callable<Integer> {

@@ -2,12 +2,10 @@ package dev.rondo.server.appendonly;
 
 import dev.rondo.server.rdb.Crc64;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.resp.Padding;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Large arguments are not copied, because that would hold up everyone who waits to append. So their arrays must not
  * change.
  */
-@Contended
 final class Block {
     /** A block is full when it has copied this many bytes. */
     private static final int FULL_COPIED_BYTES = 192 * 1024;
@@ -34,8 +31,8 @@ final class Block {
     private static final byte[] NOTE = Ascii.bytes(SlotNote.PREFIX);
 
     private static final int MAX_LINE_BYTES = 1 + Ascii.MAX_LONG_DIGITS + 2;
-    /** Where the commands begin in the first array. The bytes before are for the header, or padding in a draft. */
-    private static final int START = Math.max(BlockHeader.MAX_BYTES, Padding.BYTES);
+    /** Where the commands begin in the first array. The bytes before are for the header. */
+    private static final int START = BlockHeader.MAX_BYTES;
 
     /** The bytes {@code array[from..to)}. */
     private record Segment(byte[] array, int from, int to) {

@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The class is long because commands must have no other way to change a key.
  */
-@Contended
 public final class Call extends Invocation {
     private final CommitPath commitPath;
     private final KeyspaceEvents events;

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The class is long because many commands leave some state with the client. Most methods only read or set a field.
  */
-@Contended
 public final class Client implements Caller, Receiver {
     /** The modes of CLIENT REPLY. */
     public enum Replies {

@@ -6,14 +6,12 @@ import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The input of a command: the client, the arguments, the target of the reply, and the only time and randomness that the
  * command may use. Access to keys is in {@link Call}. Confined to the thread that runs the command.
  */
-@Contended
 public abstract sealed class Invocation permits Call {
     private final Databases databases;
     private final CommandStats.Shard stats;

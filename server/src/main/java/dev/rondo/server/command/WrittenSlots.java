@@ -1,27 +1,23 @@
 package dev.rondo.server.command;
 
-import dev.rondo.server.resp.Padding;
 import java.util.BitSet;
-import jdk.internal.vm.annotation.Contended;
 
 /**
  * The slots that one client has written to. The set is too large to stay in the processor's cache, so new slots are
  * collected first and added together. Then the cache misses overlap. Used by one thread at a time.
  */
-@Contended
 final class WrittenSlots {
     private static final int MAX_RECENT = 64;
-    private static final int FIRST = Padding.BYTES / Character.BYTES; // like Padding.FIRST, but for chars
 
     private final BitSet earlier = new BitSet();
-    private final char[] recent = new char[FIRST + MAX_RECENT + FIRST];
+    private final char[] recent = new char[MAX_RECENT];
     private int recentCount;
 
     void add(int slot) {
         if (recentCount == MAX_RECENT) {
             addRecent();
         }
-        recent[FIRST + recentCount++] = (char) slot;
+        recent[recentCount++] = (char) slot;
     }
 
     /** Returns the set itself, not a copy. It is complete only until the next {@link #add}. */
@@ -32,7 +28,7 @@ final class WrittenSlots {
 
     private void addRecent() {
         for (int i = 0; i < recentCount; i++) {
-            int slot = recent[FIRST + i];
+            int slot = recent[i];
             if (!earlier.get(slot)) { // the set has no padding, so it is written only if it changes
                 earlier.set(slot);
             }

@@ -3,7 +3,6 @@ package dev.rondo.server.commit;
 import dev.rondo.server.keyspace.Slot;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import jdk.internal.vm.annotation.Contended;
 
 /**
  * The effects of one command or transaction until they are committed. In a cluster, each slot has its own {@link
@@ -11,7 +10,6 @@ import jdk.internal.vm.annotation.Contended;
  * together, in the order of the changes, under the slot that was changed first. Reused; confined to one thread, filled
  * and read under the locks of the slots concerned.
  */
-@Contended
 public final class Changes {
     private final boolean cluster;
     private final Effects first = new Effects();

@@ -3,7 +3,6 @@ package dev.rondo.server.commit;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Arrays;
 import java.util.Objects;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * Reused; confined to one thread, filled and read under the slot's lock. {@link Changes} keeps separate effects for
  * each slot.
  */
-@Contended
 public final class Effects {
     private static final byte[][][] NO_COMMANDS = {};
     private static final long[] NO_VERSIONS = {};

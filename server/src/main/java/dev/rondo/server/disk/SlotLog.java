@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -308,7 +307,6 @@ public final class SlotLog implements Journal, BaseListener {
     }
 
     /** The effects of a write, and the note on its locked slot. Reused; confined to one thread. */
-    @Contended
     private static final class Written implements LogUnit, LogUnit.Note {
         private static final Effects NONE = new Effects();
 

@@ -19,7 +19,6 @@ import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.function.Consumer;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * its client gets Redis's error, or the client is suspended and the request later passes all gates again. Not
  * thread-safe: each event loop and each {@link ScriptRunner} has its own instance.
  */
-@Contended
 final class Admission {
     /** Tells a gateway to send the request again over a connection on which it can wait. */
     private static final String TRY_AGAIN = "TRYAGAIN The slot is not free yet";

@@ -18,7 +18,6 @@ import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.stats.ErrorStats;
 import dev.rondo.server.stats.Guard;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * The caller has already taken the command through the gates and locked its slots. Not thread-safe: each event loop and
  * each {@link ScriptRunner} has its own instance.
  */
-@Contended
 final class Execution {
     private static final Logger log = LoggerFactory.getLogger(Execution.class);
 

@@ -1,7 +1,6 @@
 package dev.rondo.server.dispatch;
 
 import java.util.function.LongSupplier;
-import jdk.internal.vm.annotation.Contended;
 
 /**
  * Tells when a command begins. Reading the clock takes as long as a simple command. So if a request directly follows
@@ -10,7 +9,6 @@ import jdk.internal.vm.annotation.Contended;
  * <p>The check of the {@link ServingLease} uses this time too. So {@link #otherWork} must follow every wait. Otherwise
  * the node could serve with a lease that has expired meanwhile.
  */
-@Contended
 final class LapClock {
     private final LongSupplier nanoTime;
     private long endNs;

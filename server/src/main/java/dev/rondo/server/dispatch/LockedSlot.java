@@ -1,7 +1,6 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.server.keyspace.Slot;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * slot, the loop keeps the lock. Without this, loops that share a busy key would pass the slot between their cores for
  * each request. The lock is kept only among requests that were decoded together. Confined to the event loop.
  */
-@Contended
 final class LockedSlot {
     private @Nullable Slot slot;
     private boolean mayKeep;

@@ -1,13 +1,11 @@
 package dev.rondo.server.keyspace;
 
-import static dev.rondo.server.resp.Padding.FIRST;
-
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.resp.Padding;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.encoding.HashTable;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The prefetcher reads without any lock, so what it reads may be outdated. No decision depends on it. Confined to
  * one thread.
  */
-@Contended
 public final class Prefetcher {
     /** Minimum number of keys. With fewer, the waits overlap too little to pay for the walk. */
     public static final int MIN_KEYS = 4;
@@ -38,15 +35,13 @@ public final class Prefetcher {
     private static final int KEYS_OF_SCRIPT = 3;
     /** Maximum number of steps along one chain of a table. */
     private static final int MAX_CHAIN = 4;
-    /** The length of the arrays. The key at place 0 has the index {@link Padding#FIRST}. */
-    private static final int LENGTH = Padding.length(MAX_KEYS);
 
-    private final byte[] @Nullable [] keys = new byte[LENGTH][];
-    private final int[] slots = new int[LENGTH];
-    private final Slot[] homes = new Slot[LENGTH]; // the slots themselves
-    private final int[] hashes = new int[LENGTH];
-    private final @Nullable Entry[] entries = new Entry[LENGTH];
-    private final int[] searching = new int[LENGTH]; // indexes of keys that still need their entries
+    private final byte[] @Nullable [] keys = new byte[MAX_KEYS][];
+    private final int[] slots = new int[MAX_KEYS];
+    private final Slot[] homes = new Slot[MAX_KEYS]; // the slots themselves
+    private final int[] hashes = new int[MAX_KEYS];
+    private final @Nullable Entry[] entries = new Entry[MAX_KEYS];
+    private final int[] searching = new int[MAX_KEYS]; // indexes of keys that still need their entries
     private int size;
     private int next; // the place of the key that is probably used next
     private int seen; // keeps the compiler from removing the reads as useless
@@ -85,9 +80,9 @@ public final class Prefetcher {
     /** Adds a key for {@link #fetch(Keyspace)}, unless there are {@link #MAX_KEYS} already. */
     public void add(byte[] key, int slot) {
         if (size < MAX_KEYS) {
-            keys[FIRST + size] = key;
-            slots[FIRST + size] = slot;
-            hashes[FIRST + size++] = HashTable.hash(key);
+            keys[size] = key;
+            slots[size] = slot;
+            hashes[size++] = HashTable.hash(key);
         }
     }
 
@@ -100,7 +95,7 @@ public final class Prefetcher {
             left = followChains(left);
         }
         loadValues();
-        Arrays.fill(entries, FIRST, FIRST + size, null);
+        Arrays.fill(entries, 0, size, null);
     }
 
     /**
@@ -110,7 +105,7 @@ public final class Prefetcher {
     public void fetchAlso(IntUnaryOperator loadOfSlot) {
         int sum = 0;
         for (int i = 0; i < size; i++) {
-            sum += loadOfSlot.applyAsInt(slots[FIRST + i]);
+            sum += loadOfSlot.applyAsInt(slots[i]);
         }
         seen += sum;
     }
@@ -118,19 +113,19 @@ public final class Prefetcher {
     private void loadSlots(Keyspace keyspace) {
         Slot[] found = homes;
         int[] indexes = slots;
-        int end = FIRST + size;
+        int end = size;
         int sum = 0;
-        for (int i = FIRST; i < end; i++) {
+        for (int i = 0; i < end; i++) {
             found[i] = keyspace.slot(indexes[i]);
         }
-        for (int i = FIRST; i < end; i++) {
+        for (int i = 0; i < end; i++) {
             sum += found[i].load();
         }
-        for (int i = FIRST; i < end; i++) {
+        for (int i = 0; i < end; i++) {
             sum += found[i].loadParts();
         }
         int[] keyHashes = hashes;
-        for (int i = FIRST; i < end; i++) {
+        for (int i = 0; i < end; i++) {
             sum += found[i].table().loadBucket(keyHashes[i]);
         }
         seen += sum;
@@ -141,12 +136,12 @@ public final class Prefetcher {
         Slot[] inSlots = homes;
         int[] keyHashes = hashes;
         int[] indexes = searching;
-        int end = FIRST + size;
+        int end = size;
         int sum = 0;
-        for (int i = FIRST; i < end; i++) {
+        for (int i = 0; i < end; i++) {
             found[i] = inSlots[i].glance(keyHashes[i]);
         }
-        for (int i = FIRST; i < end; i++) {
+        for (int i = 0; i < end; i++) {
             Entry entry = found[i];
             indexes[i] = i;
             sum += entry == null ? 0 : entry.load();
@@ -162,12 +157,12 @@ public final class Prefetcher {
         int left = 0;
         int sum = 0;
         for (int i = 0; i < count; i++) {
-            int index = indexes[FIRST + i];
+            int index = indexes[i];
             Entry entry = found[index];
             if (entry != null && entry.hash() != keyHashes[index]) {
                 Entry after = HashTable.glanceAfter(entry);
                 found[index] = after;
-                indexes[FIRST + left++] = index;
+                indexes[left++] = index;
                 sum += after == null ? 0 : after.load();
             }
         }
@@ -177,9 +172,9 @@ public final class Prefetcher {
 
     private void loadValues() {
         @Nullable Entry[] found = entries;
-        int end = FIRST + size;
+        int end = size;
         int sum = 0;
-        for (int i = FIRST; i < end; i++) {
+        for (int i = 0; i < end; i++) {
             Entry entry = found[i];
             sum += entry == null ? 0 : entry.loadParts();
         }
@@ -194,7 +189,7 @@ public final class Prefetcher {
      */
     public int placeOf(byte[] key) {
         for (int place = next; place < size; place++) {
-            if (keys[FIRST + place] == key) {
+            if (keys[place] == key) {
                 next = place + 1;
                 return place;
             }
@@ -210,12 +205,12 @@ public final class Prefetcher {
 
     /** {@link KeySlot#of} the key. */
     public int slotAt(int place) {
-        return slots[FIRST + place];
+        return slots[place];
     }
 
     /** The {@link HashTable#hash} of the key. */
     public int hashAt(int place) {
-        return hashes[FIRST + place];
+        return hashes[place];
     }
 
     /** A value without a meaning that depends on everything that was read. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.net;
 
-import dev.rondo.server.resp.Padding;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.resp.RequestDecoder;
@@ -195,7 +194,7 @@ final class ClientInput {
             RequestBatch batch = worker.batch;
             boolean goesOn = !connection.isClosing();
             while (goesOn && batch.fill(decoder, input, limit)) {
-                worker.handler.upcoming(connection, batch.requests(), Padding.FIRST, batch.size());
+                worker.handler.upcoming(connection, batch.requests(), 0, batch.size());
                 try {
                     worker.flushes.willAnswer(batch.size());
                     goesOn = answer(batch, reply);

@@ -2,7 +2,6 @@ package dev.rondo.server.net;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
-import jdk.internal.vm.annotation.Contended;
 
 /**
  * Decides when an event loop writes replies to its sockets. The loop first answers all clients that have sent
@@ -11,7 +10,6 @@ import jdk.internal.vm.annotation.Contended;
  *
  * <p>Replies wait only for a limited number of other requests. Confined to the event loop.
  */
-@Contended
 final class Flushes {
     // Replies leave early if both are reached. So a client with long pipelines is not woken for each connection.
     private static final int ENOUGH_REQUESTS = 64;

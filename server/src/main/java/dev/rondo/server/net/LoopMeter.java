@@ -4,14 +4,12 @@ import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoRegistration;
-import jdk.internal.vm.annotation.Contended;
 
 /**
  * Counts the rounds of an event loop and the time in which it does not wait for input. It wraps the loop's I/O handler,
  * and reads the clock four times per round. Only the loop writes the counters. Other threads may read slightly old
  * values.
  */
-@Contended
 final class LoopMeter implements IoHandler, IoHandlerContext {
     private final IoHandler io;
     private IoHandlerContext loop;

@@ -1,11 +1,7 @@
 package dev.rondo.server.net;
 
-import static dev.rondo.server.resp.Padding.FIRST;
-
-import dev.rondo.server.resp.Padding;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.RequestDecoder;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +9,12 @@ import org.jspecify.annotations.Nullable;
  * handler can look ahead. Processing may stop after any of them; the decoder then reads the rest again later. Reused;
  * confined to one event loop.
  */
-@Contended
 final class RequestBatch {
     /** Enough to use all cache misses that a core can have in flight. More would often be decoded for nothing. */
     static final int MAX_REQUESTS = 32;
 
-    private final byte[][] @Nullable [] requests = new byte[Padding.length(MAX_REQUESTS)][][];
-    private final int[] ends = new int[Padding.length(MAX_REQUESTS)];
+    private final byte[][] @Nullable [] requests = new byte[MAX_REQUESTS][][];
+    private final int[] ends = new int[MAX_REQUESTS];
     private int size;
     private @Nullable ProtocolException failure;
 
@@ -40,8 +35,8 @@ final class RequestBatch {
                 if (request == null) {
                     break;
                 }
-                requests[FIRST + size] = request;
-                ends[FIRST + size++] = decoder.position();
+                requests[size] = request;
+                ends[size++] = decoder.position();
             }
         } catch (ProtocolException e) {
             if (size == 0) {
@@ -56,25 +51,25 @@ final class RequestBatch {
         return size;
     }
 
-    /** The requests; only {@link #size} elements from {@link Padding#FIRST} on are valid. */
+    /** The requests; only the first {@link #size} elements are valid. */
     byte[][] @Nullable [] requests() {
         return requests;
     }
 
     /** Returns a request and removes it from the batch. */
     byte[][] take(int index) {
-        byte[][] request = requests[FIRST + index];
-        requests[FIRST + index] = null;
+        byte[][] request = requests[index];
+        requests[index] = null;
         return request;
     }
 
     /** Stops after the request at {@code index}. The decoder continues there later. */
     void stopBehind(int index, RequestDecoder decoder) {
         if (index + 1 < size || failure != null) {
-            decoder.rewind(ends[FIRST + index]);
+            decoder.rewind(ends[index]);
         }
         for (int i = index + 1; i < size; i++) {
-            requests[FIRST + i] = null;
+            requests[i] = null;
         }
     }
 

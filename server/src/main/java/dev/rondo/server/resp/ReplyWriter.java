@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @see <a href="https://redis.io/docs/latest/develop/reference/protocol-spec/">RESP specification</a>
  */
-@Contended
 public final class ReplyWriter {
     /** Maximum buffer size that {@link #reset} keeps after a large reply. */
     private static final int KEPT_BYTES = MemoryBudget.UNRESERVED_BYTES;

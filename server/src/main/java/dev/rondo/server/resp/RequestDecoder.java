@@ -1,7 +1,6 @@
 package dev.rondo.server.resp;
 
 import java.util.Arrays;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Limits and error messages are those of Redis 7 (networking.c, processMultibulkBuffer and processInlineBuffer).
  */
-@Contended
 public final class RequestDecoder {
     public static final int MAX_LINE_BYTES = 64 * 1024;
     public static final int MAX_ARGUMENTS = 1024 * 1024;

@@ -1,15 +1,11 @@
 package dev.rondo.server.stats;
 
-import static dev.rondo.server.resp.Padding.FIRST;
-
-import dev.rondo.server.resp.Padding;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToLongFunction;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +80,6 @@ public final class CommandStats {
     }
 
     /** The counters of one thread. */
-    @Contended
     public static final class Shard {
         /** The part of all {@link #nanoseconds} in which another thread has worked. */
         public long elsewhereNs;
@@ -109,42 +104,42 @@ public final class CommandStats {
         Shard(int commands, boolean isEventLoop) {
             this.isEventLoop = isEventLoop;
             latency = new LatencyHistogram[commands];
-            calls = new long[Padding.length(commands)];
-            nanoseconds = new long[Padding.length(commands)];
-            rejected = new long[Padding.length(commands)];
-            failed = new long[Padding.length(commands)];
+            calls = new long[commands];
+            nanoseconds = new long[commands];
+            rejected = new long[commands];
+            failed = new long[commands];
         }
 
         /** Counts a command that has run for this time. */
         public void countCall(int command, long ns) {
-            calls[FIRST + command]++;
-            nanoseconds[FIRST + command] += ns;
+            calls[command]++;
+            nanoseconds[command] += ns;
         }
 
         /** Counts a command that was refused before it ran. */
         public void countRejection(int command) {
-            rejected[FIRST + command]++;
+            rejected[command]++;
         }
 
         /** Counts a command that has run, and was answered with an error. */
         public void countFailure(int command) {
-            failed[FIRST + command]++;
+            failed[command]++;
         }
 
         public long calls(int command) {
-            return calls[FIRST + command];
+            return calls[command];
         }
 
         public long nanoseconds(int command) {
-            return nanoseconds[FIRST + command];
+            return nanoseconds[command];
         }
 
         public long rejected(int command) {
-            return rejected[FIRST + command];
+            return rejected[command];
         }
 
         public long failed(int command) {
-            return failed[FIRST + command];
+            return failed[command];
         }
 
         /** Records the duration of a command. */

@@ -1,7 +1,6 @@
 package dev.rondo.server.stats;
 
 import java.util.concurrent.atomic.LongAdder;
-import jdk.internal.vm.annotation.Contended;
 
 /**
  * A sum that many threads change, and often compare with a limit. Thread-safe.
@@ -15,7 +14,6 @@ public final class EstimatedSum {
     private static final int THREADS = 128;
 
     /** The changes of one thread since it has renewed the estimate. */
-    @Contended
     private static final class Drift {
         long amount;
     }

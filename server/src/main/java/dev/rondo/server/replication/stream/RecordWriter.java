@@ -6,14 +6,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import jdk.internal.vm.annotation.Contended;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds one record at a time: a 4-byte length of what follows, the kind, and the fields. Numbers have a variable
  * length (7 bits per byte, lowest first), except where noted. Reusable. Confined to one thread.
  */
-@Contended
 public final class RecordWriter {
     static final int MAX_NUMBER_BYTES = 10;
 

@@ -1,11 +1,13 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.datatype.BorrowedValue;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
-import dev.rondo.server.datatype.BorrowedValue;
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.Value;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.datatype.Packing;
@@ -53,20 +55,6 @@ public final class Entry extends HashTable.Node<Entry> {
             packing.write(value, bytes, KEY_START + key.length);
         }
         this.value = packing == null ? value : packing;
-    }
-
-    private Entry(byte[] key, int hash, BorrowedValue small) {
-        super(key, hash);
-        bytes = new byte[KEY_START + key.length + small.packedBytes()];
-        bytes[0] = (byte) key.length;
-        System.arraycopy(key, 0, bytes, KEY_START, key.length);
-        small.pack(bytes, KEY_START + key.length);
-        value = small.packing();
-    }
-
-    /** Creates an entry with a copy of the value. */
-    static Entry of(byte[] key, int hash, BorrowedValue small) {
-        return key.length < LONG_KEY ? new Entry(key, hash, small) : new Entry(key, hash, small.copy());
     }
 
     // ---- key ----

@@ -1,9 +1,10 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.datatype.BorrowedValue;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.stats.Guard;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.datatype.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -509,11 +510,6 @@ public final class Slot extends ObservableKeys {
     public Entry add(byte[] key, int hash, Object value) {
         announceMove(value);
         return insert(new Entry(key, hash, value));
-    }
-
-    /** As {@link #add(byte[], int, Object)}, with a copy of a small value. */
-    public Entry addCopy(byte[] key, int hash, BorrowedValue small) {
-        return insert(Entry.of(key, hash, small));
     }
 
     /** Says how many keys an empty slot is about to get, so that its table need not grow step by step. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.server.datatype.BorrowedValue;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.datatype.ValueCodecs;
@@ -11,6 +10,11 @@ import dev.rondo.server.types.hash.HashCodec;
 import dev.rondo.server.types.list.ListCodec;
 import dev.rondo.server.types.set.SetCodec;
 import dev.rondo.server.types.zset.SortedSetCodec;
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.encoding.Listpack;
+import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.datatype.Value;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
@@ -155,35 +159,6 @@ public final class RdbReader {
             throw new RdbFormatException("a value is larger than 2 GB");
         }
         return (int) length;
-    }
-
-    /**
-     * Lets {@code small} borrow what {@link RdbWriter#writeForRondo} has written to {@code bytes[from..to)}. Returns
-     * false if the value must be read in the usual way.
-     */
-    public static boolean borrow(byte[] bytes, int from, int to, BorrowedValue small) {
-        boolean isOneNode = to - from > 3
-                && bytes[from] == ListCodec.NODES
-                && bytes[from + 1] == 1
-                && bytes[from + 2] == ListCodec.PACKED;
-        int lengthAt = from + (isOneNode ? 3 : 1);
-        if (to - lengthAt < 2 || bytes[lengthAt] < 0) { // a length of 6 or 14 bits
-            return false;
-        }
-        int first = bytes[lengthAt];
-        int start = lengthAt + (first < LENGTH_14_BITS ? 1 : 2);
-        int length = first < LENGTH_14_BITS ? first : (first - LENGTH_14_BITS) << 8 | bytes[lengthAt + 1] & 0xff;
-        if (length != to - start) {
-            return false;
-        }
-        return switch (bytes[from]) {
-            case TYPE_STRING -> small.borrowString(bytes, start, to);
-            case HashCodec.LISTPACK -> small.borrowHash(bytes, start, to);
-            case SetCodec.LISTPACK -> small.borrowSet(bytes, start, to);
-            case SortedSetCodec.LISTPACK -> small.borrowSortedSet(bytes, start, to);
-            case ListCodec.NODES -> isOneNode && small.borrowList(bytes, start, to);
-            default -> false;
-        };
     }
 
     /** Returns the index of the next byte in the array. */

@@ -270,9 +270,8 @@ final class CopyIntake {
     /** Applies the states in the rest of a record. The journal is still to be told. */
     private static ReplacedKeys takeStates(RecordReader record, Consumer<KeyState> take) {
         ReplacedKeys replaced = new ReplacedKeys();
-        KeyState state = new KeyState();
         while (record.hasMore()) {
-            state.readNext(record);
+            KeyState state = KeyState.read(record);
             take.accept(state);
             replaced.add(state);
         }

@@ -1,6 +1,5 @@
 package dev.rondo.server.replication;
 
-import dev.rondo.server.datatype.BorrowedValue;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.Entry;
@@ -10,6 +9,11 @@ import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.replication.large.ArrivingValue;
+import dev.rondo.server.replication.stream.RecordReader;
+import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.datatype.Packing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,21 +25,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>a flush: all keys are gone that were written before a version
  * </ul>
  *
- * <p>A state is valid only as long as its record, because its value can be a {@link BorrowedValue}. One object can
- * read many states, one after the other. So a node that receives millions of keys makes little garbage.
+ * @param expireAtMs Unix time in milliseconds, or {@link Entry#NO_EXPIRY}
+ * @param value null if the key does not exist
+ * @param isFlush whether this is a flush, which has no key
  */
-final class KeyState implements RecordReader.InPlace {
+record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object value, boolean isFlush) {
     private static final byte ABSENT = 0;
     private static final byte PRESENT = 1;
     private static final byte FLUSHED = 2;
     private static final byte[] EVERY_KEY = {};
-
-    private final BorrowedValue borrowed = new BorrowedValue();
-    private byte[] key = EVERY_KEY;
-    private long version;
-    private long expireAtMs; // Unix time in milliseconds, or Entry.NO_EXPIRY
-    private @Nullable Object value; // null if the key does not exist
-    private boolean isFlush;
 
     static void write(RecordWriter record, Entry entry) {
         byte[] array = entry.array();
@@ -61,47 +59,16 @@ final class KeyState implements RecordReader.InPlace {
     }
 
     static KeyState read(RecordReader record) {
-        KeyState state = new KeyState();
-        state.readNext(record);
-        return state;
+        byte form = record.next();
+        byte[] key = form == FLUSHED ? EVERY_KEY : record.bytes();
+        long version = record.number();
+        long expireAtMs = form == PRESENT ? record.number() - 1 : Entry.NO_EXPIRY;
+        Object value = form == PRESENT ? record.value() : null;
+        return new KeyState(key, version, expireAtMs, value, form == FLUSHED);
     }
 
     static KeyState of(ArrivingValue.Whole whole) {
-        KeyState state = new KeyState();
-        state.key = whole.key();
-        state.version = whole.version();
-        state.expireAtMs = whole.expireAtMs();
-        state.value = whole.value();
-        return state;
-    }
-
-    /** Replaces this state by the next one in the record. */
-    void readNext(RecordReader record) {
-        byte form = record.next();
-        isFlush = form == FLUSHED;
-        key = isFlush ? EVERY_KEY : record.bytes();
-        version = record.number();
-        expireAtMs = form == PRESENT ? record.number() - 1 : Entry.NO_EXPIRY;
-        value = form == PRESENT ? record.value(this) : null;
-    }
-
-    @Override
-    public @Nullable Object value(byte[] bytes, int from, int to) {
-        return RdbReader.borrow(bytes, from, to, borrowed) ? borrowed : null;
-    }
-
-    /** The key, in an array that the next state does not use. */
-    byte[] key() {
-        return key;
-    }
-
-    long version() {
-        return version;
-    }
-
-    /** Whether this is a flush, which has no key. */
-    boolean isFlush() {
-        return isFlush;
+        return new KeyState(whole.key(), whole.version(), whole.expireAtMs(), whole.value(), false);
     }
 
     /**
@@ -153,9 +120,7 @@ final class KeyState implements RecordReader.InPlace {
             int hash = HashTable.hash(key);
             Entry entry = slot.find(key, hash);
             if (entry != null) {
-                slot.setValue(entry, value instanceof BorrowedValue small ? small.copy() : value);
-            } else if (value instanceof BorrowedValue small) {
-                entry = slot.addCopy(key, hash, small);
+                slot.setValue(entry, value);
             } else {
                 entry = slot.add(key, hash, value);
             }

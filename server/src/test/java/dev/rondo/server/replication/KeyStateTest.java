@@ -35,7 +35,6 @@ final class KeyStateTest {
     private static final int HEAD_BYTES = 5; // length and kind
 
     private final Slot source = new Keyspace(0).slot(0);
-    private final KeyState state = new KeyState();
     private final Slot copy = new Keyspace(0).slot(0);
 
     @BeforeEach
@@ -190,7 +189,7 @@ final class KeyStateTest {
     private void assertArrives(Entry entry) {
         RecordWriter record = new RecordWriter().begin(RecordKind.SYNC_ENTRIES);
         KeyState.write(record, entry);
-        state.readNext(new RecordReader(record.array(), HEAD_BYTES, record.size()));
+        KeyState state = KeyState.read(new RecordReader(record.array(), HEAD_BYTES, record.size()));
         state.copyTo(copy);
         Arrays.fill(record.array(), (byte) 0);
 

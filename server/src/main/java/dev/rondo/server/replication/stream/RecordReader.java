@@ -128,25 +128,9 @@ public final class RecordReader {
         return (int) length;
     }
 
-    /** Makes use of some values where they are, without decoding them. */
-    @FunctionalInterface
-    public interface InPlace {
-        /** The value in {@code bytes[from..to)}, which begins with its RDB type; null if it must be decoded. */
-        @Nullable Object value(byte[] bytes, int from, int to);
-    }
-
-    /** Reads a value that {@link RecordWriter#value} wrote. A value in place is valid only as long as the record. */
-    public Object value(InPlace inPlace) {
+    /** Reads a value that {@link RecordWriter#value} wrote. */
+    public Object value() {
         int length = length();
-        Object string = inPlace.value(bytes, position, position + length);
-        if (string == null) {
-            return value(length);
-        }
-        position += length;
-        return string;
-    }
-
-    private Object value(int length) {
         RdbReader reader =
                 RdbReader.ofRondo(bytes, position, position + length); // no copy: it may fill most of the heap
         position += length;

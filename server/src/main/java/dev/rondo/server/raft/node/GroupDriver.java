@@ -40,7 +40,6 @@ final class GroupDriver {
     /** Not null while the machine serves. */
     private @Nullable LeaderTerm serving;
 
-    private CommitDelay delay = new CommitDelay();
     /** The confirmation that reads wait for, and the last of these reads. */
     private @Nullable ReadTicket ticket;
 
@@ -278,7 +277,6 @@ final class GroupDriver {
     private void serve() {
         LeaderTerm term = new LeaderTerm(group.term(), this::signalled, node::progressed);
         serving = term;
-        delay = new CommitDelay();
         ticket = null;
         machine.leads(number, term);
     }
@@ -316,20 +314,7 @@ final class GroupDriver {
      */
     private boolean isEntryDue(LeaderTerm term) {
         long bytes = term.newBytes();
-        boolean isTurn = !applier.hasTail() && !delays(term); // also without records: the delay begins at the commit
-        return bytes > 0 && (isTurn || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
-    }
-
-    /**
-     * Whether the new records wait for further ones; see {@link CommitDelay}. If so, the group gets a step at the end
-     * of the delay. Reads end it, because they wait for the records that they have seen.
-     */
-    private boolean delays(LeaderTerm term) {
-        if (!delay.holdsBack(term.committed(), term.proposed(), node.nowNs()) || term.areRecordsRead()) {
-            return false;
-        }
-        node.alarms().set(number, delay.endNs());
-        return term.signalAt(delay.expected(), maxEntryBytes);
+        return bytes > 0 && (!applier.hasTail() || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
     }
 
     /**
@@ -339,7 +324,6 @@ final class GroupDriver {
      */
     private boolean log(LeaderTerm term) {
         List<byte[]> records = term.takeRecords();
-        delay.logged(term.committed(), node.nowNs());
         int first = 0;
         while (first < records.size()) {
             int end = Records.endOfEntry(records, first, maxEntryBytes);

@@ -25,9 +25,6 @@ public final class LeaderTerm {
 
     private List<byte[]> records = new ArrayList<>(); // guarded by this, like the next fields
     private long newBytes; // of these records
-    private long awaitedRecord = Long.MAX_VALUE; // see signalAt
-    private long awaitedBytes = Long.MAX_VALUE;
-    private long seenByReads; // the last record that a read may have seen
     private boolean areReadsSignalled;
     private long reads;
 
@@ -75,10 +72,6 @@ public final class LeaderTerm {
             number = proposed;
             isNews = newBytes == 0;
             newBytes += Records.OVERHEAD_BYTES + record.length;
-            if (number >= awaitedRecord || newBytes >= awaitedBytes) {
-                isNews = true;
-                awaitNothing();
-            }
         }
         if (isNews) {
             signal.accept(this);
@@ -98,7 +91,6 @@ public final class LeaderTerm {
         synchronized (this) {
             reads++;
             number = reads;
-            seenByReads = proposed;
             isNews = !areReadsSignalled;
             areReadsSignalled = true;
         }
@@ -156,34 +148,12 @@ public final class LeaderTerm {
     /** Returns the new records. Later ones cause a signal. */
     synchronized List<byte[]> takeRecords() {
         newBytes = 0;
-        awaitNothing();
         if (records.isEmpty()) {
             return List.of();
         }
         List<byte[]> taken = records;
         records = new ArrayList<>();
         return taken;
-    }
-
-    /**
-     * Asks for one signal when the record with this number is there, or when the new records have this size.
-     *
-     * @return false if that is so already
-     */
-    synchronized boolean signalAt(long record, long bytes) {
-        awaitedRecord = record;
-        awaitedBytes = bytes;
-        return proposed < record && newBytes < bytes;
-    }
-
-    private void awaitNothing() {
-        awaitedRecord = Long.MAX_VALUE;
-        awaitedBytes = Long.MAX_VALUE;
-    }
-
-    /** Whether the reply to a read may wait for a record that is not committed. */
-    synchronized boolean areRecordsRead() {
-        return seenByReads > committed;
     }
 
     /** The size of the records that were not taken yet. */

@@ -58,7 +58,6 @@ public final class RaftNode {
     private final @Nullable GroupDriver[] groups;
     private final ArrayDeque<GroupDriver> touched = new ArrayDeque<>();
     private final Map<MemberId, List<GroupMessage>> outgoing = new LinkedHashMap<>();
-    private final Alarms alarms;
     private long nextTickNs;
     private long ticks;
     private boolean hasProgressed;
@@ -91,7 +90,6 @@ public final class RaftNode {
         this.duties = duties;
         this.writer = new StoreWriter(outside.store(), outside.writer(), this::later);
         this.groups = new @Nullable GroupDriver[options.groups()];
-        this.alarms = new Alarms(options.groups());
         this.nextTickNs = nowNs() + options.tick().toNanos();
         outside.store().groups().forEach(this::host);
         for (int group = 0; group < groups.length; group++) {
@@ -303,13 +301,12 @@ public final class RaftNode {
 
     /** Waits until there may be something to do. */
     public void await() {
-        mailbox.await(alarms.firstNs(nextTickNs) - nowNs());
+        mailbox.await(nextTickNs - nowNs());
     }
 
     /** Time in which the thread has not run does not count. Otherwise it would miss messages that wait for it. */
     private boolean tick() {
         long nowNs = nowNs();
-        alarms.ring(nowNs, this::touch);
         if (nowNs - nextTickNs < 0) {
             return false;
         }
@@ -329,11 +326,8 @@ public final class RaftNode {
         for (int i = 0; i < count; i++) {
             GroupDriver driver = touched.remove();
             driver.isTouched = false;
-            if (driver == groups[driver.number()]) {
-                alarms.cancel(driver.number());
-                if (driver.step()) {
-                    touch(driver);
-                }
+            if (driver == groups[driver.number()] && driver.step()) {
+                touch(driver);
             }
         }
         return count > 0;
@@ -401,19 +395,7 @@ public final class RaftNode {
         }
     }
 
-    private void touch(int group) {
-        GroupDriver driver = groups[group];
-        if (driver != null) {
-            touch(driver);
-        }
-    }
-
-    /** A step of a group cancels its alarm. */
-    Alarms alarms() {
-        return alarms;
-    }
-
-    long nowNs() {
+    private long nowNs() {
         return outside.nanoTime().getAsLong();
     }
 

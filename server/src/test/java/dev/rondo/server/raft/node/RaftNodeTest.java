@@ -17,9 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,43 +97,6 @@ class RaftNodeTest {
         }
         cluster.runUntil("answers", () -> cluster.history.writes() == 10);
         assertEquals(before + 2, execute(leader, RaftGroup::lastIndex));
-    }
-
-    /** Returns the leader when it has committed 20 records, while 10 others wait. */
-    private SimulatedNode leaderThatExpectsClients() {
-        SimulatedNode leader = leader();
-        IntStream.range(0, 20).forEach(i -> leader.machine().write(0, 0));
-        leader.run();
-        IntStream.range(0, 10).forEach(i -> leader.machine().write(0, 0));
-        LeaderTerm term = Objects.requireNonNull(leader.machine().term(0));
-        cluster.runUntil("the first entry", () -> term.committed() == 20);
-        leader.run();
-        assertTrue(term.newBytes() > 0);
-        return leader;
-    }
-
-    @Test
-    void clientsThatReturnShareAnEntryWithThoseThatWait() {
-        SimulatedNode leader = leaderThatExpectsClients();
-        IntStream.range(0, 14).forEach(i -> leader.machine().write(0, 0));
-        leader.run();
-        assertEquals(0, Objects.requireNonNull(leader.machine().term(0)).newBytes());
-    }
-
-    @Test
-    void aReadEndsTheWaitForClients() {
-        SimulatedNode leader = leaderThatExpectsClients();
-        leader.machine().read(0, 0);
-        leader.run();
-        assertEquals(0, Objects.requireNonNull(leader.machine().term(0)).newBytes());
-    }
-
-    @Test
-    void clientsThatDoNotReturnAreNotAwaitedForLong() {
-        SimulatedNode leader = leaderThatExpectsClients();
-        cluster.runFor((int) TimeUnit.NANOSECONDS.toMillis(CommitDelay.MAX_NS));
-        leader.run();
-        assertEquals(0, Objects.requireNonNull(leader.machine().term(0)).newBytes());
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An event loop keeps a slot's lock between pipelined requests to that slot. The other loop must still get it. */
+/** Two event loops run pipelines on the same key. */
 class BusyKeyTest {
     private static final int RUN = 10;
 

@@ -71,9 +71,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     private final @Nullable HeldReplies held;
     private final KeyWaits waits;
     private final SlotLocks locks = new SlotLocks();
-    private final LockedSlot lockedSlot = new LockedSlot();
     private final Prefetcher prefetcher = new Prefetcher();
-    private final LapClock laps = new LapClock(System::nanoTime);
     private final Execution execution;
     private final Admission admission;
     private final TransactionRunner transactions;
@@ -148,7 +146,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     @Override
     public void beginBatch() {
-        laps.otherWork();
         execution.beginBatch(node.clock().nowMs());
         if (databases.tracking().isOverfull()) {
             databases.tracking().shrink(databases);
@@ -160,21 +157,9 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     @Override
     public void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {
-        laps.otherWork();
         if (count >= Prefetcher.MIN_KEYS) {
             prefetcher.fetch(databases.get(((Client) connection.session()).database()), requests, first, count);
-            lockedSlot.begin();
         }
-    }
-
-    @Override
-    public void upcomingEnded() {
-        lockedSlot.end();
-    }
-
-    /** Must be called when the caller does other work between two requests, so that no command is charged with it. */
-    public void otherWork() {
-        laps.otherWork();
     }
 
     /** Instead of {@link #upcoming}, for a caller that chooses the keys and knows their slots. */
@@ -186,8 +171,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     @Override
     public @Nullable Hold hold(Connection connection, ReplyWriter reply) {
-        laps.otherWork(); // the replies are sent next
-        lockedSlot.release();
         return held == null ? null : held.hold(connection, reply);
     }
 
@@ -231,7 +214,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         int firstCommit = held == null ? 0 : held.ledger().size();
         reply.resp3(client.protocol() == 3);
         reply.clearError();
-        laps.nextRequest();
         List<Transaction.Queued> queued = client.transaction().queue();
         try {
             if (held != null && client.keyspacePass() != null) {
@@ -359,9 +341,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
 
     private void dispatch(Client client, byte[][] arguments, ReplyWriter reply) {
         CommandSpec spec = commands.find(arguments[0]);
-        if (spec == null || !spec.hasSingleKey(arguments) || spec.lane() != CommandSpec.Lane.EVENT_LOOP) {
-            lockedSlot.release();
-        }
         if (spec != null && spec.isContainer() && arguments.length > 1) {
             CommandSpec container = spec;
             spec = container.subcommand(arguments[1]);
@@ -373,7 +352,6 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         if (spec == null) {
             if (client.isGateway() && LinkHeaders.isHeader(arguments)) {
                 LinkHeaders.apply(client, arguments);
-                laps.otherWork();
             } else {
                 execution.rejectUnknown(client, arguments, reply);
             }
@@ -455,13 +433,10 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     /** Makes room for a request, or lets it wait for room. A small write without room is refused by a later gate. */
     private Verdict admitToMemory(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         if (admission.needsRoom()) {
-            lockedSlot.release();
-            laps.otherWork();
             admission.makeRoom(spec, arguments);
         }
         String tooLarge = admission.refusalOfSize(client, spec, arguments);
         if (admission.isOutOfMemory() || Errors.OUT_OF_MEMORY.equals(tooLarge)) {
-            lockedSlot.release();
             if (admission.awaitsAllowance(client, spec, arguments)) {
                 return Verdict.SUSPENDED;
             }
@@ -525,24 +500,18 @@ public final class Dispatcher implements ClientHome, RequestHandler {
         boolean isKnown = place != Prefetcher.NOWHERE;
         Slot slot = call.keyspace().slot(isKnown ? prefetcher.slotAt(place) : KeySlot.of(key));
         call.hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
-        if (lockedSlot.lock(slot)) {
-            laps.otherWork();
-        }
-        boolean isNeededAgain = false;
+        slot.lock();
         try {
-            long beginNs = laps.beginNs();
+            long beginNs = System.nanoTime();
             if (admission.admit(client, spec, slot, arguments, reply, beginNs) == Verdict.RUNS) {
                 call.locked(slot, slot);
-                laps.ended(execution.runAndCommit(spec, arguments, beginNs));
+                execution.runAndCommit(spec, arguments, beginNs);
                 if (slot.hasTouchedQueues()) {
-                    laps.otherWork();
                     waits.serve(slot, execution.nowMs());
-                } else {
-                    isNeededAgain = isKnown && prefetcher.hasSuccessorInSlot(place);
                 }
             }
         } finally {
-            lockedSlot.done(isNeededAgain);
+            slot.unlock();
         }
     }
 

@@ -70,10 +70,8 @@ final class Execution {
     /**
      * As {@link #run(CommandSpec, byte[][], long)}, for the only command of a call. Commits its effects too, and
      * the time for that counts as a part of the command.
-     *
-     * @return {@link System#nanoTime} after the commit
      */
-    long runAndCommit(CommandSpec spec, byte[][] arguments, long startNs) {
+    void runAndCommit(CommandSpec spec, byte[][] arguments, long startNs) {
         int replyStart = call.reply().size();
         showEarly(spec, arguments);
         try {
@@ -81,7 +79,7 @@ final class Execution {
         } finally { // even the error reply can fail, if there is no memory for it
             call.commit();
         }
-        return finish(spec, arguments, replyStart, startNs);
+        finish(spec, arguments, replyStart, startNs);
     }
 
     /** MONITOR shows a script before its commands. */
@@ -135,17 +133,16 @@ final class Execution {
     }
 
     /**
-     * Counts the command that was performed last, unless it replies later. Returns {@link System#nanoTime}. A failure
-     * is only logged, because the command has run, and the rest of its transaction must run too.
+     * Counts the command that was performed last, unless it replies later. A failure is only logged, because the
+     * command has run, and the rest of its transaction must run too.
      */
-    private long finish(CommandSpec spec, byte[][] arguments, int replyStart, long startNs) {
+    private void finish(CommandSpec spec, byte[][] arguments, int replyStart, long startNs) {
         ReplyWriter reply = call.reply();
         DeferredCommand late = call.late();
-        long endNs = System.nanoTime();
-        long tookNs = endNs - startNs;
+        long tookNs = System.nanoTime() - startNs;
         if (late != null) {
             late.took(tookNs);
-            return endNs;
+            return;
         }
         try {
             Client client = Client.orNull(call);
@@ -156,7 +153,6 @@ final class Execution {
         } catch (RuntimeException | Error e) {
             Guard.tell(log, "A command can't be counted", e);
         }
-        return endNs;
     }
 
     /** Runs the command. After a client's mistake, an error reply replaces what was written so far. */

@@ -131,16 +131,10 @@ final class GatewayHandler implements RequestHandler {
 
     @Override
     public void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {
-        local.otherWork();
         upcoming.set(requests, first, count);
         if (count >= Prefetcher.MIN_KEYS) {
             local.prefetch(connection, addLocalKeys);
         }
-    }
-
-    @Override
-    public void upcomingEnded() {
-        local.upcomingEnded();
     }
 
     @Override
@@ -182,7 +176,6 @@ final class GatewayHandler implements RequestHandler {
 
     /** Returns the batch for a reply that will come. All earlier replies are in it. */
     private Batch batchOf(Client client, ReplyWriter reply) {
-        local.otherWork();
         Batch present = batch;
         if (present == null) {
             present = batches.take(guest(client));

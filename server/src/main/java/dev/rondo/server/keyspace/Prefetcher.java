@@ -198,11 +198,6 @@ public final class Prefetcher {
         return NOWHERE;
     }
 
-    /** Whether the key after the one at this place is in the same slot. */
-    public boolean hasSuccessorInSlot(int place) {
-        return place + 1 < size && slotAt(place + 1) == slotAt(place);
-    }
-
     /** {@link KeySlot#of} the key. */
     public int slotAt(int place) {
         return slots[place];

@@ -195,12 +195,8 @@ final class ClientInput {
             boolean goesOn = !connection.isClosing();
             while (goesOn && batch.fill(decoder, input, limit)) {
                 worker.handler.upcoming(connection, batch.requests(), 0, batch.size());
-                try {
-                    worker.flushes.willAnswer(batch.size());
-                    goesOn = answer(batch, reply);
-                } finally {
-                    worker.handler.upcomingEnded();
-                }
+                worker.flushes.willAnswer(batch.size());
+                goesOn = answer(batch, reply);
             }
         } catch (ProtocolException e) {
             refuse(e, reply);

@@ -25,9 +25,6 @@ public interface RequestHandler {
      */
     default void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {}
 
-    /** Called when no more of the {@linkplain #upcoming announced} requests will follow, also after a failure. */
-    default void upcomingEnded() {}
-
     /**
      * Answers one request. Writes exactly one reply, unless the connection was suspended or the client wants none.
      *

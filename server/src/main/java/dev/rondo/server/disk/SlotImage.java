@@ -6,7 +6,6 @@ import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Image;
-import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -34,7 +33,7 @@ final class SlotImage implements Image {
     private static final int SMALL_SLOT_BYTES = 2 * PART_BYTES;
 
     /** Steps under one hold of the lock. Keys that are copied already add no bytes, but they take time. */
-    private static final int PART_STEPS = 8 * ScanPrefetcher.STEPS;
+    private static final int PART_STEPS = 1024;
 
     /** A longer string is compressed without the lock, since 100 MB take about a second. */
     private static final int MAX_LOCKED_STRING_BYTES = 1 << 16;
@@ -44,7 +43,6 @@ final class SlotImage implements Image {
     private volatile Slot home;
     private @Nullable KeySet settled; // the keys that are copied, and those that were added later; null if none
     private long cursor; // of the scan that writes a large slot
-    private int steps; // of that scan so far
     private Entry @Nullable [] cleared; // the last entries of a slot that was emptied; null if it was not
     private int next; // index in cleared
     private boolean hasDeferred; // whether the present part has passed a value to the copies
@@ -134,9 +132,8 @@ final class SlotImage implements Image {
      * @throws IllegalStateException if there was not enough memory to copy a key
      */
     void write(EncodedKeys to, Output output) throws IOException {
-        ScanPrefetcher prefetcher = new ScanPrefetcher();
-        if (!encodeSmall(to, prefetcher)) {
-            while (encodePart(to, prefetcher)) {
+        if (!encodeSmall(to)) {
+            while (encodePart(to)) {
                 output.pass();
             }
         }
@@ -146,14 +143,11 @@ final class SlotImage implements Image {
     }
 
     /** Encodes the whole slot if it is small. Returns false if it is not. */
-    private boolean encodeSmall(EncodedKeys to, ScanPrefetcher prefetcher) {
+    private boolean encodeSmall(EncodedKeys to) {
         Slot slot = lock();
         try {
             if (isDetached || slot.bytes() > SMALL_SLOT_BYTES) {
                 return false;
-            }
-            if (slot.size() >= ScanPrefetcher.MIN_KEYS) {
-                prefetcher.fetch(slot, 0);
             }
             slot.forEach(entry -> encode(entry, to));
             detach();
@@ -164,7 +158,7 @@ final class SlotImage implements Image {
     }
 
     /** Encodes the next keys. Returns whether there may be more. */
-    private boolean encodePart(EncodedKeys to, ScanPrefetcher prefetcher) {
+    private boolean encodePart(EncodedKeys to) {
         int end = to.size() + PART_BYTES;
         Consumer<Entry> encoder = entry -> encode(entry, to);
         Slot slot = lock();
@@ -173,7 +167,7 @@ final class SlotImage implements Image {
             boolean hasMore = true;
             hasDeferred = false;
             for (int i = 0; i < PART_STEPS && hasMore && to.size() < end && !hasDeferred; i++) {
-                hasMore = all == null ? scanNext(slot, encoder, prefetcher) : takeNext(all, encoder, prefetcher);
+                hasMore = all == null ? scanNext(slot, encoder) : takeNext(all, encoder);
             }
             return hasMore;
         } finally {
@@ -182,10 +176,7 @@ final class SlotImage implements Image {
     }
 
     /** Visits the next bucket of the slot. Returns whether there are more. */
-    private boolean scanNext(Slot slot, Consumer<Entry> visitor, ScanPrefetcher prefetcher) {
-        if (steps++ % ScanPrefetcher.STEPS == 0) {
-            prefetcher.fetch(slot, cursor);
-        }
+    private boolean scanNext(Slot slot, Consumer<Entry> visitor) {
         cursor = slot.scan(cursor, visitor);
         if (cursor == 0) {
             detach();
@@ -194,12 +185,9 @@ final class SlotImage implements Image {
     }
 
     /** Visits the next entry of a slot that was emptied. Returns whether there was one. */
-    private boolean takeNext(Entry[] all, Consumer<Entry> visitor, ScanPrefetcher prefetcher) {
+    private boolean takeNext(Entry[] all, Consumer<Entry> visitor) {
         if (next == all.length) {
             return false;
-        }
-        if (next % ScanPrefetcher.STEPS == 0) {
-            prefetcher.fetch(all, next);
         }
         visitor.accept(all[next++]);
         return true;

@@ -156,17 +156,10 @@ public final class Dispatcher implements ClientHome, RequestHandler {
     }
 
     @Override
-    public void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {
-        if (count >= Prefetcher.MIN_KEYS) {
-            prefetcher.fetch(databases.get(((Client) connection.session()).database()), requests, first, count);
+    public void upcoming(Connection connection, List<byte[][]> requests) {
+        if (requests.size() >= Prefetcher.MIN_KEYS) {
+            prefetcher.fetch(databases.get(((Client) connection.session()).database()), requests);
         }
-    }
-
-    /** Instead of {@link #upcoming}, for a caller that chooses the keys and knows their slots. */
-    public void prefetch(Connection connection, Consumer<Prefetcher> addKeys) {
-        prefetcher.clear();
-        addKeys.accept(prefetcher);
-        prefetcher.fetch(databases.get(((Client) connection.session()).database()));
     }
 
     @Override

@@ -312,20 +312,6 @@ public final class HashTable<N extends HashTable.Node<N>> {
         return next;
     }
 
-    /**
-     * Fills an array with the first nodes that the next calls of {@link #scan} probably visit, one for each call. Empty
-     * buckets give null. Returns the number of calls, which is less than the array's length at the end of the scan.
-     */
-    public int glanceAtScan(long cursor, @Nullable N[] firsts) {
-        @Nullable N[] present = buckets;
-        int count = 0;
-        for (long next = cursor; count < firsts.length && size > 0 && (next != 0 || count == 0); count++) {
-            firsts[count] = present[(int) next & mask];
-            next = nextCursor(next, mask);
-        }
-        return count;
-    }
-
     private void visit(@Nullable N first, Consumer<N> visitor) {
         for (N node = first; node != null; ) {
             N next = node.next;

@@ -13,7 +13,6 @@ import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.RequestOrder;
 import dev.rondo.server.keyspace.KeySlot;
-import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
@@ -69,8 +68,6 @@ final class GatewayHandler implements RequestHandler {
     private final Advice advice;
     private final boolean redirectsLate;
     private final Batch.Pool batches = new Batch.Pool();
-    private final UpcomingKeys upcoming = new UpcomingKeys();
-    private final Consumer<Prefetcher> addLocalKeys;
     private @Nullable Batch batch; // the replies since the last call of hold, if some are still to come
     private long nowMs;
 
@@ -84,7 +81,6 @@ final class GatewayHandler implements RequestHandler {
         this.advice = advice;
         this.events = events;
         this.redirectsLate = local.redirectsLate();
-        this.addLocalKeys = prefetcher -> upcoming.addLocalTo(prefetcher, peers);
     }
 
     // ---- connections ----
@@ -130,11 +126,8 @@ final class GatewayHandler implements RequestHandler {
     }
 
     @Override
-    public void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {
-        upcoming.set(requests, first, count);
-        if (count >= Prefetcher.MIN_KEYS) {
-            local.prefetch(connection, addLocalKeys);
-        }
+    public void upcoming(Connection connection, List<byte[][]> requests) {
+        local.upcoming(connection, requests);
     }
 
     @Override
@@ -273,7 +266,7 @@ final class GatewayHandler implements RequestHandler {
     // ---- commands on keys ----
 
     private void byKeys(Guest guest, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
-        int slot = spec.hasSingleKey() ? upcoming.slotOf(arguments[1]) : commonSlot(spec, arguments);
+        int slot = spec.hasSingleKey() ? KeySlot.of(arguments[1]) : commonSlot(spec, arguments);
         if (slot == NO_KEYS) {
             local.request(guest.client().connection(), arguments, reply);
             return;

@@ -144,21 +144,6 @@ final class Peers {
     }
 
     /**
-     * Writes to {@code places} each index i below {@code count} for which this node served {@code slots[i]} at the last
-     * lookup. Returns the number of these indexes.
-     */
-    int selectLocal(int[] slots, int count, int[] places) {
-        @Nullable Owner[] known = owners;
-        int found = 0;
-        for (int i = 0; i < count; i++) { // no branch depends on which node it is, so the waits for memory overlap
-            Owner owner = known[slots[i]];
-            places[found] = i;
-            found += owner == null ? 0 : owner.selfCount;
-        }
-        return found;
-    }
-
-    /**
      * Groups slots by their nodes. If some have no node, returns only those. So FLUSHALL does not begin while it can't
      * finish.
      */

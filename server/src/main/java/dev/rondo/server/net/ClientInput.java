@@ -194,13 +194,14 @@ final class ClientInput {
             RequestBatch batch = worker.batch;
             boolean goesOn = !connection.isClosing();
             while (goesOn && batch.fill(decoder, input, limit)) {
-                worker.handler.upcoming(connection, batch.requests(), 0, batch.size());
+                worker.handler.upcoming(connection, batch.requests());
                 worker.flushes.willAnswer(batch.size());
                 goesOn = answer(batch, reply);
             }
         } catch (ProtocolException e) {
             refuse(e, reply);
         } finally {
+            worker.batch.clear();
             connection.endBatch();
             processedBytes = 0;
         }
@@ -217,7 +218,7 @@ final class ClientInput {
     /** Answers requests one after the other. Returns false if no further request can be answered now. */
     private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
         for (int i = 0; i < batch.size(); i++) {
-            byte[][] request = batch.take(i);
+            byte[][] request = batch.requests().get(i);
             worker.handler.request(connection, request, reply);
             if (reply.size() >= ClientOutput.SPILL_BYTES) {
                 connection.send(reply);

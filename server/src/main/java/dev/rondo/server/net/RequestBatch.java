@@ -2,6 +2,8 @@ package dev.rondo.server.net;
 
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.RequestDecoder;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +15,8 @@ final class RequestBatch {
     /** Enough to use all cache misses that a core can have in flight. More would often be decoded for nothing. */
     static final int MAX_REQUESTS = 32;
 
-    private final byte[][] @Nullable [] requests = new byte[MAX_REQUESTS][][];
+    private final List<byte[][]> requests = new ArrayList<>(MAX_REQUESTS);
     private final int[] ends = new int[MAX_REQUESTS];
-    private int size;
     private @Nullable ProtocolException failure;
 
     /**
@@ -25,51 +26,44 @@ final class RequestBatch {
      * @throws ProtocolException if the next bytes can't be a request
      */
     boolean fill(RequestDecoder decoder, byte[] input, int limit) throws ProtocolException {
-        size = 0;
-        failure = null;
+        clear();
         // One at a time before authentication: the next request may authenticate, which raises the size limits.
         int most = decoder.isAuthenticated() ? MAX_REQUESTS : 1;
         try {
-            while (size < most) {
+            while (size() < most) {
                 byte[][] request = decoder.next(input, limit);
                 if (request == null) {
                     break;
                 }
-                requests[size] = request;
-                ends[size++] = decoder.position();
+                ends[size()] = decoder.position();
+                requests.add(request);
             }
         } catch (ProtocolException e) {
-            if (size == 0) {
+            if (requests.isEmpty()) {
                 throw e;
             }
             failure = e; // thrown once the requests before it are answered
         }
-        return size > 0;
+        return !requests.isEmpty();
     }
 
     int size() {
-        return size;
+        return requests.size();
     }
 
-    /** The requests; only the first {@link #size} elements are valid. */
-    byte[][] @Nullable [] requests() {
+    void clear() {
+        requests.clear();
+        failure = null;
+    }
+
+    List<byte[][]> requests() {
         return requests;
-    }
-
-    /** Returns a request and removes it from the batch. */
-    byte[][] take(int index) {
-        byte[][] request = requests[index];
-        requests[index] = null;
-        return request;
     }
 
     /** Stops after the request at {@code index}. The decoder continues there later. */
     void stopBehind(int index, RequestDecoder decoder) {
-        if (index + 1 < size || failure != null) {
+        if (index + 1 < size() || failure != null) {
             decoder.rewind(ends[index]);
-        }
-        for (int i = index + 1; i < size; i++) {
-            requests[i] = null;
         }
     }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.net;
 
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Answers requests. Each event loop has its own instance, which is called only on that loop's thread. */
@@ -19,11 +20,9 @@ public interface RequestHandler {
 
     /**
      * Announces the next requests of one client, so that the handler can look ahead. A request may be announced again,
-     * or never follow.
-     *
-     * @param requests only {@code count} elements from {@code first} on are valid; the handler must not keep the array
+     * or never follow. The handler must not keep the list.
      */
-    default void upcoming(Connection connection, byte[][] @Nullable [] requests, int first, int count) {}
+    default void upcoming(Connection connection, List<byte[][]> requests) {}
 
     /**
      * Answers one request. Writes exactly one reply, unless the connection was suspended or the client wants none.

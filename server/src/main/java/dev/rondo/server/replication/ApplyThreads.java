@@ -1,6 +1,5 @@
 package dev.rondo.server.replication;
 
-import dev.rondo.server.keyspace.Prefetcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,18 +19,15 @@ final class ApplyThreads implements AutoCloseable {
     static final int MIN_SHARE_BYTES = 16 * 1024;
 
     private final int maxThreads;
-    private final SlotStates states;
     private final Consumer<SlotRecord> apply;
-    private final ThreadLocal<Prefetcher> prefetchers = ThreadLocal.withInitial(Prefetcher::new);
     private final ExecutorService threads; // each caller waits for its tasks, which bounds the queue
 
     /**
      * @param maxThreads with 1, the caller applies everything itself
      * @param apply applies one record; called without any lock, on any thread
      */
-    ApplyThreads(int maxThreads, SlotStates states, Consumer<SlotRecord> apply) {
+    ApplyThreads(int maxThreads, Consumer<SlotRecord> apply) {
         this.maxThreads = maxThreads;
-        this.states = states;
         this.apply = apply;
         this.threads = new ThreadPoolExecutor(
                 maxThreads,
@@ -57,14 +53,14 @@ final class ApplyThreads implements AutoCloseable {
     void applyAll(List<SlotRecord> records, int bytes) {
         int count = Math.min(Math.min(maxThreads, records.size()), bytes / MIN_SHARE_BYTES);
         if (count <= 1) {
-            applyInOrder(records);
+            records.forEach(apply);
             return;
         }
         List<CompletableFuture<Void>> tasks = new ArrayList<>(count);
         try {
             for (List<SlotRecord> share : divide(records, count)) {
                 if (!share.isEmpty()) {
-                    tasks.add(CompletableFuture.runAsync(() -> applyInOrder(share), threads));
+                    tasks.add(CompletableFuture.runAsync(() -> share.forEach(apply), threads));
                 }
             }
         } finally {
@@ -81,17 +77,6 @@ final class ApplyThreads implements AutoCloseable {
             shares.get(record.slot() % count).add(record);
         }
         return shares;
-    }
-
-    private void applyInOrder(List<SlotRecord> records) {
-        Prefetcher prefetcher = prefetchers.get();
-        for (int first = 0; first < records.size(); first += Prefetcher.MAX_KEYS) {
-            int end = Math.min(records.size(), first + Prefetcher.MAX_KEYS);
-            EffectsRecord.prefetch(records.subList(first, end), prefetcher, states);
-            for (int i = first; i < end; i++) {
-                apply.accept(records.get(i));
-            }
-        }
     }
 
     /** Ends the threads. Later callers apply their records themselves. */

@@ -2,7 +2,6 @@ package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.keyspace.ScanPrefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.Tombstones;
 import dev.rondo.server.replication.large.LargeValues;
@@ -47,7 +46,6 @@ final class Copies {
     private final PieceSender pieces;
     private final RecordWriter record = new RecordWriter();
     private final RecordWriter scratch = new RecordWriter();
-    private final ScanPrefetcher prefetcher = new ScanPrefetcher();
     private final Map<PeerStream, CopyQueue> byPeer = new LinkedHashMap<>();
     /** The slots with writes that wait for a copy. Any thread may add to this set. */
     private final Set<Slot> awaited = ConcurrentHashMap.newKeySet();
@@ -436,16 +434,12 @@ final class Copies {
             Slot slot, PeerStream stream, long from, BiConsumer<RecordWriter, Slot> begin, Predicate<Entry> postpone) {
         begin.accept(record, slot);
         long cursor = from;
-        int steps = 0;
         Consumer<Entry> write = entry -> {
             if (!postpone.test(entry)) {
                 KeyState.write(record, entry);
             }
         };
         do {
-            if (steps++ % ScanPrefetcher.STEPS == 0 && slot.size() >= ScanPrefetcher.MIN_KEYS) {
-                prefetcher.fetch(slot, cursor);
-            }
             cursor = slot.scan(cursor, write);
         } while (cursor != 0 && record.size() < settings.chunkBytes());
         append(stream, record);

@@ -62,7 +62,7 @@ final class Inbound implements AutoCloseable {
         this.bus = bus;
         this.copies = copies;
         this.waiting = new WaitingRecords(settings, states, copies, this::acknowledgeSoon);
-        this.threads = new ApplyThreads(settings.applyThreads(), states, this::apply);
+        this.threads = new ApplyThreads(settings.applyThreads(), this::apply);
         this.merges = merges;
         this.takeovers = takeovers;
         this.sync = sync;

@@ -411,11 +411,6 @@ public final class SlotState {
         return node.equals(source);
     }
 
-    /** Reads what each record for the slot needs, so that it is in the processor's cache. Requires no lock. */
-    int load() {
-        return (phase == null ? 1 : 0) + (source == null ? 1 : 0) + (slot == null ? 1 : 0);
-    }
-
     /** The primary that this copy came from, even if it is gone. */
     public @Nullable Identity origin() {
         return origin;

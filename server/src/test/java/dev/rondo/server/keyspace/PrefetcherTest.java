@@ -41,7 +41,7 @@ class PrefetcherTest {
             slot.setValue(entry, Ascii.bytes(value));
             slot.unlock();
             Prefetcher fresh = new Prefetcher();
-            fresh.fetch(keyspace, new byte[][][] {request("GET", key)}, 0, 1);
+            fresh.fetch(keyspace, List.<byte[][]>of(request("GET", key)));
             seen.add(fresh.seen());
         }
         return seen.size() > 1;
@@ -62,7 +62,7 @@ class PrefetcherTest {
         for (int i = 0; i < requests.length; i++) {
             requests[i] = i % 3 == 0 ? request("PING") : i % 3 == 1 ? request("GET", "set") : request("GET", "");
         }
-        prefetcher.fetch(keyspace, requests, 0, requests.length);
+        prefetcher.fetch(keyspace, List.of(requests));
         assertEquals(1, keyspace.slotOf(key).size());
     }
 
@@ -80,7 +80,7 @@ class PrefetcherTest {
     @Test
     void itKnowsTheSlotsAndHashesOfTheKeysInTheOrderOfTheirRequests() {
         byte[][][] requests = {request("GET", "a"), request("PING"), request("MGET", "b", "c"), request("GET", "d")};
-        prefetcher.fetch(keyspace, requests, 0, requests.length);
+        prefetcher.fetch(keyspace, List.of(requests));
         for (byte[] key : new byte[][] {requests[0][1], requests[3][1]}) {
             int place = prefetcher.placeOf(key);
             assertEquals(KeySlot.of(key), prefetcher.slotAt(place));

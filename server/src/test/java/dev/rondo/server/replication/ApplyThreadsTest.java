@@ -39,7 +39,7 @@ final class ApplyThreadsTest {
 
     @Test
     void severalThreadsApplyALargeMessageAndEachSlotKeepsItsOrder() {
-        try (ApplyThreads threads = new ApplyThreads(THREADS, states, this::apply)) {
+        try (ApplyThreads threads = new ApplyThreads(THREADS, this::apply)) {
             threads.applyAll(records, LARGE_BYTES);
         }
         assertEquals(bySlot(records), bySlot(applied));
@@ -48,7 +48,7 @@ final class ApplyThreadsTest {
 
     @Test
     void theCallerAppliesASmallMessageItself() {
-        try (ApplyThreads threads = new ApplyThreads(THREADS, states, this::apply)) {
+        try (ApplyThreads threads = new ApplyThreads(THREADS, this::apply)) {
             threads.applyAll(records, ApplyThreads.MIN_SHARE_BYTES);
         }
         assertEquals(records, List.copyOf(applied));
@@ -58,7 +58,7 @@ final class ApplyThreadsTest {
     /** The bus uses the array of the message again as soon as the call ends. */
     @Test
     void aFailureIsReportedOnlyWhenAllThreadsHaveEnded() {
-        try (ApplyThreads threads = new ApplyThreads(THREADS, states, record -> {
+        try (ApplyThreads threads = new ApplyThreads(THREADS, record -> {
             if (record.slot() == 0) {
                 throw new OutOfMemoryError();
             }
@@ -73,7 +73,7 @@ final class ApplyThreadsTest {
 
     @Test
     void aMessageThatArrivesWhileTheNodeStopsIsStillApplied() {
-        ApplyThreads threads = new ApplyThreads(THREADS, states, this::apply);
+        ApplyThreads threads = new ApplyThreads(THREADS, this::apply);
         threads.close();
         threads.applyAll(records, LARGE_BYTES);
         assertEquals(bySlot(records), bySlot(applied));

@@ -8,7 +8,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of one record that {@link RecordWriter} wrote. Confined to one thread. */
 public final class RecordReader {
@@ -70,11 +69,6 @@ public final class RecordReader {
         return end - position;
     }
 
-    /** Goes back to where {@link #remaining} had this value. */
-    public void rewindTo(int remaining) {
-        position = end - remaining;
-    }
-
     /** Copies the unread bytes to a reader that stays valid when the message is gone. */
     public RecordReader copyRest() {
         return new RecordReader(Arrays.copyOfRange(bytes, position, end), 0, remaining());
@@ -93,31 +87,6 @@ public final class RecordReader {
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
         position += length;
         return value;
-    }
-
-    /** As {@link #bytes}, but overwrites {@code spare} and returns it if it has the right length. */
-    public byte[] bytesInto(byte @Nullable [] spare) {
-        int length = length();
-        position += length;
-        if (spare == null || spare.length != length) {
-            return Arrays.copyOfRange(bytes, position - length, position);
-        }
-        System.arraycopy(bytes, position - length, spare, 0, length);
-        return spare;
-    }
-
-    /** The length of the next field of bytes, which stays unread. */
-    public int peekLength() {
-        int before = position;
-        int length = length();
-        position = before;
-        return length;
-    }
-
-    /** Skips a field of bytes. */
-    public void skipBytes() {
-        int length = length();
-        position += length;
     }
 
     private int length() {

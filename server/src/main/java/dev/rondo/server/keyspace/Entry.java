@@ -4,14 +4,6 @@ import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
-import dev.rondo.server.datatype.DataType;
-import dev.rondo.server.encoding.HashTable;
-import dev.rondo.server.datatype.Packing;
-import dev.rondo.server.datatype.Value;
-import dev.rondo.server.datatype.DataType;
-import dev.rondo.server.encoding.HashTable;
-import dev.rondo.server.datatype.Packing;
-import dev.rondo.server.datatype.Value;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

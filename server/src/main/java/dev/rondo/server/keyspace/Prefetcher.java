@@ -2,8 +2,6 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.encoding.HashTable;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,6 @@ package dev.rondo.server.keyspace;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.stats.Guard;
-import dev.rondo.server.encoding.HashTable;
-import dev.rondo.server.datatype.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -26,7 +26,6 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A full group leaves at once. So the server works on it while this loop reads from further clients.
  *   <li>A smaller group waits for replies while two other groups are under way. The server could not begin with it
  *       earlier anyway.
- *   <li>Otherwise a single request leaves at the end of the loop's round. Several requests are delayed by one round, in
- *       which the loop reads what has arrived meanwhile. The delay goes on while each round adds at least two
- *       requests, for at most {@link #MAX_DELAY_ROUNDS} rounds. The loop never sleeps during a delay.
+ *   <li>Otherwise requests leave at the end of the loop's round.
  * </ul>
  *
  * <p>Confined to its event loop.
@@ -76,8 +73,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     /** Measured with the gateway: smaller groups cost too many system calls, and larger ones leave cores idle. */
     static final int GROUP_REQUESTS = 128;
 
-    static final int MAX_DELAY_ROUNDS = 6;
-
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
     private static final byte[] NOTHING = {};
 
@@ -92,16 +87,12 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     private int leftoverBytes;
     private boolean flushIsDue;
     private boolean isInSend;
-    private final Runnable endOfRound = this::endRound;
     private boolean awaitsEndOfRound;
-    private int rounds; // since the delay began
-    private long writtenBeforeRound;
     private long written; // requests
     private long answered;
     private long firstGroupEnd; // the number of requests up to the end of the older group that is under way
     private long secondGroupEnd;
     private boolean chunkUnderWay;
-    private boolean hasRoom; // caches Channel.isWritable(), which costs too much to call for each request
     private boolean closed;
     private @Nullable Channel channel;
     private int maxReplyBytes;
@@ -209,27 +200,23 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     /** Whether the server takes requests fast enough. Otherwise no more should be sent for now. */
     public boolean isWritable() {
-        return hasRoom && requests.size() < WATER_MARK.high();
+        return !closed
+                && channel != null
+                && channel.isActive()
+                && channel.isWritable()
+                && requests.size() < WATER_MARK.high();
     }
 
     private void flushSoon() {
         if (flushIsDue && !awaitsEndOfRound) {
             awaitsEndOfRound = true;
-            rounds = 0;
-            writtenBeforeRound = secondGroupEnd;
-            loop.execute(endOfRound);
+            loop.execute(this::endRound);
         }
     }
 
     private void endRound() {
-        if (flushIsDue && written - writtenBeforeRound > 1 && rounds < MAX_DELAY_ROUNDS) {
-            rounds++;
-            writtenBeforeRound = written;
-            loop.schedule(endOfRound, 0, TimeUnit.NANOSECONDS); // unlike execute, this lets the loop read first
-        } else {
-            awaitsEndOfRound = false;
-            flush();
-        }
+        awaitsEndOfRound = false;
+        flush();
     }
 
     private boolean isGroupFull() {
@@ -249,7 +236,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             ByteBuf out = open.alloc().ioBuffer(requests.size());
             out.writeBytes(requests.array(), 0, requests.size());
             open.writeAndFlush(out, open.voidPromise());
-            hasRoom = open.isWritable(); // with TLS, channelWritabilityChanged is called only in a later task
         } else {
             requests.pieces().forEach(held::add);
             sendHeld(open);
@@ -274,12 +260,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             }
         }
         held.limit(open);
-        hasRoom = open.isWritable(); // after limit(), channelWritabilityChanged is called only in a later task
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        hasRoom = context.channel().isWritable();
     }
 
     /**
@@ -298,7 +278,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        hasRoom = context.channel().isWritable();
         events.connected();
     }
 
@@ -388,7 +367,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
             loop.execute(() -> end(reason));
         } else if (!closed) {
             closed = true;
-            hasRoom = false;
             held.clear();
             reservation.resize(0);
             if (channel != null) {

@@ -5,15 +5,9 @@ import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.replication.large.ArrivingValue;
-import dev.rondo.server.replication.stream.RecordReader;
-import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.encoding.HashTable;
-import dev.rondo.server.datatype.Packing;
 import org.jspecify.annotations.Nullable;
 
 /**

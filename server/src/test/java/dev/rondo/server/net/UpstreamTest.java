@@ -107,15 +107,9 @@ class UpstreamTest implements Upstream.Events {
     }
 
     @Test
-    void aSingleRequestLeavesInItsOwnRound() throws Exception {
-        pingAndCloseAfterTheRound(1);
-        assertEquals(0, unsent.get());
-    }
-
-    @Test
-    void aGroupThatHasGrownStaysForAnotherRound() throws Exception {
+    void requestsLeaveInTheirOwnRound() throws Exception {
         pingAndCloseAfterTheRound(2);
-        assertEquals(2, unsent.get());
+        assertEquals(0, unsent.get());
     }
 
     private void pingAndCloseAfterTheRound(int times) {
@@ -129,22 +123,6 @@ class UpstreamTest implements Upstream.Events {
     void aGroupThatStopsGrowingLeavesWithoutAnyOtherEvent() throws Exception {
         loop.execute(() -> ping(2));
         assertEquals(2 * PING_BYTES, server.getInputStream().readNBytes(2 * PING_BYTES).length);
-    }
-
-    @Test
-    void aGroupThatGrowsInEachRoundLeavesBeforeItIsFull() throws Exception {
-        int rounds = Upstream.MAX_DELAY_ROUNDS + 3;
-        loop.execute(() -> pingInEachRound(rounds));
-        assertTrue(unsent.get() < 2L * rounds);
-    }
-
-    private void pingInEachRound(int rounds) {
-        if (rounds == 0) {
-            upstream.close("enough");
-        } else {
-            loop.schedule(() -> pingInEachRound(rounds - 1), 0, TimeUnit.NANOSECONDS);
-            ping(2);
-        }
     }
 
     @Test

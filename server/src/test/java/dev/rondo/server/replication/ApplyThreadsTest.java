@@ -3,7 +3,6 @@ package dev.rondo.server.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.replication.stream.RecordKind;
 import java.util.Collection;
 import java.util.List;
@@ -21,7 +20,6 @@ final class ApplyThreadsTest {
     private static final int SLOTS = 37;
     private static final int LARGE_BYTES = THREADS * ApplyThreads.MIN_SHARE_BYTES;
 
-    private final SlotStates states = new SlotStates(new Keyspace(0));
     private final List<SlotRecord> records = IntStream.range(0, 10_000)
             .mapToObj(i -> new SlotRecord(null, null, i, RecordKind.CONFIRM, i % SLOTS, null))
             .toList();

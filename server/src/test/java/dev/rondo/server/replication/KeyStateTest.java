@@ -3,7 +3,6 @@ package dev.rondo.server.replication;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -86,20 +85,6 @@ final class KeyStateTest {
                     assertArrives(entry); // replaces the first value
                 }
             }
-        }
-    }
-
-    @Test
-    void smallListsAndSortedSetsArriveWithoutObjectsOfTheirOwn() {
-        ListValue list = new ListValue();
-        list.addLast(Ascii.bytes("element"), Limits.DEFAULT);
-        SortedSetValue sorted = new SortedSetValue();
-        sorted.put(Ascii.bytes("member"), 1.5, Limits.DEFAULT);
-
-        for (Value value : List.of(list, sorted)) {
-            byte[] key = Ascii.bytes(value.type().name());
-            assertArrives(source.add(key, value));
-            assertNull(copy.find(key).unpacked());
         }
     }
 

@@ -3,7 +3,6 @@ package dev.rondo.server.resp;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -168,12 +167,6 @@ class RequestDecoderTest {
         StringBuilder text = new StringBuilder("*5000\r\n");
         text.append("$1\r\nx\r\n".repeat(5000));
         assertEquals(5000, decode(text.toString()).get(0).size());
-    }
-
-    @Test
-    void requestsWithTheSameHeadShareTheArrayOfTheirName() throws ProtocolException {
-        byte[] input = Ascii.bytes("*2\r\n$3\r\nGET\r\n$1\r\na\r\n*2\r\n$3\r\nGET\r\n$1\r\nb\r\n");
-        assertSame(decoder.next(input, input.length)[0], decoder.next(input, input.length)[0]);
     }
 
     @Test

@@ -118,11 +118,6 @@ public final class BrokenNode {
         }
 
         @Override
-        public void received(NodeId from, long fromIncarnation, byte[] buffer, int offset, int length) {
-            whole.received(from, fromIncarnation, buffer, offset, length);
-        }
-
-        @Override
         public void refused(String sentence) {
             whole.refused(sentence);
         }

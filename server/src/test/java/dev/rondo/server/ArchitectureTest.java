@@ -177,7 +177,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheNetworkSideKnowsNetty = noClasses()
             .that()
-            .resideOutsideOfPackages(SERVER + "net..", SERVER + "admin..", SERVER + "console..")
+            .resideOutsideOfPackages(SERVER + "net..", SERVER + "transport..", SERVER + "admin..", SERVER + "console..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");

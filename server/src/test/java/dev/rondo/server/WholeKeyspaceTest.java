@@ -129,11 +129,6 @@ class WholeKeyspaceTest {
         }
 
         @Override
-        public void received(NodeId from, long fromIncarnation, byte[] buffer, int offset, int length) {
-            node.received(from, fromIncarnation, buffer, offset, length);
-        }
-
-        @Override
         public void refused(String sentence) {
             node.refused(sentence);
         }

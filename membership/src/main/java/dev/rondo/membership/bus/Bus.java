@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.bus.data.DataLinks;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import org.jgroups.Receiver;
 import org.jgroups.View;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.TP;
+import org.jgroups.stack.IpAddress;
 import org.jgroups.stack.ProtocolStack;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -326,6 +328,16 @@ final class Bus implements AutoCloseable {
     /** The incarnation of a node that gets messages; null if the node is not in the view. */
     @Nullable Identity life(NodeId node) {
         return incarnations.get(node);
+    }
+
+    /** See {@link Cluster#busAddress}. */
+    @Nullable InetSocketAddress socketAddress(NodeId node) {
+        Identity identity = incarnations.get(node);
+        Address address = identity == null ? null : addresses.get(identity);
+        TP transport = channel.getProtocolStack().getTransport();
+        return address != null && transport.getPhysicalAddressFromCache(address) instanceof IpAddress ip
+                ? new InetSocketAddress(ip.getIpAddress(), ip.getPort())
+                : null;
     }
 
     /** Sends one of the cluster's own messages without waiting. Only some kinds go to nodes outside the view. */

@@ -60,6 +60,9 @@ public record BusConfig(
     /** Offset of the failure detection port from the bus port. */
     public static final int FAILURE_PORT_OFFSET = 100;
 
+    /** Offset of the transport's port from the bus port. */
+    public static final int TRANSPORT_PORT_OFFSET = 500;
+
     /** Maximum length of a cluster name in characters. Nodes exchange their names before they have proven anything. */
     public static final int MAX_NAME_LENGTH = 200;
 

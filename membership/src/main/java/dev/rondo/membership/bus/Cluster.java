@@ -6,6 +6,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.bus.data.DataLinks;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -97,6 +98,16 @@ public final class Cluster implements AutoCloseable {
     /** The coordinator; null before the first view. */
     public @Nullable NodeId coordinator() {
         return membership.leader();
+    }
+
+    /** Whether a node is in the view. This can be true a moment before {@link #reachable} has it. */
+    public boolean isInView(NodeId node) {
+        return bus.life(node) != null;
+    }
+
+    /** The address at which the bus reaches a node; null if the node is not in the view. Never blocks. */
+    public @Nullable InetSocketAddress busAddress(NodeId node) {
+        return bus.socketAddress(node);
     }
 
     /** The traffic with each other member in the view. */

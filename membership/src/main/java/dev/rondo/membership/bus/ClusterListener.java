@@ -63,7 +63,7 @@ public interface ClusterListener {
      * @param from the id of the sender
      * @param fromIncarnation the incarnation of the sender, which identifies messages from before a restart
      */
-    void received(NodeId from, long fromIncarnation, byte[] buffer, int offset, int length);
+    default void received(NodeId from, long fromIncarnation, byte[] buffer, int offset, int length) {}
 
     /**
      * Called when the cluster refuses this node. The node gets no slots and should stop.

@@ -114,7 +114,12 @@ public final class ClusterInfo {
                 .field("cluster_sequence_gaps", replication.gaps())
                 .field("cluster_streams_broken", replication.brokenStreams())
                 .field("cluster_stream_gaps", replication.streamGaps())
-                .field("cluster_data_connections_broken", cluster.brokenDataConnections())
+                .field(
+                        "cluster_data_connections_broken",
+                        cluster.transport().stats().brokenConnections())
+                .field(
+                        "cluster_data_messages_dropped",
+                        cluster.transport().stats().droppedMessages())
                 .field("cluster_bus_refused_calls", cluster.refusedBusCalls())
                 .field("cluster_deletions_bytes", cluster.tombstoneBudget().bytes())
                 .field("cluster_deletions_dropped", cluster.tombstoneBudget().dropped());

@@ -8,6 +8,7 @@ import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.membership.bus.Cluster;
 import dev.rondo.membership.bus.ClusterListener;
+import dev.rondo.membership.bus.LinkCut;
 import dev.rondo.membership.bus.LinkStats;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.StartException;
@@ -23,7 +24,10 @@ import dev.rondo.server.replication.ReplicationSettings;
 import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.stats.Watchdog;
+import dev.rondo.server.transport.Purpose;
+import dev.rondo.server.transport.Transport;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +49,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects this node to its cluster: joins the bus, turns slot tables into roles, and connects replication with the
- * bus. Thread-safe.
+ * transport. Thread-safe.
  *
  * <p>The class is long because it connects all parts of this package, and other packages reach them through it.
  */
@@ -66,7 +70,8 @@ public final class ClusterService implements AutoCloseable {
     private final SlotRoles roles;
     private final HeldSlots heldSlots;
     private final CompletableFuture<Cluster> cluster = new CompletableFuture<>();
-    private final DirectMessages directMessages = new DirectMessages(() -> cluster.getNow(null), this::authority);
+    private final Transport transport;
+    private final DirectMessages directMessages;
     private final WriteAllowances allowances;
     private final Acceptance acceptance;
     private final Watchdog watchdog;
@@ -112,6 +117,8 @@ public final class ClusterService implements AutoCloseable {
             Consumer<Slot> slotLeft) {
         this.watchdog = watchdog;
         this.self = self;
+        this.transport = new Transport(Identity.of(self), this::transportAddress);
+        this.directMessages = new DirectMessages(transport, this::authority);
         this.keyspace = keyspace;
         this.tombstoneBudget = tombstoneBudget;
         this.awayMembers = new AwayMembers(tombstoneBudget);
@@ -153,6 +160,11 @@ public final class ClusterService implements AutoCloseable {
      * @throws IOException with one sentence for the user if this node can't join
      */
     public void join(BusConfig config, UnaryOperator<ClusterListener> seam) throws IOException, InterruptedException {
+        transport.receive(Purpose.REPLICATION, this::receiveStream);
+        transport.receive(Purpose.REPLICATION_CONTROL, this::passToReplication);
+        transport.listen(
+                new InetSocketAddress(config.bindHost(), config.busPort() + BusConfig.TRANSPORT_PORT_OFFSET),
+                config.security());
         cluster.complete(Cluster.start(config, self, known, seam.apply(new MembershipEvents())));
         Cluster bus = cluster.join();
         if (authority.needsLease()) {
@@ -343,22 +355,44 @@ public final class ClusterService implements AutoCloseable {
                 .toList();
     }
 
-    /** The traffic with each other node; empty before {@link #join}. */
+    /** The traffic with each other node in the view; empty before {@link #join}. */
     Map<NodeId, LinkStats> links() {
         Cluster bus = cluster.getNow(null);
-        return bus == null ? Map.of() : bus.links();
+        Map<NodeId, LinkStats> links = new HashMap<>(bus == null ? Map.of() : bus.links());
+        links.replaceAll(transport::addTraffic);
+        return links;
     }
 
-    /** See {@link Cluster#refusedCalls}; 0 before {@link #join}. */
+    /** The calls that the bus and the transport have refused. */
     long refusedBusCalls() {
         Cluster bus = cluster.getNow(null);
-        return bus == null ? 0 : bus.refusedCalls();
+        return (bus == null ? 0 : bus.refusedCalls()) + transport.stats().refusedCalls();
     }
 
-    /** See {@link Cluster#brokenDataConnections}; 0 before {@link #join}. */
-    long brokenDataConnections() {
+    /** See {@link Cluster#breakLink}. */
+    void breakLink(Member other, LinkCut cut) {
+        bus().breakLink(other, cut);
+        transport.breakLink(other.id(), cut);
+    }
+
+    /** See {@link Cluster#healLink}. */
+    boolean healLink(NodeId other) {
+        transport.healLink(other);
+        return bus().healLink(other);
+    }
+
+    /** Carries all data between nodes, from {@link #join} on. */
+    public Transport transport() {
+        return transport;
+    }
+
+    /** Does not use the announced address of the node, which may work only for clients. */
+    private @Nullable InetSocketAddress transportAddress(NodeId node) {
         Cluster bus = cluster.getNow(null);
-        return bus == null ? 0 : bus.brokenDataConnections();
+        InetSocketAddress address = bus == null ? null : bus.busAddress(node);
+        return address == null
+                ? null
+                : new InetSocketAddress(address.getAddress(), address.getPort() + BusConfig.TRANSPORT_PORT_OFFSET);
     }
 
     /** The bus, once {@link #join} has started it. */
@@ -394,6 +428,20 @@ public final class ClusterService implements AutoCloseable {
     }
 
     // ---- messages ----
+
+    private void receiveStream(Identity from, byte[] message, int length) {
+        awaitDisk.run();
+        passToReplication(from, message, length);
+    }
+
+    private void passToReplication(Identity from, byte[] message, int length) {
+        watchdog.beginWork();
+        try {
+            replication.received(from.id(), from.incarnation(), message, 0, length);
+        } finally {
+            watchdog.endWork();
+        }
+    }
 
     /** Sends a message published on a shard channel to the slot's other owners. */
     public void publishToShard(int slot, byte[] channel, byte[] message) {
@@ -477,6 +525,7 @@ public final class ClusterService implements AutoCloseable {
         if (cluster.isDone()) {
             leave.accept(cluster.join());
         }
+        transport.close();
         replication.close();
     }
 
@@ -516,6 +565,7 @@ public final class ClusterService implements AutoCloseable {
                     peers.put(each.id(), each.incarnation());
                 }
             }
+            transport.membersChanged(peers);
             replication.reachable(peers);
             clientRouting.viewChanged(reachable);
         }
@@ -536,22 +586,6 @@ public final class ClusterService implements AutoCloseable {
         @Override
         public void suspected(Set<Identity> members) {
             clientRouting.suspected(members);
-        }
-
-        @Override
-        public void received(NodeId from, long fromIncarnation, byte[] buffer, int offset, int length) {
-            if (directMessages.received(from, buffer, offset, length)) {
-                return;
-            }
-            if (Replication.hasChanges(buffer, offset)) {
-                awaitDisk.run();
-            }
-            watchdog.beginWork();
-            try {
-                replication.received(from, fromIncarnation, buffer, offset, length);
-            } finally {
-                watchdog.endWork();
-            }
         }
 
         @Override
@@ -616,21 +650,16 @@ public final class ClusterService implements AutoCloseable {
         }
     }
 
-    /** The bus in the form that replication needs. */
+    /** The transport in the form that replication needs. */
     private final class ClusterBus implements Bus {
         @Override
         public boolean send(NodeId to, byte[] message, int length) {
-            return cluster.join().send(to, message, 0, length);
+            return bus().isInView(to) && transport.send(to, Purpose.REPLICATION, message, length);
         }
 
         @Override
         public boolean sendUnordered(NodeId to, byte[] message, int length) {
-            return cluster.join().sendUnordered(to, message, 0, length);
-        }
-
-        @Override
-        public boolean answer(NodeId to, byte[] message, int length) {
-            return cluster.join().answer(to, message, 0, length);
+            return bus().isInView(to) && transport.send(to, Purpose.REPLICATION_CONTROL, message, length);
         }
     }
 }

@@ -158,7 +158,7 @@ public final class RondoCommands {
     }
 
     private void links(Call call) {
-        Map<NodeId, LinkStats> traffic = service().bus().links();
+        Map<NodeId, LinkStats> traffic = service().links();
         Map<Member, LinkCut> cuts = service().bus().brokenLinks();
         List<Member> others = new ArrayList<>(new NodeNames(service()).all().values());
         others.removeIf(member -> member.id().equals(service().self().id()));
@@ -286,7 +286,7 @@ public final class RondoCommands {
             throw CommandException.syntax();
         }
         try {
-            service().bus().breakLink(named(call), cut);
+            service().breakLink(named(call), cut);
         } catch (IllegalArgumentException e) {
             throw new CommandException("ERR " + e.getMessage());
         }
@@ -303,7 +303,7 @@ public final class RondoCommands {
 
     private void healLink(Call call) {
         Member other = named(call);
-        if (!service().bus().healLink(other.id())) {
+        if (!service().healLink(other.id())) {
             throw new CommandException("ERR This node has not broken its link to " + other.address());
         }
         call.reply().ok();
@@ -312,7 +312,7 @@ public final class RondoCommands {
     /** Replies with the number of links healed. */
     private void healAll(Call call) {
         long healed = service().bus().brokenLinks().keySet().stream()
-                .filter(member -> service().bus().healLink(member.id()))
+                .filter(member -> service().healLink(member.id()))
                 .count();
         call.reply().integer(healed);
     }

@@ -9,11 +9,10 @@ import java.util.List;
  * Messages of Raft groups that travel to a node together.
  *
  * @param sizeBytes about their size
- * @param isQueued whether the packet goes through {@link LargeMessages}. Such packets keep their order, and all others
- *     can overtake them
+ * @param isBulk whether the packet takes the connection for bulk. All other packets can overtake it
  */
-record Packet(List<GroupMessage> messages, long sizeBytes, boolean isQueued) {
-    /** A larger message goes through a queue, and the bus repeats what is lost of it. */
+record Packet(List<GroupMessage> messages, long sizeBytes, boolean isBulk) {
+    /** A larger message is bulk. */
     static final int LARGE_BYTES = 56 * 1024;
 
     /** Several messages share a packet up to this size. */
@@ -23,9 +22,9 @@ record Packet(List<GroupMessage> messages, long sizeBytes, boolean isQueued) {
      * Packs messages to one node. If they are large together, there are two rules:
      *
      * <ul>
-     *   <li>All entries go through the queue. If a small one overtook a large one, the follower would reject it, and
+     *   <li>All entries are bulk. If a small one overtook a large one, the follower would reject it, and
      *       the leader would send both again. A small entry of a later call can still cause this.
-     *   <li>Heartbeats, votes and answers do not. Waiting behind entries, they could cause elections.
+     *   <li>Heartbeats, votes and answers are not. Waiting behind entries, they could cause elections.
      * </ul>
      */
     static List<Packet> of(List<GroupMessage> messages) {
@@ -46,13 +45,13 @@ record Packet(List<GroupMessage> messages, long sizeBytes, boolean isQueued) {
         return packets;
     }
 
-    private static void pack(List<GroupMessage> messages, boolean isQueued, List<Packet> packets) {
-        long maxBytes = isQueued ? MAX_BYTES : LARGE_BYTES;
+    private static void pack(List<GroupMessage> messages, boolean isBulk, List<Packet> packets) {
+        long maxBytes = isBulk ? MAX_BYTES : LARGE_BYTES;
         List<GroupMessage> part = new ArrayList<>();
         long bytes = 0;
         for (GroupMessage each : messages) {
             if (bytes + each.sizeBytes() > maxBytes && !part.isEmpty()) {
-                packets.add(new Packet(part, bytes, isQueued));
+                packets.add(new Packet(part, bytes, isBulk));
                 part = new ArrayList<>();
                 bytes = 0;
             }
@@ -60,7 +59,7 @@ record Packet(List<GroupMessage> messages, long sizeBytes, boolean isQueued) {
             bytes += each.sizeBytes();
         }
         if (!part.isEmpty()) {
-            packets.add(new Packet(part, bytes, isQueued));
+            packets.add(new Packet(part, bytes, isBulk));
         }
     }
 }

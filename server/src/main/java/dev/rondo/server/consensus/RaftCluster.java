@@ -25,6 +25,7 @@ import dev.rondo.server.stats.Info;
 import dev.rondo.server.stats.InfoSection;
 import dev.rondo.server.stats.Metrics;
 import dev.rondo.server.stats.Watchdog;
+import dev.rondo.server.transport.Purpose;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -106,7 +107,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final ExecutorService libraryThread = Executors.newSingleThreadExecutor(daemon("raft-libraries"));
     private final ExecutorService transactionThread = Executors.newSingleThreadExecutor(daemon("slot-transactions"));
     private final Transactions transactions;
-    private final LargeMessages largeMessages;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon("raft-members"));
     private final Consumer<Boolean> holdBack;
     /** The members that the nodes of the bus agree on. */
@@ -158,7 +158,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             throws IOException {
         this.holdBack = holdBack;
         this.seeds = seeds;
-        this.largeMessages = new LargeMessages(daemon("raft-sender"));
         this.service = service;
         this.roster = new Roster(service.self().id(), System::nanoTime);
         this.databases = databases;
@@ -493,20 +492,16 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     /**
-     * Another thread makes and sends a queued body, because that could delay the heartbeats of the raft thread.
+     * The transport makes the body, because that could delay the heartbeats of the raft thread.
      *
      * @param sizeBytes about the size of the body
      */
-    private void send(NodeId to, Lane.Kind kind, long sizeBytes, boolean isQueued, Supplier<ByteBuffer> body) {
+    private void send(NodeId to, Lane.Kind kind, long sizeBytes, boolean isBulk, Supplier<ByteBuffer> body) {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES)
                 .put((byte) kind.ordinal())
                 .putLong(clusterMark)
                 .flip();
-        if (isQueued) {
-            largeMessages.send(to, sizeBytes, () -> service.directMessages().toAuthority(to, head, body.get(), true));
-        } else {
-            service.directMessages().toAuthority(to, head, body.get(), false);
-        }
+        service.directMessages().toAuthority(to, isBulk ? Purpose.BULK : Purpose.CONTROL, head, sizeBytes, body);
     }
 
     /**
@@ -544,7 +539,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                     node,
                     Lane.Kind.RAFT,
                     packet.sizeBytes(),
-                    packet.isQueued(),
+                    packet.isBulk(),
                     () -> PacketCodec.encode(packet.messages()));
         }
     }
@@ -788,7 +783,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             running.close();
         }
         transactionThread.shutdown();
-        largeMessages.close();
         files.shutdown();
         libraryThread.shutdown();
         loader.shutdown();

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * read. A stream that lacks a message or can't be applied is refused. Then it must start again, and the copies that
  * follow it become invalid.
  *
- * <p>Called on the bus's threads, one message at a time for each sender, except where noted.
+ * <p>Called on the transport's threads, one message at a time for each sender, except where noted.
  */
 final class Inbound implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Inbound.class);
@@ -83,7 +83,7 @@ final class Inbound implements AutoCloseable {
             reader.restart(streamId);
         }
         long at = Messages.offset(message, offset);
-        if (reader.isBeyond(at)) { // the bus drops what it could not deliver while a link was broken
+        if (reader.isBeyond(at)) { // one of the two nodes has dropped the other from its view
             streamGaps.increment();
             log.info(
                     "The stream from {} goes on at {} where {} was expected; its slots will be compared anew",
@@ -187,8 +187,7 @@ final class Inbound implements AutoCloseable {
     }
 
     private void acknowledge(NodeId sender, StreamReader reader) {
-        byte[] acknowledgement = reader.acknowledgement();
-        bus.answer(sender, acknowledgement, acknowledgement.length);
+        send(sender, reader.acknowledgement());
     }
 
     /** Called on several threads at once, for different slots. */

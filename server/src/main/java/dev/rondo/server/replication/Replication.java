@@ -278,11 +278,6 @@ public final class Replication implements SlotHistory, AutoCloseable {
         streams.reachable(peers);
     }
 
-    /** Whether a message from another node can change slots. */
-    public static boolean hasChanges(byte[] message, int offset) {
-        return Messages.isStream(message, offset);
-    }
-
     /** Stops the feeds over a broken stream, and forgets the requests that were sent over it. */
     private void broken(PeerStream stream) {
         states.forEachLocked(state -> {

@@ -20,8 +20,8 @@ class PacketTest {
         return new GroupMessage(0, new Message.AppendRequest(FROM, TO, 1, new Position(index - 1, 1), entries, 0));
     }
 
-    private static Packet packet(boolean isQueued, GroupMessage... messages) {
-        return new Packet(List.of(messages), GroupMessage.sizeBytes(List.of(messages)), isQueued);
+    private static Packet packet(boolean isBulk, GroupMessage... messages) {
+        return new Packet(List.of(messages), GroupMessage.sizeBytes(List.of(messages)), isBulk);
     }
 
     @Test

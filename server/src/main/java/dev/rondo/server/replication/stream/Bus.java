@@ -14,12 +14,4 @@ public interface Bus {
      * Like {@link #send}, but the message overtakes earlier ones. Never blocks. The message is lost if the link breaks.
      */
     boolean sendUnordered(NodeId to, byte[] message, int length);
-
-    /**
-     * Like {@link #sendUnordered}, for a message that replaces all earlier answers to this node, and can arrive twice.
-     * A bus may have a cheaper way for it.
-     */
-    default boolean answer(NodeId to, byte[] message, int length) {
-        return sendUnordered(to, message, length);
-    }
 }

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
  * The limits and delays of the streams.
  *
  * @param nanoTime the clock for timeouts
- * @param messageBytes maximum size of a message on the bus, which takes at most 225 KB
+ * @param messageBytes maximum size of a message of the stream
  * @param unacknowledgedBytes maximum number of bytes on their way to a peer
  * @param lingerNs how long a stream's sender collects records after a message, so that not every record wakes it;
  *     longer while the processor is busy

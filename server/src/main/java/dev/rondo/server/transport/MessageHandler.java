@@ -1,0 +1,15 @@
+package dev.rondo.server.transport;
+
+import dev.rondo.membership.Identity;
+
+/** Takes the messages of one {@link Purpose}. */
+@FunctionalInterface
+public interface MessageHandler {
+    /**
+     * Called for the messages of one node in order, one at a time. An event loop makes the calls for {@link
+     * Purpose#CONTROL}. For the other purposes each node has its own thread, so blocking holds up only that node.
+     *
+     * @param message is valid until this returns
+     */
+    void received(Identity from, byte[] message, int length);
+}

@@ -1,0 +1,48 @@
+package dev.rondo.server.transport;
+
+import java.util.Arrays;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** What a connection carries. Each purpose has its own sockets, so one never waits behind another. */
+public enum Purpose {
+    /** Short messages that must not wait, such as Raft's heartbeats. Their handler must not block. */
+    CONTROL(1),
+    /** Large messages: Raft entries, parts of checkpoints, values of transactions, function libraries. */
+    BULK(2),
+    /** The replication stream. Its messages arrive once and in order while the receiver is a member. */
+    REPLICATION(3),
+    /** Acknowledgements and other answers to the replication stream. */
+    REPLICATION_CONTROL(4),
+    /** A link of a gateway. The transport only opens it; see {@link Transport#connect}. */
+    GATEWAY(5);
+
+    /** The number in the handshake. */
+    final int code;
+
+    Purpose(int code) {
+        this.code = code;
+    }
+
+    static @Nullable Purpose of(int code) {
+        return Arrays.stream(values())
+                .filter(each -> each.code == code)
+                .findAny()
+                .orElse(null);
+    }
+
+    /** Whether messages are sent again after a broken connection. Otherwise they are lost with it. */
+    boolean isReliable() {
+        return this == REPLICATION;
+    }
+
+    /** The transport refuses further messages while this many bytes wait for one node. */
+    long maxQueuedBytes() {
+        return this == BULK ? 64L << 20 : 16L << 20;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -3,14 +3,6 @@ package dev.rondo.membership;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +17,6 @@ public final class NodeId implements Comparable<NodeId> {
     public static final int SIZE_BYTES = 20;
 
     private static final int HEX_LENGTH = 2 * SIZE_BYTES;
-    private static final String FILE_NAME = "node-id";
-    private static final int MAX_FILE_BYTES = 4096;
 
     /**
      * Each of these fields has 16 characters, or the last 8. Nodes compare ids very often, for all slots of a table.
@@ -86,51 +76,6 @@ public final class NodeId implements Comparable<NodeId> {
         byte[] bytes = new byte[SIZE_BYTES];
         random.nextBytes(bytes);
         return ofBytes(bytes);
-    }
-
-    /**
-     * Returns the id stored in {@code dataDir/node-id}. If there is none yet, generates one and stores it durably:
-     * temporary file, fsync, atomic rename, fsync of the folder.
-     *
-     * @param dataDir an existing folder
-     * @throws IOException if the file does not contain an id (the message names the file), or cannot be read or written
-     */
-    public static NodeId loadOrCreate(Path dataDir) throws IOException {
-        Path file = dataDir.resolve(FILE_NAME);
-        if (Files.exists(file)) {
-            return load(file);
-        }
-        NodeId id = random(new SecureRandom());
-        Path temporary = dataDir.resolve(FILE_NAME + ".tmp");
-        ByteBuffer content = ByteBuffer.wrap((id.hex + "\n").getBytes(StandardCharsets.US_ASCII));
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            while (content.hasRemaining()) {
-                channel.write(content);
-            }
-            channel.force(true);
-        }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel folder = FileChannel.open(dataDir, StandardOpenOption.READ)) {
-            folder.force(true);
-        }
-        return id;
-    }
-
-    private static NodeId load(Path file) throws IOException {
-        if (Files.size(file) > MAX_FILE_BYTES) {
-            throw corrupt(file);
-        }
-        String content = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).strip();
-        if (!isValid(content)) {
-            throw corrupt(file);
-        }
-        return new NodeId(content);
-    }
-
-    private static IOException corrupt(Path file) {
-        return new IOException("the node id file " + file + " is damaged: it must hold 40 lower-case hexadecimal"
-                + " characters; restore it, or delete it to start as a new node");
     }
 
     private static boolean isValid(String hex) {

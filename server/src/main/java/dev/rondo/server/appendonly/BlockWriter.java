@@ -1,5 +1,6 @@
 package dev.rondo.server.appendonly;
 
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.Durations;
 import java.io.IOException;
@@ -127,6 +128,7 @@ final class BlockWriter {
         boolean isCovered = block.end() <= coveredByBase;
         if (block.size() > 0 && !isCovered) {
             if (!isMarked) {
+                writeLine(FileFormat.AOF.label()); // also in the middle: another program may have begun the file
                 write(followsLoss ? BlockHeader.AFTER_LOSS : mark());
                 force();
                 isMarked = true;
@@ -162,7 +164,10 @@ final class BlockWriter {
     }
 
     private void write(BlockHeader header) throws IOException {
-        byte[] line = Ascii.bytes(header.line(size));
+        writeLine(Ascii.bytes(header.line(size)));
+    }
+
+    private void writeLine(byte[] line) throws IOException {
         beginWrite();
         Block.write(file, line, 0, line.length);
         endWrite(line.length);

@@ -1,5 +1,6 @@
 package dev.rondo.server.appendonly;
 
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.rdb.Folders;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -90,6 +91,7 @@ public final class LogDirectory {
     private void load() throws IOException {
         Path file = manifestFile();
         if (Files.exists(file)) {
+            FileFormat.AOF_MANIFEST.checkVersion(file);
             try {
                 manifest = Manifest.parse(Files.readAllBytes(file));
             } catch (LogDamagedException e) {
@@ -328,7 +330,7 @@ public final class LogDirectory {
         Path temporary = folder.resolve(TEMPORARY + logName + ".manifest");
         try (LogFile file = LogFile.open(temporary)) {
             file.truncate(0);
-            byte[] text = newManifest.toBytes();
+            byte[] text = FileFormat.AOF_MANIFEST.withLabel(newManifest.toBytes());
             Block.write(file, text, 0, text.length);
             file.force();
         }

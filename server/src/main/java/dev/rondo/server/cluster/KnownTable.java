@@ -2,6 +2,7 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.rdb.Folders;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -43,9 +44,11 @@ final class KnownTable {
         Path file = folder.resolve(FILE_NAME);
         try {
             SlotTable table = Files.exists(file)
-                    ? SlotTable.read(new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file))))
+                    ? SlotTable.read(new DataInputStream(new ByteArrayInputStream(FileFormat.SLOT_TABLE.read(file))))
                     : SlotTable.NONE;
             return new KnownTable(file, table);
+        } catch (FileFormat.UnknownVersionException e) {
+            throw new StartException(e.getMessage(), e);
         } catch (IOException e) {
             throw new StartException(
                     "the slot table in " + file + " can't be read: " + e.getMessage()
@@ -73,7 +76,7 @@ final class KnownTable {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             newest.write(new DataOutputStream(bytes));
             Path temporary = file.resolveSibling("temp-" + FILE_NAME);
-            Files.write(temporary, bytes.toByteArray());
+            Files.write(temporary, FileFormat.SLOT_TABLE.withLabel(bytes.toByteArray()));
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }

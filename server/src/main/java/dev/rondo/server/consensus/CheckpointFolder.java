@@ -1,6 +1,7 @@
 package dev.rondo.server.consensus;
 
 import dev.rondo.server.raft.Snapshot;
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.rdb.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,13 +18,15 @@ final class CheckpointFolder {
 
     private final Path folder;
 
-    /** Creates the folder if it is missing, and deletes files that were never finished. */
+    /** Creates the folder if it is missing, deletes unfinished files, and checks the format version of the others. */
     CheckpointFolder(Path folder) throws IOException {
         this.folder = folder;
         Files.createDirectories(folder);
         for (Path file : files()) {
             if (file.toString().endsWith(".tmp")) {
                 Files.delete(file);
+            } else if (NAME.matcher(file.getFileName().toString()).matches()) {
+                FileFormat.RAFT_CHECKPOINT.checkVersion(file);
             }
         }
     }

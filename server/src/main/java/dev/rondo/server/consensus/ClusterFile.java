@@ -2,6 +2,8 @@ package dev.rondo.server.consensus;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.raft.MemberId;
+import dev.rondo.server.rdb.FileFormat;
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.security.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +36,7 @@ final class ClusterFile {
         this.file = folder.resolve("cluster");
         if (Files.exists(file)) {
             try {
-                read(Files.readString(file, StandardCharsets.ISO_8859_1));
+                read(Ascii.string(FileFormat.RAFT_CLUSTER.read(file)));
             } catch (IllegalArgumentException e) {
                 throw new IOException(file + " is damaged: " + e.getMessage(), e);
             }
@@ -100,7 +102,8 @@ final class ClusterFile {
                     each -> text.append(' ').append(each.node()).append(' ').append(each.incarnation()));
             text.append('\n');
         }
-        SecretFile.replace(file, text.toString().getBytes(StandardCharsets.US_ASCII));
+        SecretFile.replace(
+                file, FileFormat.RAFT_CLUSTER.withLabel(text.toString().getBytes(StandardCharsets.US_ASCII)));
         cluster = id;
         founders = members;
     }

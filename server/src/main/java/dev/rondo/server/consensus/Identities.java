@@ -1,6 +1,8 @@
 package dev.rondo.server.consensus;
 
 import dev.rondo.server.raft.MemberId;
+import dev.rondo.server.rdb.FileFormat;
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.security.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +36,9 @@ final class Identities {
         this.first = first;
         if (Files.exists(file)) {
             try {
-                departures = Arrays.stream(Files.readString(file).strip().split(" "))
+                departures = Arrays.stream(Ascii.string(FileFormat.RAFT_DEPARTURES.read(file))
+                                .strip()
+                                .split(" "))
                         .map(Integer::valueOf)
                         .toList();
             } catch (NumberFormatException e) {
@@ -74,7 +78,7 @@ final class Identities {
 
     private void write(List<Integer> next) throws IOException {
         String line = next.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
-        SecretFile.replace(file, line.getBytes(StandardCharsets.US_ASCII));
+        SecretFile.replace(file, FileFormat.RAFT_DEPARTURES.withLabel(line.getBytes(StandardCharsets.US_ASCII)));
         departures = List.copyOf(next);
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.consensus;
 
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.script.FunctionLibraries;
 import dev.rondo.server.script.LibraryNews;
 import dev.rondo.server.security.SecretFile;
@@ -22,7 +23,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Keeps the function libraries of a node on disk, with their versions. The nodes tell each other about changes, so each
- * has all libraries. The file begins with a checksum of the rest. Thread-safe.
+ * has all libraries. The content begins with a checksum of the rest. Thread-safe.
  */
 final class LibraryFile {
     private final Path file;
@@ -47,7 +48,7 @@ final class LibraryFile {
         }
         Collections.reverse(latest);
         if (!latest.equals(written)) {
-            SecretFile.replace(file, encode(latest));
+            SecretFile.replace(file, FileFormat.RAFT_LIBRARIES.withLabel(encode(latest)));
             written = List.copyOf(latest);
         }
     }
@@ -55,7 +56,7 @@ final class LibraryFile {
     /** Returns the libraries; none if there is no file. */
     synchronized List<LibraryNews> read() throws IOException {
         if (Files.exists(file)) {
-            byte[] bytes = Files.readAllBytes(file);
+            byte[] bytes = FileFormat.RAFT_LIBRARIES.read(file);
             try {
                 written = decode(bytes);
             } catch (IOException e) {

@@ -3,6 +3,7 @@ package dev.rondo.server.disk;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -46,6 +47,7 @@ public final class SlotsFile {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
+            FileFormat.RAFT_CHECKPOINT.writeLabel(writer::aux);
             writer.aux(CHANGES, changes.toString());
             writer.aux(NOTES, text(notes));
             image.write(writer, false, 0, Breaks.none());

@@ -3,6 +3,7 @@ package dev.rondo.server.disk;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.stats.Version;
 import java.io.IOException;
@@ -176,6 +177,7 @@ final class SnapshotWriter {
         try (FileChannel channel = FileChannel.open(
                 to, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             RdbFileWriter file = new RdbFileWriter(channel);
+            FileFormat.SNAPSHOT.writeLabel(file::aux);
             file.aux("redis-ver", Version.REDIS);
             file.aux("redis-bits", "64");
             file.aux("ctime", Long.toString(TimeUnit.MILLISECONDS.toSeconds(atMs)));

@@ -11,6 +11,7 @@ import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
@@ -220,6 +221,8 @@ public final class Storage {
                 content.end();
                 appendLog.rewrites().run();
             }
+        } catch (FileFormat.UnknownVersionException e) {
+            throw new StartException(e.getMessage(), e);
         } catch (IOException e) {
             throw new StartException("the data can't be loaded: " + e.getMessage(), e);
         } catch (OutOfMemoryError e) {
@@ -238,6 +241,7 @@ public final class Storage {
     /** Returns the offset at which the snapshot ends. Only the file of an old log goes on after it. */
     private long loadSnapshot(Path path, LoadedContent content, long nowMs) throws StartException, IOException {
         long startNs = System.nanoTime();
+        FileFormat.SNAPSHOT.checkVersion(path);
         SnapshotLoader loader = new SnapshotLoader(databases, !path.equals(snapshotFile()), nowMs);
         long end;
         try (loader;

@@ -2,6 +2,7 @@ package dev.rondo.server.process;
 
 import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.security.SecretFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,7 +59,7 @@ public final class KnownPeers {
             if (Files.size(file) > MAX_FILE_BYTES) {
                 throw new IOException("it is too large");
             }
-            String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
+            String text = new String(FileFormat.PEERS.read(file), StandardCharsets.ISO_8859_1);
             return new KnownPeers(
                     file,
                     text.lines()
@@ -66,6 +67,8 @@ public final class KnownPeers {
                             .filter(line -> !line.isEmpty())
                             .distinct()
                             .toList());
+        } catch (FileFormat.UnknownVersionException e) {
+            throw new StartException(e.getMessage(), e);
         } catch (IOException e) {
             throw new StartException(
                     "the addresses of the other nodes in " + file + " can't be read: " + e.getMessage(), e);
@@ -113,7 +116,8 @@ public final class KnownPeers {
             return true;
         }
         try {
-            SecretFile.replace(file, (String.join("\n", next) + "\n").getBytes(StandardCharsets.ISO_8859_1));
+            byte[] lines = (String.join("\n", next) + "\n").getBytes(StandardCharsets.ISO_8859_1);
+            SecretFile.replace(file, FileFormat.PEERS.withLabel(lines));
             addresses = next;
             isKept = true;
         } catch (IOException e) {

@@ -2,12 +2,13 @@ package dev.rondo.server.settings;
 
 import dev.rondo.membership.LostSlots;
 import dev.rondo.membership.Member;
-import dev.rondo.membership.NodeId;
 import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.process.DataDirectory;
 import dev.rondo.server.process.KnownPeers;
+import dev.rondo.server.process.NodeIdFile;
+import dev.rondo.server.rdb.FileFormat;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -42,7 +43,7 @@ public final class ClusterAddress {
             int announcedReplicaPort = config.get(Config.ANNOUNCE_REPLICA_PORT);
             int announcedBusPort = config.get(Config.ANNOUNCE_BUS_PORT);
             return new Member(
-                    NodeId.loadOrCreate(directory.path()),
+                    NodeIdFile.loadOrCreate(directory.path()),
                     System.currentTimeMillis() << 16
                             | ThreadLocalRandom.current().nextInt(1 << 16),
                     announcedHost(),
@@ -54,6 +55,8 @@ public final class ClusterAddress {
                     announcedBusPort == 0 ? busPort() : announcedBusPort,
                     config.get(Config.ZONE),
                     config.get(Config.WEIGHT));
+        } catch (FileFormat.UnknownVersionException e) {
+            throw new StartException(e.getMessage(), e);
         } catch (IOException e) {
             throw new StartException("the node's id can't be kept: " + e.getMessage(), e);
         }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.rondo.server.rdb.FileFormat;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +45,7 @@ class LogDirectoryTest {
     }
 
     private String manifest() throws IOException {
-        return Files.readString(folder.resolve(NAME + ".manifest"));
+        return Ascii.string(FileFormat.AOF_MANIFEST.read(folder.resolve(NAME + ".manifest")));
     }
 
     @Test

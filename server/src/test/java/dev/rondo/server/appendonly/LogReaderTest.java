@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.rdb.FileFormat.UnknownVersionException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogReaderTest {
+    private static final int VERSION_OFFSET = "#rondo-format aof ".length();
+
     private static final String SELECT_0 = "*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n";
     private static final String SET = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n";
     private static final String MULTI = "*1\r\n$5\r\nMULTI\r\n";
@@ -131,6 +134,8 @@ class LogReaderTest {
                 assertTrue(read().isTorn(), "bit " + bit);
             } catch (LogDamagedException e) {
                 assertTrue(e.getMessage().contains("offset"), e.getMessage());
+            } catch (UnknownVersionException e) {
+                assertEquals(VERSION_OFFSET, at);
             }
             assertPrefix("bit " + bit);
             channel.write(ByteBuffer.wrap(bytes, at, 1), at);
@@ -146,7 +151,9 @@ class LogReaderTest {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             for (int at = 0; at < lastHeader; at++) {
                 channel.write(ByteBuffer.wrap(new byte[] {(byte) (bytes[at] ^ 1)}), at);
-                LogDamagedException e = assertThrows(LogDamagedException.class, this::read, "byte " + at);
+                Class<? extends IOException> expected =
+                        at == VERSION_OFFSET ? UnknownVersionException.class : LogDamagedException.class;
+                IOException e = assertThrows(expected, this::read, "byte " + at);
                 assertTrue(e.getMessage().startsWith(path.toString()), e.getMessage());
                 channel.write(ByteBuffer.wrap(bytes, at, 1), at);
             }

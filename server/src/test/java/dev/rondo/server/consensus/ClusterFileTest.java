@@ -90,7 +90,7 @@ class ClusterFileTest {
             })
     void aDamagedFileIsRefused(String content) throws IOException {
         Path file = Files.createDirectories(parent.resolve("raft")).resolve("cluster");
-        Files.writeString(file, content);
+        Files.writeString(file, "#rondo-format raft-cluster 1\n" + content);
         String message = assertThrows(IOException.class, this::open).getMessage();
         assertTrue(message.startsWith(file + " is damaged"), message);
     }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.raft.MemberId;
+import dev.rondo.server.rdb.FileFormat;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,9 +41,9 @@ class IdentitiesTest {
     void aDamagedFileIsAnError() throws IOException {
         open().leave(1);
         Path file = folder.resolve("departures");
-        String whole = Files.readString(file);
+        String whole = Ascii.string(FileFormat.RAFT_DEPARTURES.read(file));
         for (String damaged : new String[] {"", "x" + whole.substring(1), whole.substring(4)}) {
-            Files.writeString(file, damaged);
+            Files.write(file, FileFormat.RAFT_DEPARTURES.withLabel(Ascii.bytes(damaged)));
             IOException failure = assertThrows(IOException.class, this::open);
             assertTrue(failure.getMessage().contains("is damaged"));
         }

@@ -101,7 +101,7 @@ class KnownPeersTest {
     @Test
     void aDamagedFileIsNamed() throws IOException {
         Path file = folder.resolve(KnownPeers.FILE_NAME);
-        Files.writeString(file, "10.0.0.1:1\n??\n");
+        Files.writeString(file, "#rondo-format peers 1\n10.0.0.1:1\n??\n");
         String reason = String.valueOf(
                 assertThrows(StartException.class, () -> seeds("10.0.0.2:2")).getMessage());
         assertEquals(

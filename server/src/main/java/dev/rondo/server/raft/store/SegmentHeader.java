@@ -4,6 +4,8 @@ import dev.rondo.server.raft.MemberId;
 import dev.rondo.server.raft.store.LogFolder.LogFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 record SegmentHeader(Identity identity, long start, long salt) {
     static final int BYTES = 512;
 
-    /** All versions have the first two fields, and the checksum of the other bytes at the end of the header. */
-    private static final long MAGIC = 0x524f4e444f574131L; // "RONDOWA1"
-
     private static final int VERSION = 1;
+
+    /** All versions begin with this text, their number and a line break, like the other files of a node. */
+    private static final String LABEL_PREFIX = "#rondo-format wal ";
+
+    private static final Pattern LABEL = Pattern.compile(LABEL_PREFIX + "(\\d{1,9})\n");
     private static final int CHECKSUM_OFFSET = BYTES - Integer.BYTES;
 
     /**
@@ -42,8 +46,8 @@ record SegmentHeader(Identity identity, long start, long salt) {
 
     byte[] toBytes() {
         ByteWriter out = new ByteWriter();
-        out.writeLong(MAGIC);
-        out.writeInt(VERSION);
+        byte[] label = (LABEL_PREFIX + VERSION + "\n").getBytes(StandardCharsets.US_ASCII);
+        out.write(label, 0, label.length);
         out.writeLong(start);
         out.writeLong(salt);
         RaftCodec.writeMember(out, identity.member);
@@ -62,21 +66,20 @@ record SegmentHeader(Identity identity, long start, long salt) {
      * @throws IOException if the header has another version
      */
     static @Nullable SegmentHeader read(LogFolder folder, LogFile file) throws IOException {
-        if (file.size() < BYTES) {
+        byte[] bytes = new byte[(int) Math.min(BYTES, file.size())];
+        file.read(0, bytes, 0, bytes.length);
+        Matcher label = LABEL.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
+        if (!label.lookingAt()) {
             return null;
         }
-        byte[] bytes = new byte[BYTES];
-        file.read(0, bytes, 0, BYTES);
-        ByteReader in = new ByteReader(bytes, 0, BYTES);
-        int checksum = new ByteReader(bytes, CHECKSUM_OFFSET, BYTES).readInt();
-        if (in.readLong() != MAGIC || checksum != checksum(bytes)) {
+        if (Integer.parseInt(label.group(1)) != VERSION) {
+            throw new IOException(folder + " has format version " + label.group(1)
+                    + ", but this release reads only version " + VERSION + "; start the release that wrote it");
+        }
+        if (bytes.length < BYTES || new ByteReader(bytes, CHECKSUM_OFFSET, BYTES).readInt() != checksum(bytes)) {
             return null;
         }
-        int version = in.readInt();
-        if (version != VERSION) {
-            throw new IOException("The Raft log in " + folder + " has version " + version
-                    + ", but this program knows only version " + VERSION);
-        }
+        ByteReader in = new ByteReader(bytes, label.end(), BYTES);
         long start = in.readLong();
         long salt = in.readLong();
         MemberId member = RaftCodec.readMember(in);

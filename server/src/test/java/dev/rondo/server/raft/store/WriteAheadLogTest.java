@@ -113,14 +113,16 @@ class WriteAheadLogTest {
         byte[] header = new byte[SegmentHeader.BYTES];
         int checksumOffset = header.length - Integer.BYTES;
         folder.open(name).read(0, header, 0, header.length);
-        header[11] = 2;
+        header["#rondo-format wal ".length()] = '2';
         CRC32C checksum = new CRC32C();
         checksum.update(header, 0, checksumOffset);
         ByteBuffer.wrap(header).putInt(checksumOffset, (int) checksum.getValue());
         folder.open(name).write(0, header, 0, header.length);
         IOException refusal = assertThrows(IOException.class, this::open);
         assertEquals(
-                "The Raft log in simulated has version 2, but this program knows only version 1", refusal.getMessage());
+                "simulated has format version 2, but this release reads only version 1;"
+                        + " start the release that wrote it",
+                refusal.getMessage());
     }
 
     @Test

@@ -43,7 +43,8 @@ public final class LogReader {
     }
 
     private static final int MAGIC_BYTES = 6;
-    private static final int NONE = -1; private static final String LABEL = Ascii.string(FileFormat.AOF.label());
+    private static final int NONE = -1;
+    private static final String LABEL = Ascii.string(FileFormat.AOF.label());
 
     private final Path path;
     private final LogInput in;
@@ -52,7 +53,9 @@ public final class LogReader {
     private final boolean mayFollowLoss;
     private long blockEnd = NONE; // end of the last block
     private long contentStart; // after the label at the beginning of the file
-    private long foreignCommentStart = NONE; private long foreignCommentEnd = NONE; private boolean isAtLoss;
+    private long foreignCommentStart = NONE;
+    private long foreignCommentEnd = NONE;
+    private boolean isAtLoss;
 
     private LogReader(Path path, LogInput in, Consumer consumer, boolean mayFollowLoss) {
         this.path = path;
@@ -132,21 +135,25 @@ public final class LogReader {
             consumer.note(note);
             return;
         }
-        FileFormat.AOF.checkVersion(path, line); if (line.equals(LABEL)) {
+        FileFormat.AOF.checkVersion(path, line);
+        if (line.equals(LABEL)) {
             contentStart = start == contentStart ? in.position() : contentStart;
             blockEnd = in.position(); // a header follows, unless the writer was stopped
             return;
         }
         BlockHeader header = BlockHeader.parse(line, start);
-        if (header == null && !BlockHeader.isIntact(line)) { foreignCommentStart = start; foreignCommentEnd = in.position();
+        if (header == null && !BlockHeader.isIntact(line)) {
+            foreignCommentStart = start;
+            foreignCommentEnd = in.position();
             return;
         }
         if (header == null || !BlockHeader.isIntact(line)) {
             throw new UnreadableException("a damaged checksum", false);
         }
         if (start == foreignCommentEnd) { // a label stands between the lines of another program and the first header
-throw new LogDamagedException(path, foreignCommentStart, "a damaged format label"); }
-if (header.equals(BlockHeader.AFTER_LOSS)) {
+            throw new LogDamagedException(path, foreignCommentStart, "a damaged format label");
+        }
+        if (header.equals(BlockHeader.AFTER_LOSS)) {
             isAtLoss = start > contentStart || !mayFollowLoss;
             blockEnd = in.position();
             return;

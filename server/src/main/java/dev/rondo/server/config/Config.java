@@ -323,7 +323,7 @@ public final class Config {
     /** Maximum number of slots that move for balance at once. */
     public static final Directive<Integer> REBALANCE_SLOTS =
             add(ofCluster("rebalance-slots", 1024, integer(1, 16_384)));
-    /** Maximum rate in bytes per second for copying slots to other nodes; 0 = limited only by processor time. */
+    /** Bytes per second that a node sends in full syncs; 0 = as much as one thread sends in half of its time. */
     public static final Directive<Long> COPY_RATE = add(live("copy-rate", 0L, anyBytes()));
 
     // ---- memory and eviction ----

@@ -1,6 +1,5 @@
 package dev.rondo.server.rdb;
 
-import java.util.function.BiConsumer;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -61,7 +61,8 @@ public enum FileFormat {
     }
 
     /** Labels an RDB file that has just been begun. */
-    public void writeLabel(BiConsumer<String, String> auxiliaryField) { auxiliaryField.accept(NAME, kindAndVersion);
+    public void writeLabel(BiConsumer<String, String> auxiliaryField) {
+        auxiliaryField.accept(NAME, kindAndVersion);
     }
 
     /**
@@ -89,7 +90,7 @@ public enum FileFormat {
     }
 
     /** The same for some text of a file. */
-public void checkVersion(Path file, String text) throws UnknownVersionException {
+    public void checkVersion(Path file, String text) throws UnknownVersionException {
         Matcher label = anyVersion.matcher(text);
         if (label.lookingAt() && Integer.parseInt(label.group(1)) != version) {
             throw new UnknownVersionException(file + " has format version " + label.group(1)

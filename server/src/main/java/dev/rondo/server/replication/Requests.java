@@ -52,53 +52,10 @@ final class Requests {
     private static final int RECORD_BYTES = 16 * 1024;
     private static final int REQUEST_BYTES = 40; // without its digest
 
-    /** A request for one slot. */
-    static final class Request {
-        final Slot slot;
-        final NodeId primary;
-        final long number;
-
-        volatile boolean isOver; // answered, replaced or useless
-        long sequence; // this field and the next ones are guarded by the slot's lock
-        long version;
-
-        @Nullable Term term;
-
-        boolean hasCopy; // the answer relies on the slot's entries
-        boolean isSent;
-        long sentAtNs;
-        long patienceNs = QUIET_NS;
-        int buckets;
-        int bytes; // this field and the next ones are confined to the sync thread
-        int attempts;
-        long cursor;
-
-        @Nullable Digest digest;
-
-        Request(Slot slot, NodeId primary, long number) {
-            this.slot = slot;
-            this.primary = primary;
-            this.number = number;
-        }
-
-        SyncRequest as(SyncRequest.Form form) {
-            boolean hasDigest = form == SyncRequest.Form.DIGEST;
-            boolean hasTerm = form == SyncRequest.Form.POSITION;
-            return new SyncRequest(
-                    slot.index(),
-                    hasDigest || hasTerm ? number : 0,
-                    sequence,
-                    version,
-                    form,
-                    hasTerm ? term : null,
-                    hasDigest ? digest : null);
-        }
-    }
-
     /** The requests with digests to one primary. */
     private static final class Queued {
-        final Queue<Request> waiting = new ArrayDeque<>();
-        final List<Request> sent = new ArrayList<>();
+        final Queue<PendingSyncRequest> waiting = new ArrayDeque<>();
+        final List<PendingSyncRequest> sent = new ArrayList<>();
         long sentBytes;
 
         void forgetAnswered() {
@@ -132,7 +89,7 @@ final class Requests {
 
     /** Whether the primary may still answer an earlier request for the slot, so that no new one is needed. */
     boolean isPending(SlotState state, NodeId primary) {
-        Request request = state.request;
+        PendingSyncRequest request = state.request;
         if (request == null || request.isOver || !request.primary.equals(primary)) {
             return false;
         }
@@ -153,7 +110,7 @@ final class Requests {
     @Nullable SyncRequest ask(SlotState state, NodeId primary) {
         Slot slot = state.slot();
         state.forgetRequest();
-        Request request = new Request(slot, primary, lastNumber.incrementAndGet());
+        PendingSyncRequest request = new PendingSyncRequest(slot, primary, lastNumber.incrementAndGet(), QUIET_NS);
         state.request = request;
         request.sequence = slot.sequence();
         request.version = slot.lastVersion();
@@ -179,7 +136,7 @@ final class Requests {
      * answer it.
      */
     void end(SlotState state) {
-        Request request = state.request;
+        PendingSyncRequest request = state.request;
         if (request != null) {
             request.isOver = true;
         }
@@ -187,33 +144,33 @@ final class Requests {
 
     /** Whether the node was asked last, so that it may begin a copy. */
     boolean isAsked(SlotState state, NodeId node) {
-        Request request = state.request;
+        PendingSyncRequest request = state.request;
         return request != null && request.primary.equals(node);
     }
 
     /** Whether the request may be lost because the stream to the node broke. */
     boolean isLost(SlotState state, NodeId node) {
-        Request request = state.request;
+        PendingSyncRequest request = state.request;
         boolean open = request != null && !request.isOver && request.primary.equals(node);
         return open && (request.isSent || !request.hasCopy);
     }
 
     /** Whether this is the number of the newest request, and the request is still open. */
     boolean isNewest(SlotState state, long number) {
-        Request request = state.request;
+        PendingSyncRequest request = state.request;
         return request != null && !request.isOver && request.number == number;
     }
 
     /** Whether the slot has the same contents as at the time of the request. */
     boolean isUnchanged(SlotState state) {
         Slot slot = state.slot();
-        Request request = state.request;
+        PendingSyncRequest request = state.request;
         return request != null && request.sequence == slot.sequence() && request.version == slot.lastVersion();
     }
 
     /** The bucket of a key in the newest request's digest. */
     int bucketOf(SlotState state, byte[] key) {
-        Request request = Objects.requireNonNull(state.request);
+        PendingSyncRequest request = Objects.requireNonNull(state.request);
         return Digest.bucketOf(request.number, key, request.buckets);
     }
 
@@ -230,7 +187,7 @@ final class Requests {
         for (Slot slot : slots) {
             slot.lock();
             try {
-                Request request = states.of(slot).request;
+                PendingSyncRequest request = states.of(slot).request;
                 if (request != null && !request.isOver && request.primary.equals(primary)) {
                     queue.waiting.add(request);
                 }
@@ -252,7 +209,7 @@ final class Requests {
         while (each.hasNext()) {
             Map.Entry<NodeId, Queued> next = each.next();
             Queued queue = next.getValue();
-            Request request = queue.waiting.peek();
+            PendingSyncRequest request = queue.waiting.peek();
             if (request == null) {
                 queue.forgetAnswered();
                 if (queue.sent.isEmpty()) {
@@ -282,7 +239,7 @@ final class Requests {
      * Adds the next entries to the digest, and sends the request after the last ones. Returns whether the request is
      * finished here.
      */
-    private boolean isDone(Request request, Queued queue, @Nullable PeerStream stream) {
+    private boolean isDone(PendingSyncRequest request, Queued queue, @Nullable PeerStream stream) {
         Slot slot = request.slot;
         if (stream == null) {
             request.isOver = true; // the request will be repeated
@@ -300,7 +257,7 @@ final class Requests {
         }
     }
 
-    private boolean isSent(Request request, Queued queue, PeerStream stream) {
+    private boolean isSent(PendingSyncRequest request, Queued queue, PeerStream stream) {
         Slot slot = request.slot;
         Digest digest = request.digest;
         if (digest == null || request.sequence != slot.sequence() || request.version != slot.lastVersion()) {
@@ -327,7 +284,7 @@ final class Requests {
     }
 
     /** Starts the digest, or starts it again because another effect from the old primary has arrived. */
-    private Digest begin(Request request) {
+    private Digest begin(PendingSyncRequest request) {
         Slot slot = request.slot;
         request.sequence = slot.sequence();
         request.version = slot.lastVersion();
@@ -337,7 +294,7 @@ final class Requests {
         return digest;
     }
 
-    private void send(Request request, SyncRequest.Form form, PeerStream stream) {
+    private void send(PendingSyncRequest request, SyncRequest.Form form, PeerStream stream) {
         record.begin(RecordKind.SYNC_REQUEST);
         request.as(form).write(record);
         record.end();

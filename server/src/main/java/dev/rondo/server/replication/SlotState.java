@@ -106,7 +106,8 @@ public final class SlotState {
 
     @Nullable ArrivingValue arriving; // null unless some pieces of a large value have arrived
 
-    Requests.@Nullable Request request; // the newest request for a copy
+    @Nullable PendingSyncRequest request; // the newest request for a copy
+
     SyncRequest.@Nullable Form nextForm; // the form of the next request; null for the cheapest
     private long requestedAtNs;
     private boolean isRequestLost = true;

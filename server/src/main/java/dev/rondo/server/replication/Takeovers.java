@@ -145,8 +145,8 @@ final class Takeovers {
     }
 
     /**
-     * Tells the other nodes that this node serves the slots. Clients ask any node for the slots, and the next table may
-     * come four seconds later.
+     * Tells the other nodes that this node serves the slots. Clients ask any node for the slots, and the next table
+     * comes later.
      */
     private void tellOthers(NodeId oldOwner, List<Integer> slots) {
         byte[] news = Messages.served(slots);

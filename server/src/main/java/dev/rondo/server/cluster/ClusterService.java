@@ -22,6 +22,7 @@ import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationListener;
 import dev.rondo.server.replication.ReplicationSettings;
 import dev.rondo.server.replication.stream.Bus;
+import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.stats.Guard;
 import dev.rondo.server.stats.Watchdog;
 import dev.rondo.server.transport.Purpose;
@@ -161,7 +162,7 @@ public final class ClusterService implements AutoCloseable {
      */
     public void join(BusConfig config, UnaryOperator<ClusterListener> seam) throws IOException, InterruptedException {
         transport.receive(Purpose.REPLICATION, this::receiveStream);
-        transport.receive(Purpose.REPLICATION_CONTROL, this::passToReplication);
+        transport.receive(Purpose.REPLICATION_CONTROL, this::receiveControl);
         transport.listen(
                 new InetSocketAddress(config.bindHost(), config.busPort() + BusConfig.TRANSPORT_PORT_OFFSET),
                 config.security());
@@ -431,13 +432,18 @@ public final class ClusterService implements AutoCloseable {
 
     private void receiveStream(Identity from, byte[] message, int length) {
         awaitDisk.run();
-        passToReplication(from, message, length);
+        runWatched(() -> replication.receiveStream(from, message, length));
     }
 
-    private void passToReplication(Identity from, byte[] message, int length) {
+    private void receiveControl(Identity from, byte[] message, int length) throws IOException {
+        ReplicationControl control = ReplicationControl.parser().parseFrom(message, 0, length);
+        runWatched(() -> replication.receiveControl(from, control));
+    }
+
+    private void runWatched(Runnable work) {
         watchdog.beginWork();
         try {
-            replication.received(from.id(), from.incarnation(), message, 0, length);
+            work.run();
         } finally {
             watchdog.endWork();
         }
@@ -658,8 +664,11 @@ public final class ClusterService implements AutoCloseable {
         }
 
         @Override
-        public boolean sendUnordered(NodeId to, byte[] message, int length) {
-            return bus().isInView(to) && transport.send(to, Purpose.REPLICATION_CONTROL, message, length);
+        public void sendControl(NodeId to, ReplicationControl message) {
+            if (bus().isInView(to)) {
+                byte[] bytes = message.toByteArray();
+                transport.send(to, Purpose.REPLICATION_CONTROL, bytes, bytes.length);
+            }
         }
     }
 }

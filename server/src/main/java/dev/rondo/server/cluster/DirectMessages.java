@@ -2,8 +2,10 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.cluster.AllowanceProtos.Report;
 import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
@@ -25,7 +27,7 @@ public final class DirectMessages {
     private final Transport transport;
     private final Supplier<SlotAuthority> authority;
     private volatile Consumer<byte[]> gateway = message -> {};
-    private volatile BiConsumer<NodeId, ByteBuffer> allowances = (from, message) -> {};
+    private volatile BiConsumer<NodeId, Report> allowances = (from, message) -> {};
 
     DirectMessages(Transport transport, Supplier<SlotAuthority> authority) {
         this.authority = authority;
@@ -56,13 +58,13 @@ public final class DirectMessages {
     }
 
     /** Sets the receiver of the messages that other nodes send with {@link #toAllowances}. It must not block. */
-    void whenToldByAllowances(BiConsumer<NodeId, ByteBuffer> receiver) {
+    void whenToldByAllowances(BiConsumer<NodeId, Report> receiver) {
         allowances = receiver;
     }
 
     /** Does not wait. The message may get lost. */
-    void toAllowances(NodeId to, ByteBuffer message) {
-        send(to, FOR_ALLOWANCES, message);
+    void toAllowances(NodeId to, Report message) {
+        send(to, FOR_ALLOWANCES, ByteBuffer.wrap(message.toByteArray()));
     }
 
     private static ByteBuffer mark(byte first) {
@@ -73,12 +75,12 @@ public final class DirectMessages {
         transport.send(to, Purpose.CONTROL, message.remaining(), () -> new ByteBuffer[] {mark(kind), message});
     }
 
-    private void received(Identity from, byte[] message, int length) {
+    private void received(Identity from, byte[] message, int length) throws IOException {
         switch (message[0]) {
             case FOR_AUTHORITY -> authority.get().received(from.id(), message, 1, length - 1);
-            case FOR_ALLOWANCES -> allowances.accept(from.id(), ByteBuffer.wrap(message, 1, length - 1));
+            case FOR_ALLOWANCES -> allowances.accept(from.id(), Report.parser().parseFrom(message, 1, length - 1));
             case FOR_GATEWAY -> gateway.accept(Arrays.copyOfRange(message, 1, length));
-            default -> throw new IllegalArgumentException("unknown message " + message[0]);
+            default -> throw new IOException("unknown message " + message[0]);
         }
     }
 }

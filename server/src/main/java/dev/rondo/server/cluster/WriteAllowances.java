@@ -3,10 +3,10 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.server.cluster.AllowanceProtos.Report;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,51 +53,6 @@ final class WriteAllowances {
         }
     }
 
-    /**
-     * What one node tells another.
-     *
-     * @param replicated the slots of the sender that the receiver follows
-     * @param grantee the incarnation of the receiver that the grant is for; 0 if the sender has no report of it
-     * @param grantedBytes the limit for the growth of the receiver
-     */
-    private record Report(
-            long incarnation,
-            long growthBytes,
-            Portion replicated,
-            long grantee,
-            long grantedBytes,
-            long shareBytes,
-            boolean isOverfull,
-            boolean wantsAnswer) {
-        static final int BYTES = 6 * Long.BYTES + Integer.BYTES + 2;
-
-        static Report read(ByteBuffer in) {
-            return new Report(
-                    in.getLong(),
-                    in.getLong(),
-                    new Portion(in.getInt(), in.getLong()),
-                    in.getLong(),
-                    in.getLong(),
-                    in.getLong(),
-                    in.get() != 0,
-                    in.get() != 0);
-        }
-
-        ByteBuffer encoded() {
-            return ByteBuffer.allocate(BYTES)
-                    .putLong(incarnation)
-                    .putLong(growthBytes)
-                    .putInt(replicated.slots)
-                    .putLong(replicated.bytes)
-                    .putLong(grantee)
-                    .putLong(grantedBytes)
-                    .putLong(shareBytes)
-                    .put((byte) (isOverfull ? 1 : 0))
-                    .put((byte) (wantsAnswer ? 1 : 0))
-                    .flip();
-        }
-    }
-
     private record Received(Report report, long atNs) {}
 
     /**
@@ -117,7 +72,7 @@ final class WriteAllowances {
     private final Member self;
     private final Keyspace keyspace;
     private final MemoryUse memory;
-    private final BiConsumer<NodeId, ByteBuffer> bus;
+    private final BiConsumer<NodeId, Report> bus;
     private final LongSupplier nanoTime;
     private final Map<NodeId, Received> peers = new HashMap<>(); // guarded by this, like the fields below
     private @Nullable Measurement last; // null before the first tick
@@ -125,7 +80,7 @@ final class WriteAllowances {
     private boolean isBusy; // whether the last report was due before its time
 
     /** @param bus sends a message without waiting */
-    WriteAllowances(Member self, Keyspace keyspace, BiConsumer<NodeId, ByteBuffer> bus, LongSupplier nanoTime) {
+    WriteAllowances(Member self, Keyspace keyspace, BiConsumer<NodeId, Report> bus, LongSupplier nanoTime) {
         this.self = self;
         this.keyspace = keyspace;
         this.memory = keyspace.memory();
@@ -188,7 +143,7 @@ final class WriteAllowances {
     }
 
     /** Returns the reports for the other nodes. */
-    private synchronized Map<NodeId, ByteBuffer> adopt(Measurement now, List<Member> reachable) {
+    private synchronized Map<NodeId, Report> adopt(Measurement now, List<Member> reachable) {
         boolean hasGrown = last == null || last.growthBytes != now.growthBytes;
         isBusy = last != null && now.atNs - last.atNs < REPEAT_NS;
         last = now;
@@ -200,55 +155,55 @@ final class WriteAllowances {
         peers.values().removeIf(peer -> now.atNs - peer.atNs >= VALID_NS);
         reportedShareBytes = shareBytes(now.freeBytes);
         applyGrants(reportedShareBytes);
-        Map<NodeId, ByteBuffer> reports = new HashMap<>();
+        Map<NodeId, Report> reports = new HashMap<>();
         others.forEach(id -> reports.put(id, reportFor(id, reportedShareBytes, hasGrown || grantOf(id) == null)));
         return reports;
     }
 
     /** Takes the report of another node. Does not block. */
-    void received(NodeId from, ByteBuffer message) {
-        if (message.remaining() < Report.BYTES) {
-            throw new IllegalArgumentException("a report of memory with " + message.remaining() + " bytes");
-        }
-        ByteBuffer answer = note(from, Report.read(message));
+    void received(NodeId from, Report message) {
+        Report answer = note(from, message);
         if (answer != null) {
             bus.accept(from, answer);
         }
     }
 
-    private synchronized @Nullable ByteBuffer note(NodeId from, Report report) {
+    private synchronized @Nullable Report note(NodeId from, Report report) {
         Received before = peers.put(from, new Received(report, nanoTime.getAsLong()));
         if (last == null) {
             return null;
         }
         long shareBytes = shareBytes(last.freeBytes);
         applyGrants(shareBytes);
-        boolean isNew = before == null || before.report.incarnation != report.incarnation;
-        return report.wantsAnswer || isNew ? reportFor(from, shareBytes, false) : null;
+        boolean isNew = before == null || before.report.getIncarnation() != report.getIncarnation();
+        return report.getWantsAnswer() || isNew ? reportFor(from, shareBytes, false) : null;
     }
 
-    private ByteBuffer reportFor(NodeId id, long shareBytes, boolean wantsAnswer) {
+    private Report reportFor(NodeId id, long shareBytes, boolean wantsAnswer) {
         Received peer = peers.get(id);
-        return new Report(
-                        self.incarnation(),
-                        last.growthBytes,
-                        last.replicated.getOrDefault(id, Portion.NONE),
-                        peer == null ? 0 : peer.report.incarnation,
-                        peer == null ? 0 : peer.report.growthBytes + shareBytes,
-                        shareBytes,
-                        memory.isOverfull(),
-                        wantsAnswer)
-                .encoded();
+        Portion replicated = last.replicated.getOrDefault(id, Portion.NONE);
+        return Report.newBuilder()
+                .setIncarnation(self.incarnation())
+                .setGrowthBytes(last.growthBytes)
+                .setReplicatedSlots(replicated.slots)
+                .setReplicatedBytes(replicated.bytes)
+                .setGrantee(peer == null ? 0 : peer.report.getIncarnation())
+                .setGrantedBytes(peer == null ? 0 : peer.report.getGrowthBytes() + shareBytes)
+                .setShareBytes(shareBytes)
+                .setOverfull(memory.isOverfull())
+                .setWantsAnswer(wantsAnswer)
+                .build();
     }
 
     /** What each primary may add to this node. Negative if this node has too much already. */
     private long shareBytes(long freeBytes) {
         long unappliedBytes = 0;
         for (Map.Entry<NodeId, Received> peer : peers.entrySet()) {
-            Portion there = peer.getValue().report.replicated;
+            Report there = peer.getValue().report;
             Portion here = last.followed.getOrDefault(peer.getKey(), Portion.NONE);
-            if (there.slots == here.slots) { // otherwise slots are moving, and the sizes can't be compared
-                unappliedBytes += Math.max(0, there.bytes - here.bytes);
+            if (there.getReplicatedSlots()
+                    == here.slots) { // otherwise slots are moving, and the sizes can't be compared
+                unappliedBytes += Math.max(0, there.getReplicatedBytes() - here.bytes);
             }
         }
         return (freeBytes - unappliedBytes) / (last.table.members().size() + 1);
@@ -257,14 +212,14 @@ final class WriteAllowances {
     /** The last report of a node, if it has a grant for this run of this node. */
     private @Nullable Report grantOf(NodeId id) {
         Received peer = peers.get(id);
-        return peer != null && peer.report.grantee == self.incarnation() ? peer.report : null;
+        return peer != null && peer.report.getGrantee() == self.incarnation() ? peer.report : null;
     }
 
     /** Limits the writes of this node by the smallest grant. The node gets a share of its own heap, like the others. */
     private void applyGrants(long ownShareBytes) {
         memory.replicaOverfull(last.replicated.keySet().stream()
                 .map(this::grantOf)
-                .anyMatch(grant -> grant != null && grant.isOverfull));
+                .anyMatch(grant -> grant != null && grant.getOverfull()));
         if (last.replicated.isEmpty() && last.followed.isEmpty()) {
             memory.allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
             return;
@@ -274,8 +229,8 @@ final class WriteAllowances {
         for (NodeId replica : last.replicated.keySet()) {
             Report grant = grantOf(replica);
             if (grant != null) {
-                totalBytes = Math.min(totalBytes, grant.grantedBytes);
-                atOnceBytes = Math.min(atOnceBytes, grant.shareBytes);
+                totalBytes = Math.min(totalBytes, grant.getGrantedBytes());
+                atOnceBytes = Math.min(atOnceBytes, grant.getShareBytes());
             }
         }
         memory.allowGrowthTo(totalBytes, atOnceBytes);

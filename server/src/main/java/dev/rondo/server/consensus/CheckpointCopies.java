@@ -1,13 +1,12 @@
 package dev.rondo.server.consensus;
 
+import com.google.protobuf.ByteString;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.consensus.RaftProtos.CheckpointPart;
+import dev.rondo.server.consensus.RaftProtos.CheckpointRequest;
 import dev.rondo.server.raft.MemberId;
 import dev.rondo.server.raft.Snapshot;
 import dev.rondo.server.raft.store.RaftCodec;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -144,9 +143,12 @@ final class CheckpointCopies {
         copy.askedAtNs = nanoTime.getAsLong();
         NodeId node = nodes.apply(copy.leader);
         if (node != null) {
-            ByteBuffer request = ByteBuffer.allocate(1 + 2 * Long.BYTES);
-            request.put((byte) group).putLong(copy.wanted.index()).putLong(copy.size);
-            lane.send(node, Lane.Kind.CHECKPOINT_REQUEST, request.array());
+            CheckpointRequest request = CheckpointRequest.newBuilder()
+                    .setGroup(group)
+                    .setMinIndex(copy.wanted.index())
+                    .setOffset(copy.size)
+                    .build();
+            lane.send(node, Lane.Kind.CHECKPOINT_REQUEST, request.toByteArray());
         }
     }
 
@@ -173,12 +175,17 @@ final class CheckpointCopies {
 
     /** Another node asks for a part of a checkpoint. */
     void requested(NodeId from, byte[] message) {
-        ByteBuffer request = ByteBuffer.wrap(message);
-        int group = request.get();
-        long minIndex = request.getLong();
-        long offset = request.getLong();
+        CheckpointRequest request;
+        try {
+            request = CheckpointRequest.parseFrom(message);
+        } catch (IOException e) {
+            log.warn("A request for a checkpoint can't be read", e);
+            return;
+        }
+        int group = request.getGroup();
+        long offset = request.getOffset();
         Snapshot snapshot = offered.get(group);
-        if (snapshot != null && snapshot.index() >= minIndex && snapshot.index() > 0 && offset >= 0) {
+        if (snapshot != null && snapshot.index() >= request.getMinIndex() && snapshot.index() > 0 && offset >= 0) {
             requestedAtNs.put(group, nanoTime.getAsLong());
             files.execute(() -> send(from, group, snapshot, offset));
         }
@@ -197,16 +204,14 @@ final class CheckpointCopies {
             while (part.hasRemaining() && file.read(part, offset + part.position()) >= 0) {
                 // until the part is full
             }
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(part.capacity() + 200);
-            DataOutputStream out = new DataOutputStream(bytes);
-            byte[] description = RaftCodec.toBytes(snapshot);
-            out.writeByte(group);
-            out.writeInt(description.length);
-            out.write(description);
-            out.writeLong(size);
-            out.writeLong(offset);
-            out.write(part.array());
-            lane.send(to, Lane.Kind.CHECKPOINT_PART, bytes.toByteArray());
+            CheckpointPart message = CheckpointPart.newBuilder()
+                    .setGroup(group)
+                    .setSnapshot(ByteString.copyFrom(RaftCodec.toBytes(snapshot)))
+                    .setFileSize(size)
+                    .setOffset(offset)
+                    .setData(ByteString.copyFrom(part.array()))
+                    .build();
+            lane.send(to, Lane.Kind.CHECKPOINT_PART, message.toByteArray());
         } catch (IOException e) {
             log.warn("Checkpoint {} of group {} can't be sent", snapshot, group, e);
         }
@@ -221,29 +226,28 @@ final class CheckpointCopies {
     void received(NodeId from, byte[] message) {
         files.execute(() -> {
             try {
-                take(from, new DataInputStream(new ByteArrayInputStream(message)));
+                take(from, CheckpointPart.parseFrom(message));
             } catch (IOException e) {
                 log.warn("A part of a checkpoint can't be read; it will be asked for again", e);
             }
         });
     }
 
-    private void take(NodeId from, DataInputStream in) throws IOException {
-        int group = in.readUnsignedByte();
-        int length = in.readInt();
+    private void take(NodeId from, CheckpointPart part) throws IOException {
+        int group = part.getGroup();
         Copy copy = copies.get(group);
         if (copy == null || !from.equals(nodes.apply(copy.leader))) {
             return;
         }
-        if (length < 0 || length > in.available()) {
+        if (!part.hasData()) {
             throw new IOException("a part of a checkpoint is damaged");
         }
-        Snapshot snapshot = RaftCodec.snapshot(in.readNBytes(length));
+        Snapshot snapshot = RaftCodec.snapshot(part.getSnapshot().toByteArray());
         if (snapshot.index() < copy.wanted.index()) {
             return; // an answer to an earlier request
         }
-        long size = in.readLong();
-        long offset = in.readLong();
+        long size = part.getFileSize();
+        long offset = part.getOffset();
         if (!snapshot.equals(copy.snapshot)) {
             copy.size = 0;
             if (offset != 0) { // a newer checkpoint than that of the parts so far
@@ -254,7 +258,7 @@ final class CheckpointCopies {
             copy.snapshot = snapshot;
         }
         if (offset == copy.size) {
-            append(group, copy, snapshot, in.readAllBytes(), size);
+            append(group, copy, snapshot, part.getData().toByteArray(), size);
         }
     }
 

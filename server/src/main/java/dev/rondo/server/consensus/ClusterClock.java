@@ -2,7 +2,7 @@ package dev.rondo.server.consensus;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.command.Clock;
-import java.nio.ByteBuffer;
+import dev.rondo.server.consensus.RaftProtos.ClockReading;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,12 +32,9 @@ public final class ClusterClock implements Clock {
     static final long TOLERANCE_MS = 2000;
     /** Ticks instead of a time, because a pause of this node must not count. */
     static final int MAX_DISPUTED_TICKS = 100;
-    /** The size of a {@link #reading}. */
-    static final int READING_BYTES = 2 * Long.BYTES;
 
     private static final Logger log = LoggerFactory.getLogger(ClusterClock.class);
     private static final long FRESH_MS = 1000;
-    private static final long UNCONFIRMED = 0;
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
@@ -115,19 +112,17 @@ public final class ClusterClock implements Clock {
     }
 
     /** The message for the other nodes. */
-    synchronized byte[] reading() {
-        ByteBuffer message = ByteBuffer.allocate(READING_BYTES).putLong(machine.nowMs());
-        return message.putLong(isConfirmed ? nowMs() : UNCONFIRMED).array();
+    synchronized ClockReading reading() {
+        ClockReading.Builder reading = ClockReading.newBuilder().setMachineMs(machine.nowMs());
+        return (isConfirmed ? reading.setConfirmedMs(nowMs()) : reading).build();
     }
 
     /** Takes the {@link #reading} of another node. */
-    synchronized void heard(NodeId from, byte[] reading) {
-        ByteBuffer message = ByteBuffer.wrap(reading);
+    synchronized void heard(NodeId from, ClockReading reading) {
         long atMs = monotonicMs();
-        long machineMs = message.getLong();
-        long usedMs = message.getLong();
-        OptionalLong confirmed = usedMs == UNCONFIRMED ? OptionalLong.empty() : OptionalLong.of(usedMs - atMs);
-        readings.put(from, new Reading(machineMs - atMs, confirmed, atMs));
+        OptionalLong confirmed =
+                reading.hasConfirmedMs() ? OptionalLong.of(reading.getConfirmedMs() - atMs) : OptionalLong.empty();
+        readings.put(from, new Reading(reading.getMachineMs() - atMs, confirmed, atMs));
         if (!isConfirmed) {
             tick(); // at once, because this node may win an election before the next tick
         }

@@ -1,10 +1,10 @@
 package dev.rondo.server.consensus;
 
+import com.google.protobuf.ByteString;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.consensus.RaftProtos.FunctionLibraries;
 import dev.rondo.server.script.LibraryNews;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -94,13 +94,16 @@ public final class LibraryCopies {
         Request sent = new Request();
         sent.keepers.add(self);
         request = sent;
-        ByteBuffer message = ByteBuffer.allocate(Long.BYTES + libraries.length);
-        message.putLong(sent.number).put(libraries);
+        byte[] message = FunctionLibraries.newBuilder()
+                .setNumber(sent.number)
+                .setLibraries(ByteString.copyFrom(libraries))
+                .build()
+                .toByteArray();
         long startNs = System.nanoTime();
         long sendAtNs = startNs;
         while (!(missing(sent).isEmpty() && isSafe(sent)) && System.nanoTime() - startNs < TIMEOUT_NS) {
             if (!sent.answers.tryAcquire(sendAtNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                missing(sent).forEach(node -> lane.send(node, Lane.Kind.LIBRARIES, message.array()));
+                missing(sent).forEach(node -> lane.send(node, Lane.Kind.LIBRARIES, message));
                 sendAtNs = System.nanoTime() + REPEAT_NS;
             }
         }
@@ -124,12 +127,14 @@ public final class LibraryCopies {
 
     /** Another node has sent its libraries. */
     void received(NodeId from, byte[] message) throws IOException {
-        List<LibraryNews> libraries = LibraryFile.decode(Arrays.copyOfRange(message, Long.BYTES, message.length));
+        FunctionLibraries sent = FunctionLibraries.parseFrom(message);
+        byte[] answer = sent.toBuilder().clearLibraries().build().toByteArray();
+        List<LibraryNews> libraries = LibraryFile.decode(sent.getLibraries().toByteArray());
         libraries.forEach(follow);
         files.execute(() -> {
             try {
                 file.add(libraries);
-                lane.send(from, Lane.Kind.LIBRARIES_KEPT, Arrays.copyOf(message, Long.BYTES));
+                lane.send(from, Lane.Kind.LIBRARIES_KEPT, answer);
             } catch (IOException e) {
                 log.error("The function libraries of {} can't be written to disk", from.hex(), e);
             }
@@ -137,9 +142,9 @@ public final class LibraryCopies {
     }
 
     /** Another node has the libraries on disk. */
-    void kept(NodeId by, byte[] message) {
+    void kept(NodeId by, byte[] message) throws IOException {
         Request sent = request;
-        if (ByteBuffer.wrap(message).getLong() == sent.number && sent.keepers.add(by)) {
+        if (FunctionLibraries.parseFrom(message).getNumber() == sent.number && sent.keepers.add(by)) {
             sent.answers.release();
         }
     }

@@ -1,12 +1,12 @@
 package dev.rondo.server.consensus;
 
+import dev.rondo.server.consensus.RaftProtos.ClockReading;
+import dev.rondo.server.consensus.RaftProtos.NodeStatus;
+import dev.rondo.server.consensus.RaftProtos.NodeStatus.GroupLeader;
+import dev.rondo.server.consensus.RaftProtos.NodeStatus.RaftMember;
+import dev.rondo.server.consensus.RaftProtos.NodeStatus.SeenNode;
 import dev.rondo.server.raft.MemberId;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -65,82 +65,62 @@ record News(
         return (loaded >>> group & 1) != 0;
     }
 
-    byte[] toBytes() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeUTF(cluster);
-            out.writeBoolean(member != null);
-            if (member != null) {
-                write(out, member);
-            }
-            out.writeShort(founders.size());
-            for (MemberId each : founders) {
-                write(out, each);
-            }
-            out.writeLong(loaded);
-            for (int each : departures) {
-                out.writeInt(each);
-            }
-            out.writeByte(led.size());
-            for (Led each : led) {
-                out.writeByte(each.group);
-                out.writeLong(each.term);
-                out.writeLong(each.leader);
-                out.writeLong(each.ageMs);
-                out.writeByte(each.others.size());
-                for (long other : each.others) {
-                    out.writeLong(other);
-                }
-            }
-            out.writeShort(seen.size());
-            for (Seen each : seen) {
-                out.writeLong(each.node);
-                out.writeLong(each.ageMs);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // a byte array takes everything
+    /** The message has the reading of the clock too, which saves a packet. */
+    NodeStatus toMessage(ClockReading clock) {
+        NodeStatus.Builder message = NodeStatus.newBuilder()
+                .setClock(clock)
+                .setCluster(cluster)
+                .setLoaded(loaded)
+                .addAllDepartures(departures);
+        if (member != null) {
+            message.setMember(encode(member));
         }
-        return bytes.toByteArray();
+        founders.forEach(each -> message.addFounders(encode(each)));
+        for (Led each : led) {
+            message.addLed(GroupLeader.newBuilder()
+                    .setGroup(each.group)
+                    .setTerm(each.term)
+                    .setLeader(each.leader)
+                    .setAgeMs(each.ageMs)
+                    .addAllOthers(each.others));
+        }
+        for (Seen each : seen) {
+            message.addSeen(SeenNode.newBuilder().setNode(each.node).setAgeMs(each.ageMs));
+        }
+        return message.build();
     }
 
-    private static void write(DataOutputStream out, MemberId member) throws IOException {
-        out.writeLong(member.node());
-        out.writeLong(member.incarnation());
-    }
-
-    static News of(byte[] bytes) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-        String cluster = in.readUTF();
-        MemberId member = in.readBoolean() ? new MemberId(in.readLong(), in.readLong()) : null;
-        List<MemberId> founders = new ArrayList<>();
-        for (int left = in.readUnsignedShort(); left > 0; left--) {
-            founders.add(new MemberId(in.readLong(), in.readLong()));
-        }
-        long loaded = in.readLong();
-        List<Integer> departures = new ArrayList<>();
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            departures.add(in.readInt());
+    static News of(NodeStatus message) throws IOException {
+        if (!message.hasClock() || message.getDeparturesCount() != SlotGroups.GROUPS) {
+            throw new IOException("the status of a node is incomplete");
         }
         List<Led> led = new ArrayList<>();
-        for (int left = in.readUnsignedByte(); left > 0; left--) {
-            int group = in.readUnsignedByte();
-            long term = in.readLong();
-            long leader = in.readLong();
-            long ageMs = in.readLong();
-            int voters = in.readUnsignedByte();
-            if (group >= SlotGroups.GROUPS || voters > MAX_VOTERS) {
-                throw new IOException("impossible news of group " + group);
+        for (GroupLeader each : message.getLedList()) {
+            if (each.getGroup() < 0 || each.getGroup() >= SlotGroups.GROUPS || each.getOthersCount() > MAX_VOTERS) {
+                throw new IOException("impossible status of group " + each.getGroup());
             }
-            List<Long> others = new ArrayList<>();
-            for (int i = 0; i < voters; i++) {
-                others.add(in.readLong());
-            }
-            led.add(new Led(group, term, leader, ageMs, others));
+            led.add(new Led(each.getGroup(), each.getTerm(), each.getLeader(), each.getAgeMs(), each.getOthersList()));
         }
-        List<Seen> seen = new ArrayList<>();
-        for (int left = in.readUnsignedShort(); left > 0; left--) {
-            seen.add(new Seen(in.readLong(), in.readLong()));
-        }
-        return new News(cluster, member, founders, loaded, departures, led, seen);
+        return new News(
+                message.getCluster(),
+                message.hasMember() ? decode(message.getMember()) : null,
+                message.getFoundersList().stream().map(News::decode).toList(),
+                message.getLoaded(),
+                message.getDeparturesList(),
+                led,
+                message.getSeenList().stream()
+                        .map(each -> new Seen(each.getNode(), each.getAgeMs()))
+                        .toList());
+    }
+
+    private static RaftMember encode(MemberId member) {
+        return RaftMember.newBuilder()
+                .setNode(member.node())
+                .setIncarnation(member.incarnation())
+                .build();
+    }
+
+    private static MemberId decode(RaftMember member) {
+        return new MemberId(member.getNode(), member.getIncarnation());
     }
 }

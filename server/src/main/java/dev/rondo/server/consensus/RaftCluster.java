@@ -8,6 +8,7 @@ import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.SlotAuthority;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.consensus.RaftProtos.NodeStatus;
 import dev.rondo.server.consensus.transaction.NotedEffects;
 import dev.rondo.server.consensus.transaction.Transactions;
 import dev.rondo.server.disk.LoadException;
@@ -346,7 +347,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 : running.news(founders(), roster.heardOf(SILENT_NS), roster.seen(GroupHost.REMEMBER_NS));
         roster.heard(service.self().id(), own);
         clock.tick();
-        sendToAll(Lane.Kind.NEWS, withTime(own.toBytes()));
+        sendToAll(Lane.Kind.NEWS, own.toMessage(clock.reading()).toByteArray());
         if (isRetiring) {
             roster.retires(service.self().id());
             sendToAll(Lane.Kind.RETIRING, new byte[0]);
@@ -363,14 +364,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
         publishTable();
         limitWaitingBytes();
-    }
-
-    /** Puts the reading of the clock before the news. A separate message would cost one more packet. */
-    private byte[] withTime(byte[] news) {
-        return ByteBuffer.allocate(ClusterClock.READING_BYTES + news.length)
-                .put(clock.reading())
-                .put(news)
-                .array();
     }
 
     private List<NodeId> reachableOthers() {
@@ -567,10 +560,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             Supplier<byte[]> body = () -> Arrays.copyOfRange(buffer, offset + HEAD_BYTES, offset + length);
             switch (kind) {
                 case NEWS -> {
-                    byte[] reading = new byte[ClusterClock.READING_BYTES];
-                    message.get(reading);
-                    News news = News.of(Arrays.copyOfRange(buffer, message.position(), message.limit()));
-                    clock.heard(from, reading); // only now, because a malformed message must not set the time
+                    NodeStatus status = NodeStatus.parseFrom(message);
+                    News news = News.of(status);
+                    clock.heard(from, status.getClock()); // only now, because a malformed message must not set the time
                     roster.heard(from, news);
                 }
                 case RAFT -> {

@@ -71,18 +71,18 @@ final class Inbound implements AutoCloseable {
     }
 
     /** Handles a STREAM message. */
-    void received(NodeId from, byte[] message, int offset, int length) {
-        long streamId = Messages.streamId(message, offset);
+    void received(NodeId from, byte[] message, int length) {
+        long streamId = Messages.streamId(message);
         StreamReader reader = readers.computeIfAbsent(from, id -> new StreamReader());
         if (reader.isRefused(streamId)) {
-            send(from, Messages.streamRefused(streamId)); // the first refusal may be lost
+            bus.sendControl(from, Messages.streamRefused(streamId)); // the first refusal may be lost
             return;
         }
         if (!reader.isCurrent(streamId)) {
             forgetSource(from); // this applies the waiting records of the old stream
             reader.restart(streamId);
         }
-        long at = Messages.offset(message, offset);
+        long at = Messages.offset(message);
         if (reader.isBeyond(at)) { // one of the two nodes has dropped the other from its view
             streamGaps.increment();
             log.info(
@@ -97,7 +97,7 @@ final class Inbound implements AutoCloseable {
         Delivery delivery = new Delivery(from, reader);
         try {
             waiting.endLongWaits(reader);
-            reader.read(at, message, offset + header, length - header, delivery);
+            reader.read(at, message, header, length - header, delivery);
             noteHalf(from, reader.begun());
         } catch (RuntimeException | Error e) {
             states.keyspace().memory().applyFailed(e);
@@ -107,7 +107,7 @@ final class Inbound implements AutoCloseable {
         } finally {
             takeovers.send(from, delivery.answers);
         }
-        if (message[offset] == Messages.STREAM) {
+        if (message[0] == Messages.STREAM) {
             acknowledge(from, reader);
         }
     }
@@ -127,7 +127,7 @@ final class Inbound implements AutoCloseable {
     private void refuse(NodeId from, StreamReader reader, long streamId) {
         forgetSource(from);
         reader.refuse(streamId);
-        send(from, Messages.streamRefused(streamId));
+        bus.sendControl(from, Messages.streamRefused(streamId));
     }
 
     /**
@@ -151,11 +151,7 @@ final class Inbound implements AutoCloseable {
 
     /** Refuses a stream from an unknown incarnation of a node. The node tries again. */
     void refuseStranger(NodeId from, long streamId) {
-        send(from, Messages.streamRefused(streamId));
-    }
-
-    private void send(NodeId to, byte[] message) {
-        bus.sendUnordered(to, message, message.length);
+        bus.sendControl(from, Messages.streamRefused(streamId));
     }
 
     /** Makes all copies from a node invalid, because its stream was interrupted and they may have missed effects. */
@@ -187,7 +183,7 @@ final class Inbound implements AutoCloseable {
     }
 
     private void acknowledge(NodeId sender, StreamReader reader) {
-        send(sender, reader.acknowledgement());
+        bus.sendControl(sender, reader.acknowledgement());
     }
 
     /** Called on several threads at once, for different slots. */

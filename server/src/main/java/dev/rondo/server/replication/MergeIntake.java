@@ -55,8 +55,7 @@ final class MergeIntake {
     /** Handles a MERGE_END record. */
     void end(NodeId from, RecordReader record) {
         Sender sender = new Sender(from, record.slot());
-        byte[] answer = Messages.mergeAnswer(record.number(), !refused.remove(sender));
-        bus.sendUnordered(from, answer, answer.length);
+        bus.sendControl(from, Messages.mergeAnswer(record.number(), !refused.remove(sender)));
     }
 
     /**

@@ -16,6 +16,8 @@ import dev.rondo.server.replication.stream.Messages;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.replication.stream.ReplicationProtos.Acknowledgement;
+import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.replication.stream.Streams;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
@@ -212,45 +214,52 @@ public final class Replication implements SlotHistory, AutoCloseable {
     // ---- bus ----
 
     /**
-     * Handles a message from another node's {@link Replication}. The stream messages of one sender come in order.
-     * Messages from an unknown or ended incarnation of a node are ignored, and its streams are refused, because this
-     * node's state belongs to another incarnation.
+     * Handles the next message of another node's stream. Streams from an unknown or ended incarnation of a node are
+     * refused, because this node's state belongs to another incarnation.
      */
-    public void received(NodeId from, long incarnation, byte[] message, int offset, int length) {
-        long id = Messages.streamId(message, offset);
-        if (!streams.isIncarnation(from, incarnation)) {
-            if (Messages.isStream(message, offset)) {
-                inbound.refuseStranger(from, id);
-            }
+    public void receiveStream(Identity from, byte[] message, int length) {
+        if (streams.isIncarnation(from.id(), from.incarnation())) {
+            inbound.received(from.id(), message, length);
+        } else {
+            inbound.refuseStranger(from.id(), Messages.streamId(message));
+        }
+    }
+
+    /** Handles a control message, unless it comes from an unknown or ended incarnation of a node. */
+    public void receiveControl(Identity from, ReplicationControl message) {
+        if (!streams.isIncarnation(from.id(), from.incarnation())) {
             return;
         }
-        PeerStream stream = streams.present(from);
-        boolean concernsStream = stream != null && stream.id() == id;
-        switch (message[offset]) {
-            case Messages.STREAM, Messages.STREAM_UNANSWERED -> inbound.received(from, message, offset, length);
-            case Messages.ACKNOWLEDGE -> {
-                if (concernsStream) {
-                    Messages.dropped(message, offset, length, (slot, behind) -> endFeed(stream, slot, behind));
-                    stream.acknowledge(
-                            Messages.offset(message, offset)); // after endFeed, so that ended feeds don't count
-                    acknowledged.forEach(Runnable::run);
-                    if (stream.hasReachedAwaited()) {
-                        listener.holdingsChanged();
-                    }
+        PeerStream stream = streams.present(from.id());
+        switch (message.getKindCase()) {
+            case ACKNOWLEDGEMENT -> {
+                if (stream != null
+                        && stream.id() == message.getAcknowledgement().getStreamId()) {
+                    acknowledge(stream, message.getAcknowledgement());
                 }
             }
-            case Messages.STREAM_REFUSED -> {
-                if (concernsStream) {
+            case REFUSED_STREAM -> {
+                if (stream != null && stream.id() == message.getRefusedStream()) {
                     stream.refuse();
                 }
             }
-            case Messages.HANDOVER_ANSWER -> sync.answered(from, Messages.readHandoverAnswers(message, offset, length));
-            case Messages.MERGE_ANSWER -> sync.mergeAnswered(id, Messages.offset(message, offset) == 1);
-            case Messages.SERVED -> {
-                Identity newOwner = new Identity(from, incarnation);
-                Messages.forEachServed(message, offset, length, slot -> listener.served(newOwner, slot));
-            }
-            default -> throw new IllegalArgumentException("unknown message " + message[offset]);
+            case HANDOVER_ANSWERS ->
+                sync.answered(from.id(), message.getHandoverAnswers().getTakenMap());
+            case MERGE_ANSWER ->
+                sync.mergeAnswered(
+                        message.getMergeAnswer().getNumber(),
+                        message.getMergeAnswer().getTaken());
+            case SERVED -> message.getServed().getSlotsList().forEach(slot -> listener.served(from, slot));
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a control message of an unknown kind");
+        }
+    }
+
+    private void acknowledge(PeerStream stream, Acknowledgement message) {
+        message.getDroppedMap().forEach((slot, behind) -> endFeed(stream, slot, behind));
+        stream.acknowledge(message.getOffset()); // after endFeed, so that ended feeds don't count
+        acknowledged.forEach(Runnable::run);
+        if (stream.hasReachedAwaited()) {
+            listener.holdingsChanged();
         }
     }
 

@@ -9,6 +9,7 @@ import dev.rondo.server.replication.stream.Bus;
 import dev.rondo.server.replication.stream.Messages;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordReader;
+import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.replication.stream.Streams;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -136,8 +137,7 @@ final class Takeovers {
     /** Sends the answers, if there are any. One message for all is much cheaper than one for each slot. */
     void send(NodeId oldOwner, Answers answers) {
         if (!answers.byNumber.isEmpty()) {
-            byte[] message = Messages.handoverAnswers(answers.byNumber);
-            bus.sendUnordered(oldOwner, message, message.length);
+            bus.sendControl(oldOwner, Messages.handoverAnswers(answers.byNumber));
         }
         if (!answers.newSlots.isEmpty()) {
             tellOthers(oldOwner, answers.newSlots);
@@ -149,10 +149,10 @@ final class Takeovers {
      * comes later.
      */
     private void tellOthers(NodeId oldOwner, List<Integer> slots) {
-        byte[] news = Messages.served(slots);
+        ReplicationControl news = Messages.served(slots);
         for (NodeId peer : streams.reachable()) {
             if (!peer.equals(oldOwner)) {
-                bus.sendUnordered(peer, news, news.length);
+                bus.sendControl(peer, news);
             }
         }
     }

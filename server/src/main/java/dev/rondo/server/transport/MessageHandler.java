@@ -1,6 +1,7 @@
 package dev.rondo.server.transport;
 
 import dev.rondo.membership.Identity;
+import java.io.IOException;
 
 /** Takes the messages of one {@link Purpose}. */
 @FunctionalInterface
@@ -10,6 +11,7 @@ public interface MessageHandler {
      * Purpose#CONTROL}. For the other purposes each node has its own thread, so blocking holds up only that node.
      *
      * @param message is valid until this returns
+     * @throws IOException if the message is invalid. The transport logs this, and goes on with the next one
      */
-    void received(Identity from, byte[] message, int length);
+    void received(Identity from, byte[] message, int length) throws IOException;
 }

@@ -131,6 +131,8 @@ final class MessageReceiver {
             if (!thread.isShutdown()) {
                 handler.received(from, bytes, length);
             }
+        } catch (IOException e) {
+            stats.invalidFrames.happened(peer.id + ", " + e);
         } catch (RuntimeException | Error e) {
             log.error("A message of {} bytes from node {} could not be handled", length, from.id(), e);
         }

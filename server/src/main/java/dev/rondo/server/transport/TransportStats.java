@@ -10,7 +10,7 @@ public final class TransportStats {
     private static final Logger log = LoggerFactory.getLogger(Transport.class);
 
     final RareWarning refusedCalls = new RareWarning(log, "calls refused on the transport port");
-    final RareWarning invalidFrames = new RareWarning(log, "connections closed after invalid input from a node");
+    final RareWarning invalidFrames = new RareWarning(log, "invalid frames or messages from nodes");
     final RareWarning overflows = new RareWarning(log, "messages dropped because their receiver does not keep up");
     final LongAdder brokenConnections = new LongAdder();
 

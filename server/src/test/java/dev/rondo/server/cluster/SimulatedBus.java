@@ -1,8 +1,11 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.stream.Bus;
+import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,18 +22,14 @@ import java.util.Set;
  * arrive in any order. If a link is cut, all messages on their way are lost.
  */
 final class SimulatedBus {
-    /** Receives the messages for a node. */
-    @FunctionalInterface
-    interface Receiver {
-        void received(NodeId from, long incarnation, byte[] message);
-    }
-
     private record Link(NodeId from, NodeId to) {}
 
-    private record Message(long incarnation, byte[] bytes) {}
+    private interface Message {
+        void deliverTo(Replication receiver);
+    }
 
     private final Random random;
-    private final Map<NodeId, Receiver> receivers = new HashMap<>();
+    private final Map<NodeId, Replication> receivers = new HashMap<>();
     private final Map<Link, Deque<Message>> ordered = new HashMap<>();
     private final Map<Link, List<Message>> unordered = new HashMap<>();
     private final Set<Link> cut = new HashSet<>();
@@ -40,7 +39,7 @@ final class SimulatedBus {
         this.random = random;
     }
 
-    void connect(NodeId id, Receiver receiver) {
+    void connect(NodeId id, Replication receiver) {
         receivers.put(id, receiver);
     }
 
@@ -83,22 +82,20 @@ final class SimulatedBus {
             @Override
             public boolean send(NodeId to, byte[] message, int length) {
                 Link link = new Link(from, to);
+                byte[] copy = Arrays.copyOf(message, length);
                 return isOpen(link)
                         && ordered.computeIfAbsent(link, l -> new ArrayDeque<>())
-                                .add(copy(message, length));
+                                .add(receiver -> receiver.receiveStream(Identity.of(sender), copy, length));
             }
 
             @Override
-            public boolean sendUnordered(NodeId to, byte[] message, int length) {
+            public void sendControl(NodeId to, ReplicationControl message) {
                 Link link = new Link(from, to);
-                return isOpen(link)
-                        && unordered
-                                .computeIfAbsent(link, l -> new ArrayList<>())
-                                .add(copy(message, length));
-            }
-
-            private Message copy(byte[] message, int length) {
-                return new Message(sender.incarnation(), Arrays.copyOf(message, length));
+                if (isOpen(link)) {
+                    unordered
+                            .computeIfAbsent(link, l -> new ArrayList<>())
+                            .add(receiver -> receiver.receiveControl(Identity.of(sender), message));
+                }
             }
         };
     }
@@ -130,7 +127,7 @@ final class SimulatedBus {
         List<Message> bag = unordered.get(link);
         boolean fromBag = queue == null || bag != null && random.nextBoolean();
         Message message = fromBag ? bag.remove(random.nextInt(bag.size())) : queue.poll();
-        receivers.get(link.to).received(link.from, message.incarnation, message.bytes);
+        message.deliverTo(receivers.get(link.to));
         return true;
     }
 }

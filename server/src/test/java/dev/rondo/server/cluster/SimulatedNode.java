@@ -127,9 +127,7 @@ final class SimulatedNode {
         heldSlots = new HeldSlots(replication);
         disk.load(keyspace, replication);
         keyspace.slots().stream().filter(slot -> slot.size() > 0).forEach(journal::becameUncertain);
-        bus.connect(
-                member.id(),
-                (from, incarnation, message) -> replication.received(from, incarnation, message, 0, message.length));
+        bus.connect(member.id(), replication);
     }
 
     /** Makes the node report its copies as one with an append-only log does. */

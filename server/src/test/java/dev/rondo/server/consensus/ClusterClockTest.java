@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.consensus.RaftProtos.ClockReading;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -108,7 +109,7 @@ class ClusterClockTest {
     void messagesThatHaveWaitedDuringAPauseDoNotSetTheTimeBack() {
         Node paused = new Node("3", 0);
         meet(one, two, paused);
-        byte[] late = one.clock.reading();
+        ClockReading late = one.clock.reading();
         trueMs += 10_000;
         paused.clock.heard(one.id, late);
         paused.clock.heard(two.id, late);

@@ -3,6 +3,8 @@ package dev.rondo.server.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.rondo.server.consensus.RaftProtos.ClockReading;
+import dev.rondo.server.consensus.RaftProtos.NodeStatus;
 import dev.rondo.server.raft.MemberId;
 import java.io.IOException;
 import java.util.Arrays;
@@ -12,10 +14,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class NewsTest {
+    private static final ClockReading CLOCK = ClockReading.getDefaultInstance();
     private static final MemberId MEMBER = new MemberId(-7, Long.MAX_VALUE);
 
     private static void assertSurvives(News news) throws IOException {
-        assertEquals(news, News.of(news.toBytes()));
+        assertEquals(news, News.of(news.toMessage(CLOCK)));
     }
 
     private static News.Led led(int group, int others) {
@@ -67,14 +70,16 @@ class NewsTest {
 
     @Test
     void damagedNewsAreRefused() {
-        byte[] bytes = new News("cluster", MEMBER, List.of(MEMBER), 2, List.of(led(1, 2))).toBytes();
+        byte[] bytes = new News("cluster", MEMBER, List.of(MEMBER), 2, List.of(led(1, 2)))
+                .toMessage(CLOCK)
+                .toByteArray();
         for (int length = 0; length < bytes.length; length++) {
             byte[] torn = Arrays.copyOf(bytes, length);
-            assertThrows(IOException.class, () -> News.of(torn));
+            assertThrows(IOException.class, () -> News.of(NodeStatus.parseFrom(torn)));
         }
         News unknownGroup = new News("cluster", MEMBER, List.of(), 0, List.of(led(SlotGroups.GROUPS, 1)));
-        assertThrows(IOException.class, () -> News.of(unknownGroup.toBytes()));
+        assertThrows(IOException.class, () -> News.of(unknownGroup.toMessage(CLOCK)));
         News tooManyMembers = new News("cluster", MEMBER, List.of(), 0, List.of(led(1, 101)));
-        assertThrows(IOException.class, () -> News.of(tooManyMembers.toBytes()));
+        assertThrows(IOException.class, () -> News.of(tooManyMembers.toMessage(CLOCK)));
     }
 }

@@ -9,6 +9,8 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.Clock;
+import dev.rondo.server.consensus.RaftProtos.ClockReading;
+import dev.rondo.server.consensus.RaftProtos.NodeStatus;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -123,10 +125,9 @@ class RaftClusterTest {
     }
 
     private void hear(NodeId from, long mark, Clock itsClock, List<News.Led> led) {
-        byte[] news = new News(ID, null, List.of(), 0, led).toBytes();
-        ByteBuffer body = ByteBuffer.allocate(ClusterClock.READING_BYTES + news.length);
-        body.put(new ClusterClock(itsClock, System::nanoTime).reading()).put(news);
-        receive(from, Lane.Kind.NEWS, mark, body.array());
+        NodeStatus status =
+                new News(ID, null, List.of(), 0, led).toMessage(new ClusterClock(itsClock, System::nanoTime).reading());
+        receive(from, Lane.Kind.NEWS, mark, status.toByteArray());
     }
 
     private void receive(NodeId from, Lane.Kind kind, long mark, byte[] body) {
@@ -167,7 +168,8 @@ class RaftClusterTest {
     void malformedNewsDoNotSetTheTime() throws IOException, InterruptedException {
         serve();
         long hourMs = Duration.ofHours(1).toMillis();
-        byte[] onlyReading = new ClusterClock(() -> System.currentTimeMillis() + hourMs, System::nanoTime).reading();
+        ClockReading ahead = new ClusterClock(() -> System.currentTimeMillis() + hourMs, System::nanoTime).reading();
+        byte[] onlyReading = NodeStatus.newBuilder().setClock(ahead).build().toByteArray();
 
         receive(OTHER.id(), Lane.Kind.NEWS, MARK, onlyReading);
         receive(new NodeId("3".repeat(40)), Lane.Kind.NEWS, MARK, onlyReading);

@@ -15,6 +15,7 @@ import dev.rondo.server.replication.stream.Loops;
 import dev.rondo.server.replication.stream.Messages;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordReader;
+import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.replication.stream.StreamReader;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.replication.stream.Streams;
@@ -40,12 +41,12 @@ class MergesTest {
 
         @Override
         public boolean send(NodeId to, byte[] message, int length) {
-            long id = Messages.streamId(message, 0);
+            long id = Messages.streamId(message);
             if (!reader.isCurrent(id)) {
                 reader.restart(id);
             }
             int header = PeerStream.HEADER_BYTES;
-            reader.read(Messages.offset(message, 0), message, header, length - header, this::note);
+            reader.read(Messages.offset(message), message, header, length - header, this::note);
             return true;
         }
 
@@ -69,9 +70,7 @@ class MergesTest {
         }
 
         @Override
-        public boolean sendUnordered(NodeId to, byte[] message, int length) {
-            return true;
-        }
+        public void sendControl(NodeId to, ReplicationControl message) {}
     }
 
     private final Winner winner = new Winner();

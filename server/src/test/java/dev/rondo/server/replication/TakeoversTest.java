@@ -9,10 +9,10 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState.Phase;
 import dev.rondo.server.replication.stream.Bus;
-import dev.rondo.server.replication.stream.Messages;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.replication.stream.Streams;
 import java.util.ArrayList;
@@ -63,11 +63,8 @@ class TakeoversTest {
         }
 
         @Override
-        public boolean sendUnordered(NodeId to, byte[] message, int length) {
-            if (message[0] == Messages.HANDOVER_ANSWER) {
-                answers.addAll(Messages.readHandoverAnswers(message, 0, length).values());
-            }
-            return true;
+        public void sendControl(NodeId to, ReplicationControl message) {
+            answers.addAll(message.getHandoverAnswers().getTakenMap().values());
         }
     }
 

@@ -1,90 +1,52 @@
 package dev.rondo.server.consensus.transaction;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.rondo.server.consensus.transaction.TransactionProtos.Apply;
+import dev.rondo.server.consensus.transaction.TransactionProtos.DumpedKey;
+import dev.rondo.server.consensus.transaction.TransactionProtos.Effects;
+import dev.rondo.server.consensus.transaction.TransactionProtos.Envelope;
+import dev.rondo.server.consensus.transaction.TransactionProtos.Id;
+import dev.rondo.server.consensus.transaction.TransactionProtos.Release;
+import dev.rondo.server.consensus.transaction.TransactionProtos.Reserve;
+import dev.rondo.server.consensus.transaction.TransactionProtos.Reserved;
+import dev.rondo.server.consensus.transaction.TransactionProtos.ReservedSlot;
+import dev.rondo.server.consensus.transaction.TransactionProtos.StoredDecision;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
-/** Messages and decisions as bytes. Pure functions. */
+/** Messages and decisions as bytes, by the schema {@code transaction.proto}. Pure functions. */
 final class Codec {
-    private static final int RESERVE = 1;
-    private static final int RESERVED = 2;
-    private static final int REFUSED = 3;
-    private static final int APPLY = 4;
-    private static final int APPLIED = 5;
-    private static final int RELEASE = 6;
-    private static final int INQUIRY = 7;
-
-    private interface Write {
-        void to(DataOutputStream out) throws IOException;
-    }
-
-    private interface Read<T> {
-        T from(DataInputStream in) throws IOException;
-    }
-
     private Codec() {}
 
-    private static byte[] bytes(Write write) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            write.to(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // a byte array takes everything
-        }
-        return bytes.toByteArray();
-    }
-
-    // ---- messages ----
-
     static byte[] encode(Message message) {
-        return bytes(out -> writeMessage(message, out));
-    }
-
-    private static void writeMessage(Message message, DataOutputStream out) throws IOException {
+        Envelope.Builder out = Envelope.newBuilder().setId(toProto(message.id()));
         if (message instanceof Message.Reserve reserve) {
-            head(out, RESERVE, message);
-            out.writeBoolean(reserve.mayWait());
-            out.writeBoolean(reserve.isWatching());
-            list(out, reserve.keys(), Codec::writeBytes);
+            out.setReserve(Reserve.newBuilder()
+                    .setMayWait(reserve.mayWait())
+                    .setWatching(reserve.isWatching())
+                    .addAllKeys(map(reserve.keys(), Codec::wrap)));
         } else if (message instanceof Message.Reserved reserved) {
-            head(out, RESERVED, message);
-            out.writeShort(reserved.group());
-            out.writeBoolean(reserved.isFull());
-            list(out, reserved.reservations(), (to, each) -> each.write(to));
-            list(out, reserved.copies(), (to, copy) -> {
-                writeBytes(to, copy.key());
-                to.writeLong(copy.version());
-                to.writeLong(copy.expireAtMs());
-                to.writeLong(copy.sizeBytes());
-                writeBytes(to, copy.payload());
-            });
+            out.setReserved(Reserved.newBuilder()
+                    .setGroup(reserved.group())
+                    .setFull(reserved.isFull())
+                    .addAllReservations(map(reserved.reservations(), Codec::toProto))
+                    .addAllKeys(map(reserved.copies(), Codec::toProto)));
         } else if (message instanceof Message.Refused refused) {
-            head(out, REFUSED, message);
-            out.writeByte(refused.reason().ordinal());
+            out.setRefusal(refused.reason().ordinal());
         } else if (message instanceof Message.Apply apply) {
-            head(out, APPLY, message);
-            out.writeShort(apply.group());
-            list(out, apply.effects(), Codec::writeEffects);
+            out.setApply(
+                    Apply.newBuilder().setGroup(apply.group()).addAllEffects(map(apply.effects(), Codec::toProto)));
         } else if (message instanceof Message.Applied applied) {
-            head(out, APPLIED, message);
-            out.writeShort(applied.group());
+            out.setAppliedGroup(applied.group());
         } else if (message instanceof Message.Release release) {
-            head(out, RELEASE, message);
-            list(out, release.reservations(), (to, each) -> each.write(to));
+            out.setRelease(Release.newBuilder().addAllReservations(map(release.reservations(), Codec::toProto)));
         } else if (message instanceof Message.Inquiry inquiry) {
-            head(out, INQUIRY, message);
-            inquiry.reservation().write(out);
+            out.setInquiry(toProto(inquiry.reservation()));
         }
-    }
-
-    private static void head(DataOutputStream out, int kind, Message message) throws IOException {
-        out.writeByte(kind);
-        message.id().write(out);
+        return out.build().toByteArray();
     }
 
     /**
@@ -93,111 +55,139 @@ final class Codec {
      * @throws IOException if the bytes are no message
      */
     static Message decode(byte[] bytes) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-        int kind = in.readUnsignedByte();
-        TransactionId id = TransactionId.read(in);
-        return switch (kind) {
-            case RESERVE -> new Message.Reserve(id, in.readBoolean(), in.readBoolean(), list(in, Codec::readBytes));
+        Envelope in = Envelope.parseFrom(input(bytes));
+        TransactionId id = fromProto(in.getId());
+        return switch (in.getKindCase()) {
+            case RESERVE ->
+                new Message.Reserve(
+                        id,
+                        in.getReserve().getMayWait(),
+                        in.getReserve().getWatching(),
+                        map(in.getReserve().getKeysList(), ByteString::toByteArray));
             case RESERVED ->
                 new Message.Reserved(
                         id,
-                        in.readUnsignedShort(),
-                        in.readBoolean(),
-                        list(in, Reservation::read),
-                        list(
-                                in,
-                                from -> new KeyCopy(
-                                        readBytes(from),
-                                        from.readLong(),
-                                        from.readLong(),
-                                        from.readLong(),
-                                        readBytes(from))));
-            case REFUSED -> new Message.Refused(id, Message.Refusal.of(in.readByte()));
-            case APPLY -> new Message.Apply(id, in.readUnsignedShort(), list(in, Codec::readEffects));
-            case APPLIED -> new Message.Applied(id, in.readUnsignedShort());
-            case RELEASE -> new Message.Release(id, list(in, Reservation::read));
-            case INQUIRY -> new Message.Inquiry(id, Reservation.read(in));
-            default -> throw new IOException("unknown message " + kind + " about a transaction");
+                        in.getReserved().getGroup(),
+                        in.getReserved().getFull(),
+                        map(in.getReserved().getReservationsList(), Codec::fromProto),
+                        map(in.getReserved().getKeysList(), Codec::fromProto));
+            case REFUSAL -> new Message.Refused(id, Message.Refusal.of(in.getRefusal()));
+            case APPLY ->
+                new Message.Apply(
+                        id, in.getApply().getGroup(), map(in.getApply().getEffectsList(), Codec::fromProto));
+            case APPLIED_GROUP -> new Message.Applied(id, in.getAppliedGroup());
+            case RELEASE -> new Message.Release(id, map(in.getRelease().getReservationsList(), Codec::fromProto));
+            case INQUIRY -> new Message.Inquiry(id, fromProto(in.getInquiry()));
+            case KIND_NOT_SET -> throw new IOException("unknown message about transaction " + id);
         };
     }
 
-    // ---- what a slot notes ----
+    // ---- what a slot notes; it comes from the WAL, which has checksums ----
 
     /** The content of the note on a reservation. */
     static byte[] encode(TransactionId id, Reservation reservation) {
-        return bytes(out -> {
-            id.write(out);
-            reservation.write(out);
-        });
+        return encode(new Message.Inquiry(id, reservation));
     }
 
     /** Reads the note on a reservation, as the question that its transaction must answer. */
     static Message.Inquiry decodeReservation(byte[] note) {
-        return decodeNote(note, in -> new Message.Inquiry(TransactionId.read(in), Reservation.read(in)));
+        try {
+            return (Message.Inquiry) decode(note);
+        } catch (IOException e) {
+            throw new IllegalStateException("a note on a reservation is damaged", e);
+        }
     }
 
     /** The content of the note on a decision. */
     static byte[] encode(Decision decision) {
-        return bytes(out -> {
-            decision.id().write(out);
-            list(out, decision.effects(), Codec::writeEffects);
-        });
+        return StoredDecision.newBuilder()
+                .setId(toProto(decision.id()))
+                .addAllEffects(map(decision.effects(), Codec::toProto))
+                .build()
+                .toByteArray();
     }
 
     static Decision decodeDecision(byte[] note) {
-        return decodeNote(note, in -> new Decision(TransactionId.read(in), list(in, Codec::readEffects)));
-    }
-
-    /** Notes come from the log, which has checksums. */
-    private static <T> T decodeNote(byte[] note, Read<T> read) {
         try {
-            return read.from(new DataInputStream(new ByteArrayInputStream(note)));
+            StoredDecision in = StoredDecision.parseFrom(input(note));
+            return new Decision(fromProto(in.getId()), map(in.getEffectsList(), Codec::fromProto));
         } catch (IOException e) {
-            throw new IllegalStateException("a note on a transaction is damaged", e);
+            throw new IllegalStateException("a note on a decision is damaged", e);
         }
     }
 
     // ---- parts ----
 
-    private interface WriteOne<T> {
-        void write(DataOutputStream out, T each) throws IOException;
+    private static Id toProto(TransactionId id) {
+        return Id.newBuilder()
+                .setHome(id.home())
+                .setTerm(id.term())
+                .setNumber(id.number())
+                .build();
     }
 
-    private static <T> void list(DataOutputStream out, List<T> all, WriteOne<T> one) throws IOException {
-        out.writeInt(all.size());
-        for (T each : all) {
-            one.write(out, each);
+    private static ReservedSlot toProto(Reservation reservation) {
+        return ReservedSlot.newBuilder()
+                .setSlot(reservation.slot())
+                .setChange(reservation.change())
+                .build();
+    }
+
+    private static DumpedKey toProto(KeyCopy key) {
+        return DumpedKey.newBuilder()
+                .setKey(wrap(key.key()))
+                .setVersion(key.version())
+                .setExpireAtMs(key.expireAtMs())
+                .setSizeBytes(key.sizeBytes())
+                .setPayload(wrap(key.payload()))
+                .build();
+    }
+
+    private static Effects toProto(SlotEffects effects) {
+        Effects.Builder out = Effects.newBuilder().setReservation(toProto(effects.reservation()));
+        for (byte[][] command : effects.commands()) {
+            out.addCommands(Effects.Command.newBuilder().addAllArguments(map(List.of(command), Codec::wrap)));
         }
+        return out.build();
     }
 
-    private static <T> List<T> list(DataInputStream in, Read<T> one) throws IOException {
-        List<T> all = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            all.add(one.from(in));
-        }
-        return all;
+    private static TransactionId fromProto(Id id) {
+        return new TransactionId(id.getHome(), id.getTerm(), id.getNumber());
     }
 
-    private static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
-        out.writeInt(bytes.length);
-        out.write(bytes);
+    private static Reservation fromProto(ReservedSlot reservation) {
+        return new Reservation(reservation.getSlot(), reservation.getChange());
     }
 
-    private static byte[] readBytes(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < 0 || length > in.available()) {
-            throw new IOException("a string of " + length + " bytes is longer than the rest");
-        }
-        return in.readNBytes(length);
+    private static KeyCopy fromProto(DumpedKey key) {
+        return new KeyCopy(
+                key.getKey().toByteArray(),
+                key.getVersion(),
+                key.getExpireAtMs(),
+                key.getSizeBytes(),
+                key.getPayload().toByteArray());
     }
 
-    private static void writeEffects(DataOutputStream out, SlotEffects effects) throws IOException {
-        effects.reservation().write(out);
-        list(out, effects.commands(), (to, command) -> list(to, List.of(command), Codec::writeBytes));
+    private static SlotEffects fromProto(Effects effects) {
+        return new SlotEffects(fromProto(effects.getReservation()), map(effects.getCommandsList(), Codec::fromProto));
     }
 
-    private static SlotEffects readEffects(DataInputStream in) throws IOException {
-        return new SlotEffects(Reservation.read(in), list(in, from -> list(from, Codec::readBytes)
-                .toArray(new byte[0][])));
+    private static byte[][] fromProto(Effects.Command command) {
+        return map(command.getArgumentsList(), ByteString::toByteArray).toArray(byte[][]::new);
+    }
+
+    private static <A, B> List<B> map(List<A> all, Function<A, B> each) {
+        return all.stream().map(each).toList();
+    }
+
+    /** Values can have many megabytes. Nobody changes their arrays, so they need no copy. */
+    private static ByteString wrap(byte[] bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes);
+    }
+
+    private static CodedInputStream input(byte[] bytes) {
+        CodedInputStream in = wrap(bytes).newCodedInput();
+        in.enableAliasing(true);
+        return in;
     }
 }

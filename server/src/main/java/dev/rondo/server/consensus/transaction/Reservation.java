@@ -1,9 +1,5 @@
 package dev.rondo.server.consensus.transaction;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-
 /**
  * A slot that a transaction has reserved.
  *
@@ -13,15 +9,6 @@ import java.io.IOException;
 record Reservation(int slot, long change) {
     /** In place of the number, if all reservations of a slot are meant. */
     static final long ANY = 0;
-
-    static Reservation read(DataInputStream in) throws IOException {
-        return new Reservation(in.readUnsignedShort(), in.readLong());
-    }
-
-    void write(DataOutputStream out) throws IOException {
-        out.writeShort(slot);
-        out.writeLong(change);
-    }
 
     /** Whether this reservation is meant by another one, which can stand for all of the slot. */
     boolean isMeantBy(Reservation other) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 
 /** Sends messages to other nodes. Thread-safe. Must not be called on an event loop. */
 public interface Bus {
@@ -10,8 +11,6 @@ public interface Bus {
      */
     boolean send(NodeId to, byte[] message, int length);
 
-    /**
-     * Like {@link #send}, but the message overtakes earlier ones. Never blocks. The message is lost if the link breaks.
-     */
-    boolean sendUnordered(NodeId to, byte[] message, int length);
+    /** Sends a message that can overtake the stream. It is lost if the link breaks. */
+    void sendControl(NodeId to, ReplicationControl message);
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.replication.stream;
 
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -118,7 +119,7 @@ public final class StreamReader {
      * The message that acknowledges what was read before the first waiting record, and names the slots with records
      * that were not applied.
      */
-    public synchronized byte[] acknowledgement() {
+    public synchronized ReplicationControl acknowledgement() {
         long end = waiting.isEmpty() ? offset : Math.min(offset, waiting.firstKey() - 1);
         return Messages.acknowledge(streamId, end, dropped);
     }

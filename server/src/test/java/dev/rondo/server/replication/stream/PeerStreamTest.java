@@ -41,12 +41,12 @@ class PeerStreamTest {
             if (!reachable) {
                 return false;
             }
-            long id = Messages.streamId(message, 0);
+            long id = Messages.streamId(message);
             if (!reader.isCurrent(id)) {
                 reader.restart(id);
             }
             int body = length - PeerStream.HEADER_BYTES;
-            reader.read(Messages.offset(message, 0), message, PeerStream.HEADER_BYTES, body, record -> {
+            reader.read(Messages.offset(message), message, PeerStream.HEADER_BYTES, body, record -> {
                 record.kind();
                 records.add(record.bytes());
             });

@@ -77,10 +77,10 @@ class StreamReaderTest {
 
             @Override
             public void finish() {
-                acknowledged.add(Messages.offset(reader.acknowledgement(), 0));
+                acknowledged.add(reader.acknowledgement().getAcknowledgement().getOffset());
             }
         });
-        acknowledged.add(Messages.offset(reader.acknowledgement(), 0));
+        acknowledged.add(reader.acknowledgement().getAcknowledgement().getOffset());
         assertEquals(List.of(5L, (long) stream.length), acknowledged);
     }
 }

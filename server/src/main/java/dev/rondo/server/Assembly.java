@@ -10,6 +10,7 @@ import dev.rondo.server.cluster.ReplicationCommands;
 import dev.rondo.server.cluster.RondoCommands;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Reports;
@@ -23,6 +24,7 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.consensus.ClusterClock;
 import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.console.Console;
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.disk.SnapshotSource;
 import dev.rondo.server.disk.Storage;
 import dev.rondo.server.dispatch.AccessControl;
@@ -66,6 +68,7 @@ import dev.rondo.server.stats.ErrorStats;
 import dev.rondo.server.stats.Info;
 import dev.rondo.server.stats.Metrics;
 import dev.rondo.server.stats.Watchdog;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,8 +135,10 @@ final class Assembly {
         this.clock = ofRaft == null ? seams.clock() : ofRaft;
         Observers observers = new Observers(clock);
         boolean clustered = config.get(Config.CLUSTER_ENABLED);
-        Databases databases =
-                new Databases(config.get(Config.DATABASES), clustered ? Slot.Role.ABSENT : Slot.Role.PRIMARY);
+        Databases databases = new Databases(
+                config.get(Config.DATABASES),
+                clustered ? Slot.Role.ABSENT : Slot.Role.PRIMARY,
+                new DataTypes(seams.types()));
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
         this.replayer = new Replayer(databases, () -> node.get().commands(), stats);
@@ -316,8 +321,9 @@ final class Assembly {
     }
 
     private List<CommandSpec> commands(NodeParts parts) {
-        List<CommandSpec> commands = new ArrayList<>(Commands.ofData(() -> config.get(Config.MAX_BULK_BYTES)));
-        commands.addAll(Commands.ofNode(parts));
+        List<CommandFamily> families = BuiltIns.families(seams.types(), () -> config.get(Config.MAX_BULK_BYTES));
+        List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
+        commands.addAll(Commands.ofNode(parts, families));
         commands.addAll(new ClusterCommands(
                         cluster,
                         () -> stopSequence.leave(),

@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.admin.AclCommands;
 import dev.rondo.server.command.admin.ConfigCommands;
@@ -20,38 +21,7 @@ import dev.rondo.server.command.migrate.MigrateCommand;
 import dev.rondo.server.command.script.FunctionCommands;
 import dev.rondo.server.command.script.ScriptCommands;
 import dev.rondo.server.dispatch.NodeParts;
-import dev.rondo.server.types.generic.DumpCommands;
-import dev.rondo.server.types.generic.ExpiryCommands;
-import dev.rondo.server.types.generic.KeyCommands;
-import dev.rondo.server.types.generic.KeyspaceCommands;
-import dev.rondo.server.types.generic.ObjectCommands;
-import dev.rondo.server.types.generic.ScanCommands;
-import dev.rondo.server.types.generic.SortCommands;
-import dev.rondo.server.types.geo.GeoCommands;
-import dev.rondo.server.types.geo.GeoSearchCommands;
-import dev.rondo.server.types.hash.HashCommands;
-import dev.rondo.server.types.hash.HashExpiryCommands;
-import dev.rondo.server.types.list.ListCommands;
-import dev.rondo.server.types.list.ListMoveCommands;
-import dev.rondo.server.types.set.SetAlgebraCommands;
-import dev.rondo.server.types.set.SetCommands;
-import dev.rondo.server.types.stream.StreamClaimCommands;
-import dev.rondo.server.types.stream.StreamCommands;
-import dev.rondo.server.types.stream.StreamGroupCommands;
-import dev.rondo.server.types.stream.StreamInfoCommands;
-import dev.rondo.server.types.stream.StreamReadCommands;
-import dev.rondo.server.types.string.BitAccess;
-import dev.rondo.server.types.string.BitFieldCommands;
-import dev.rondo.server.types.string.BitmapCommands;
-import dev.rondo.server.types.string.ComparisonCommands;
-import dev.rondo.server.types.string.CounterCommands;
-import dev.rondo.server.types.string.HyperLogLogCommands;
-import dev.rondo.server.types.string.StringCommands;
-import dev.rondo.server.types.string.StringPartCommands;
-import dev.rondo.server.types.zset.SortedSetAlgebraCommands;
-import dev.rondo.server.types.zset.SortedSetCommands;
-import dev.rondo.server.types.zset.SortedSetPopCommands;
-import dev.rondo.server.types.zset.SortedSetRangeCommands;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -66,51 +36,24 @@ public final class Commands {
      * @param maxStringBytes maximum length of a string (proto-max-bulk-len)
      */
     public static List<CommandSpec> ofData(LongSupplier maxStringBytes) {
+        return ofData(BuiltIns.families(BuiltIns.DEFINITIONS, maxStringBytes));
+    }
+
+    static List<CommandSpec> ofData(List<CommandFamily> families) {
         List<CommandSpec> all = new ArrayList<>();
-        all.addAll(StringCommands.commands());
-        all.addAll(new StringPartCommands(maxStringBytes).commands());
-        all.addAll(CounterCommands.commands());
-        all.addAll(ComparisonCommands.commands());
-        BitAccess bits = new BitAccess(maxStringBytes);
-        all.addAll(new BitmapCommands(bits).commands());
-        all.addAll(new BitFieldCommands(bits).commands());
-        all.addAll(HyperLogLogCommands.commands());
-        all.addAll(ListCommands.commands());
-        all.addAll(ListMoveCommands.commands());
-        all.addAll(HashCommands.commands());
-        all.addAll(HashExpiryCommands.commands());
-        all.addAll(SetCommands.commands());
-        all.addAll(SetAlgebraCommands.commands());
-        all.addAll(KeyCommands.commands());
-        all.addAll(ExpiryCommands.commands());
-        all.addAll(KeyspaceCommands.commands());
-        all.addAll(ScanCommands.commands());
-        all.addAll(ObjectCommands.commands());
-        all.addAll(DumpCommands.commands());
-        all.addAll(SortCommands.commands());
-        all.addAll(SortedSetCommands.commands());
-        all.addAll(SortedSetRangeCommands.commands());
-        all.addAll(SortedSetPopCommands.commands());
-        all.addAll(SortedSetAlgebraCommands.commands());
-        all.addAll(GeoCommands.commands());
-        all.addAll(GeoSearchCommands.commands());
-        all.addAll(StreamCommands.commands());
-        all.addAll(StreamReadCommands.commands());
-        all.addAll(StreamGroupCommands.commands());
-        all.addAll(StreamClaimCommands.commands());
-        all.addAll(StreamInfoCommands.commands());
+        families.forEach(family -> all.addAll(family.commands()));
         all.addAll(TransactionCommands.commands());
         return all;
     }
 
     /** The commands about connections and the node itself. */
-    public static List<CommandSpec> ofNode(NodeParts parts) {
+    public static List<CommandSpec> ofNode(NodeParts parts, List<CommandFamily> families) {
         List<CommandSpec> all = new ArrayList<>();
         all.addAll(new ConnectionCommands(parts).commands());
         all.addAll(new ClientCommands(parts).commands());
         all.addAll(new ServerCommands(parts).commands());
         all.addAll(new ConfigCommands(parts).commands());
-        all.addAll(new IntrospectionCommands(parts).commands());
+        all.addAll(new IntrospectionCommands(parts, families).commands());
         all.addAll(new PubSubCommands(parts).commands());
         all.addAll(new AclCommands(parts).commands());
         all.addAll(new DebugCommands(parts).commands());

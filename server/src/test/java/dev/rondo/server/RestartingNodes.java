@@ -24,6 +24,12 @@ final class RestartingNodes implements AutoCloseable {
     /** The error of the clock of node 0. */
     volatile long clockErrorMs;
 
+    /** The hooks for nodes that start from now on. */
+    volatile Seams seams = Seams.NONE;
+
+    /** The port of the gateway of node 0; 0 for none. */
+    volatile int gatewayPort;
+
     RestartingNodes(Path folder, String... directives) {
         this.folder = folder;
         this.directives = List.of(directives);
@@ -47,11 +53,12 @@ final class RestartingNodes implements AutoCloseable {
                 .map(port -> "127.0.0.1:" + (port + FreePorts.BUS_OFFSET))
                 .collect(Collectors.joining(" "));
         RondoServerBuilder builder = RondoServer.builder()
-                .with(Seams.NONE.withClock(() -> System.currentTimeMillis() + (number == 0 ? clockErrorMs : 0)))
+                .with(seams.withClock(() -> System.currentTimeMillis() + (number == 0 ? clockErrorMs : 0)))
                 .lines(List.of("io-threads 1", "rebalance-slots 16384", "loglevel warning"))
                 .lines(directives)
                 .set("dir", folder.resolve("node" + number).toString())
                 .set("port", Integer.toString(ports.get(number)))
+                .set("gateway-port", Integer.toString(number == 0 ? gatewayPort : 0))
                 .set("join", seeds);
         try {
             running.put(number, builder.start());

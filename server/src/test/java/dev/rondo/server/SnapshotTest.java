@@ -13,6 +13,7 @@ import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -377,7 +378,7 @@ class SnapshotTest {
     private static void check(Path file) throws IOException, RdbFormatException {
         Map<String, Long> values = new HashMap<>();
         byte[] bytes = Files.readAllBytes(file);
-        RdbFileReader.read(new ByteArrayInputStream(bytes), bytes.length, new RdbFileReader.Visitor() {
+        RdbFileReader.read(new ByteArrayInputStream(bytes), bytes.length, BuiltIns.TYPES, new RdbFileReader.Visitor() {
             @Override
             public void key(byte[] key, Object value, long expireAtMs) {
                 assertFalse(value instanceof Value);

@@ -23,6 +23,7 @@ import dev.rondo.server.security.AclRules;
 import dev.rondo.server.security.RuleException;
 import dev.rondo.server.security.User;
 import dev.rondo.server.security.Users;
+import dev.rondo.server.types.BuiltIns;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -133,9 +134,9 @@ public final class ByteTargets {
      */
     private void restore(byte[] input) throws RdbFormatException {
         byte[] payload = sealed(input);
-        byte[] written = DumpPayload.of(DumpPayload.parse(payload));
+        byte[] written = DumpPayload.of(DumpPayload.parse(payload, BuiltIns.TYPES));
         try {
-            DumpPayload.parse(written);
+            DumpPayload.parse(written, BuiltIns.TYPES);
         } catch (RdbFormatException e) {
             throw new AssertionError("its own dump can't be read", e);
         }
@@ -174,7 +175,7 @@ public final class ByteTargets {
                 .put(RDB_HEADER)
                 .put(input)
                 .array();
-        RdbFileReader.read(new ByteArrayInputStream(file), file.length, new RdbFileReader.Visitor() {
+        RdbFileReader.read(new ByteArrayInputStream(file), file.length, BuiltIns.TYPES, new RdbFileReader.Visitor() {
             @Override
             public void key(byte[] key, Object value, long expireAtMs) {}
         });

@@ -15,6 +15,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.security.CommandCatalog;
 import dev.rondo.server.stats.CommandStats;
+import dev.rondo.server.types.BuiltIns;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -34,7 +35,7 @@ final class DataCommands {
     private SplittableRandom random = new SplittableRandom(1);
     private final CommandTable table = new CommandTable(Commands.ofData(() -> MAX_STRING_BYTES));
     private final CommandStats stats = new CommandStats(table.size());
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Slot slot = databases.get(0).slotOf(TAG);
     private final ReplyWriter reply = new ReplyWriter();
     private final Call call = new Call(

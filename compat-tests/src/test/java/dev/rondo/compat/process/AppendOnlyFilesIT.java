@@ -13,6 +13,7 @@ import dev.rondo.server.appendonly.LoggedCommand;
 import dev.rondo.server.appendonly.SyncPolicy;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -134,7 +135,7 @@ class AppendOnlyFilesIT {
         assertTrue(LogReader.beginsWithSnapshot(base));
         List<String> keys = new ArrayList<>();
         try (InputStream in = Files.newInputStream(base)) {
-            RdbFileReader.read(in, Files.size(base), new RdbFileReader.Visitor() {
+            RdbFileReader.read(in, Files.size(base), BuiltIns.TYPES, new RdbFileReader.Visitor() {
                 @Override
                 public void key(byte[] key, Object value, long expireAtMs) {
                     keys.add(Ascii.string(key));

@@ -2,6 +2,7 @@ package dev.rondo.server.admin;
 
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -123,7 +124,7 @@ public final class Import {
 
     private static void read(Path path, RdbFileReader.Visitor visitor) throws IOException, RdbFormatException {
         try (InputStream file = Files.newInputStream(path)) {
-            RdbFileReader.read(file, Files.size(path), visitor);
+            RdbFileReader.read(file, Files.size(path), BuiltIns.TYPES, visitor);
         }
     }
 

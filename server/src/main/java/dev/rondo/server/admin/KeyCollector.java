@@ -4,6 +4,7 @@ import dev.rondo.server.rdb.FunctionPayload;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.Version;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -176,7 +177,7 @@ final class KeyCollector {
     private void copy(UnifiedJedis client, Connection connection, List<byte[]> names) throws IOException {
         reader.read(new Pipeline(connection), client, names, (name, expireAtMs, payload) -> {
             if (payload != null) {
-                writer.key(name, expireAtMs, payload);
+                writer.key(name, expireAtMs, payload, BuiltIns.TYPES);
                 keys++;
             }
         });

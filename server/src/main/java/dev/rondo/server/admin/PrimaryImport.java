@@ -4,6 +4,7 @@ import dev.rondo.server.rdb.FunctionPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -135,7 +136,7 @@ final class PrimaryImport implements AutoCloseable {
             link.follow();
             long bytes = Files.size(file);
             try (InputStream content = Files.newInputStream(file)) {
-                RdbFileReader.read(content, bytes, hasFunctions ? target : new OnlyKeys(target));
+                RdbFileReader.read(content, bytes, BuiltIns.TYPES, hasFunctions ? target : new OnlyKeys(target));
             }
             target.finish();
             return bytes;

@@ -3,7 +3,7 @@ package dev.rondo.server.command;
 import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.Effects;
-import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.Limits;
@@ -454,7 +454,7 @@ public final class Call extends Invocation {
             return null;
         }
         if (entry.earliestPartExpiryMs() < expiryTimeMs() && home.isPrimary()) {
-            return maintenance.removeFields(home, entry) ? entry : null;
+            return maintenance.removeParts(home, entry) ? entry : null;
         }
         return entry;
     }
@@ -472,7 +472,7 @@ public final class Call extends Invocation {
 
     /** The entry's value, which must be a string. */
     public static Object stringOf(Entry entry) {
-        if (entry.type() != DataType.STRING) {
+        if (entry.type() != StringType.STRING) {
             throw CommandException.wrongType();
         }
         return entry.value();
@@ -633,7 +633,7 @@ public final class Call extends Invocation {
      * @param event the event of the removal; the event of the key's deletion may follow it
      */
     public void changedOrEmptied(Entry entry, EventClass of, String event) {
-        if (((Value) entry.value()).size() == 0) {
+        if (((Value) entry.value()).isEmpty()) {
             event(of, event, entry);
             delete(entry.key());
         } else {

@@ -47,7 +47,7 @@ public record KeyWait(
         /** Pops from the collection of the entry, and replies. */
         void pop(Call call, Entry entry);
 
-        default Taker from(DataType type) {
+        default Taker from(DataType<?> type) {
             return new Taker() {
                 @Override
                 public boolean isReady(@Nullable Entry entry) {

@@ -1,12 +1,10 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.hash.HashValue;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Changes that a primary makes without a write of a client. It removes expired keys and hash fields when a {@link Call}
@@ -19,9 +17,6 @@ import java.util.List;
  */
 public final class Maintenance {
     private static final byte[] DEL = Ascii.bytes("DEL");
-    private static final byte[] HDEL = Ascii.bytes("HDEL");
-    /** Maximum number of fields that are removed from a hash at once. */
-    private static final int MAX_FIELDS = 256;
 
     private final Call call;
 
@@ -30,14 +25,14 @@ public final class Maintenance {
     }
 
     /**
-     * Removes an expired entry, or the expired fields of its hash. Some fields may be left for the next call. This node
+     * Removes an expired entry, or the expired parts of its value. Some parts may be left for the next call. This node
      * must be the primary of the slot.
      */
     public void removeAny(Slot home, Entry entry) {
         if (entry.isExpired(call.expiryTimeMs())) {
             remove(home, entry);
         } else if (entry.earliestPartExpiryMs() < call.expiryTimeMs()) {
-            removeFields(home, entry);
+            removeParts(home, entry);
         }
     }
 
@@ -76,59 +71,28 @@ public final class Maintenance {
         }
     }
 
-    /**
-     * Removes expired fields of a hash. Returns whether the key still exists. This node must be the primary of the
-     * slot.
-     */
-    boolean removeFields(Slot home, Entry entry) {
+    /** Removes expired parts of a value. Returns whether the key still exists. This node must be the primary. */
+    boolean removeParts(Slot home, Entry entry) {
         call.changing(home);
         home.changing(entry);
-        HashValue hash = (HashValue) entry.value();
-        return removed(home, entry, hash, hash.removeExpired(call.expiryTimeMs(), MAX_FIELDS));
+        ((TypeDefinition<?>) entry.type()).removeExpiredParts(call, home, entry);
+        return !((Value) entry.value()).isEmpty();
     }
 
     /**
-     * Removes the expired ones among the fields that a command is about to change. They can still exist, because only a
-     * limited number of fields is removed from a hash at once.
+     * Must be called after expired parts of a value were removed, such as fields of a hash. Sends all notifications,
+     * and removes the key if the value is empty.
      *
-     * @param from the index of the first field among the arguments
-     * @param to the end of the arguments with fields, exclusive
-     * @param step the distance between two fields
-     * @return whether the key still exists
+     * @param effect the command that removes the same parts on a replica
      */
-    public boolean removeNamedFields(Entry entry, int from, int to, int step) {
-        if (call.isApplying() || entry.earliestPartExpiryMs() >= call.expiryTimeMs()) {
-            return true;
+    public void removedParts(Slot home, Entry entry, EventClass of, String event, byte[][] effect) {
+        call.addMaintenance(home, entry, effect);
+        home.changed(entry);
+        call.event(of, event, home, entry.key());
+        if (((Value) entry.value()).isEmpty()) {
+            home.remove(entry.key(), entry.version());
+            call.event(EventClass.GENERIC, "del", home, entry.key());
         }
-        call.slotOf(entry).changing(entry);
-        HashValue hash = (HashValue) entry.value();
-        List<byte[]> expired = new ArrayList<>();
-        for (int i = from; i < to; i += step) {
-            byte[] field = call.argument(i);
-            if (hash.isExpired(field, call.expiryTimeMs()) && hash.remove(field)) {
-                expired.add(field);
-            }
-        }
-        return removed(call.slotOf(entry), entry, hash, expired);
-    }
-
-    /**
-     * Propagates the removal of hash fields and sends all notifications. Removes the key if the hash is empty. Returns
-     * whether the key still exists.
-     */
-    private boolean removed(Slot home, Entry entry, HashValue hash, List<byte[]> fields) {
-        if (!fields.isEmpty()) {
-            List<byte[]> effect = new ArrayList<>(List.of(HDEL, entry.key()));
-            effect.addAll(fields);
-            call.addMaintenance(home, entry, effect.toArray(new byte[0][]));
-            home.changed(entry);
-            call.event(EventClass.HASH, "hexpired", home, entry.key());
-            if (hash.size() == 0) {
-                home.remove(entry.key(), entry.version());
-                call.event(EventClass.GENERIC, "del", home, entry.key());
-            }
-            home.touched(entry.key(), call.callerOrNull());
-        }
-        return hash.size() > 0;
+        home.touched(entry.key(), call.callerOrNull());
     }
 }

@@ -174,7 +174,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.copies =
                 new CheckpointCopies(checkpoints, this::send, roster::node, System::nanoTime, files, this::isSound);
         EffectApplier effects = new NotedEffects(applier);
-        SlotChanges changes = new SlotChanges(effects);
+        SlotChanges changes = new SlotChanges(effects, databases.types());
         this.commits = new RaftCommits(
                 served, changes, rules, this::replicas, new Leaders(), System::nanoTime, MAX_REQUEST_BYTES);
         this.transactions = new Transactions(
@@ -417,7 +417,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Checks a checkpoint before another node gets it. Stops this node if it is damaged: a restart would fail too. */
     private boolean isSound(Path checkpoint) {
         try {
-            SlotsFile.check(checkpoint);
+            SlotsFile.check(checkpoint, databases.types());
             return true;
         } catch (LoadException e) {
             fail(CheckpointFolder.damaged(checkpoint, e));

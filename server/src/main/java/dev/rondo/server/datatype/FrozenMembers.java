@@ -31,12 +31,11 @@ public final class FrozenMembers<M> {
     /**
      * Keeps the present state of a key. Needs the lock.
      *
-     * @return null unless the value has several members in a table. {@link Value#copy} is cheap for the other values
+     * @return null if the snapshot must take a {@link Value#copy} instead
      */
     public static @Nullable FrozenMembers<?> of(byte[] key, long expireAtMs, Value value) {
-        return value.pieces() > 1 && ValueCodecs.itemWriter(value) instanceof MemberItems<?> items
-                ? new FrozenMembers<>(key, expireAtMs, value, items)
-                : null;
+        MemberItems<?> items = value.pieces() > 1 ? DataType.of(value).freeze(value) : null;
+        return items == null ? null : new FrozenMembers<>(key, expireAtMs, value, items);
     }
 
     /** Writes what precedes the members, and returns the RDB version that a reader must support. */

@@ -1,89 +1,81 @@
 package dev.rondo.server.datatype;
 
-import dev.rondo.server.encoding.IntSet;
-import dev.rondo.server.encoding.Listpack;
-import dev.rondo.server.types.hash.HashValue;
-import dev.rondo.server.types.list.ListValue;
-import dev.rondo.server.types.set.SetValue;
-import dev.rondo.server.types.zset.PackedMembers;
-import dev.rondo.server.types.zset.SortedSetValue;
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.encoding.Packable;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways to keep a small value without objects of its own, as the last bytes of an array that also has its key. The
+ * A way to keep a small value without objects of its own, as the last bytes of an array that also has its key. The
  * objects around a small collection would take about as much memory as its elements. Packing never changes what OBJECT
- * ENCODING returns. The formats exist only in memory. Pure functions.
+ * ENCODING returns. The formats exist only in memory. Immutable.
+ *
+ * <p>The class is final and handles strings itself, so that GET and SET make no virtual call.
  */
-public enum Packing {
-    /** A string as it is. */
-    BYTES(DataType.STRING),
-    /** A string that is a {@link Long}, in 8 bytes. */
-    INTEGER(DataType.STRING),
-    LIST(DataType.LIST),
-    SET(DataType.SET),
-    INTSET(DataType.SET),
-    ZSET(DataType.ZSET),
-    HASH(DataType.HASH);
-
+public final class Packing {
     /**
      * Maximum length of a packed value. Each change copies a packed collection, and for larger values the objects
      * matter little. No element is shorter than two bytes, so one byte can count them.
      */
     public static final int MAX_BYTES = 500;
 
-    /** Maximum length of a packed collection as a listpack. Scores as text can make it three times as long. */
-    public static final int MAX_LISTPACK_BYTES = 4 * MAX_BYTES;
+    /** A string as it is. */
+    public static final Packing BYTES = new Packing(StringType.STRING, null, null);
+
+    /** A string that is a {@link Long}, in 8 bytes. */
+    public static final Packing INTEGER = new Packing(StringType.STRING, null, null);
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Elements of a collection in one array. */
-    public interface Elements {
-        /** The number of bytes that {@link #pack} writes. */
-        int packedBytes();
-
-        /** Writes one byte that describes the elements, and then the elements. */
-        void pack(byte[] target, int at);
+    /** Restores a collection from what {@link Packable#pack} has written; see {@link #read}. */
+    @FunctionalInterface
+    public interface Unpacker<V> {
+        V unpack(byte[] source, int at);
     }
 
-    private final DataType type;
+    private final DataType<?> type;
+    private final @Nullable Function<Object, @Nullable Packable> elements; // null for strings
+    private final @Nullable Unpacker<?> unpacker; // null for strings
 
-    Packing(DataType type) {
+    private Packing(
+            DataType<?> type, @Nullable Function<Object, @Nullable Packable> elements, @Nullable Unpacker<?> unpacker) {
         this.type = type;
-    }
-
-    public DataType type() {
-        return type;
+        this.elements = elements;
+        this.unpacker = unpacker;
     }
 
     /**
-     * How a string or {@link Value} can be packed; null if it is too large, or has an encoding that can't be packed.
+     * Creates the packing for one encoding of a collection.
+     *
+     * @param elements returns null unless the elements alone are enough to restore the value with its encoding
      */
-    public static @Nullable Packing of(Object value) {
-        if (value instanceof byte[] bytes) {
-            return bytes.length <= MAX_BYTES ? BYTES : null;
-        } else if (value instanceof Value collection) {
-            return ofCollection(collection);
-        }
-        return value instanceof Long ? INTEGER : null;
+    @SuppressWarnings("unchecked") // a packing gets only values of its type
+    public static <V extends Value> Packing ofCollection(
+            DataType<V> type, Function<V, @Nullable Packable> elements, Unpacker<V> unpacker) {
+        return new Packing(type, value -> elements.apply((V) value), unpacker);
     }
 
-    private static @Nullable Packing ofCollection(Value value) {
-        Elements elements = value.elements();
-        if (elements == null || elements.packedBytes() > MAX_BYTES) {
-            return null;
+    public DataType<?> type() {
+        return type;
+    }
+
+    /** How a string or {@link Value} can be packed; null if it is too large, or if its encoding can't be packed. */
+    public static @Nullable Packing of(Object value) {
+        if (!(value instanceof Value)) {
+            return StringType.STRING.packing(value);
         }
-        return switch (value.type()) {
-            case LIST -> LIST;
-            case SET -> elements instanceof IntSet ? INTSET : SET;
-            case ZSET -> ZSET;
-            case HASH -> HASH;
-            case STRING, STREAM -> null;
-        };
+        Packing packing = DataType.of(value).packing(value);
+        Packable packable = packing == null ? null : packing.elementsOf(value);
+        return packable != null && packable.packedBytes() <= MAX_BYTES ? packing : null;
+    }
+
+    private @Nullable Packable elementsOf(Object value) {
+        return requireNonNull(elements).apply(value);
     }
 
     /** The number of bytes that {@link #write} writes. This must be the packing {@link #of} the value. */
@@ -91,7 +83,7 @@ public enum Packing {
         if (this == BYTES) {
             return ((byte[]) value).length;
         }
-        return this == INTEGER ? Long.BYTES : elementsOf(value).packedBytes();
+        return this == INTEGER ? Long.BYTES : requireNonNull(elementsOf(value)).packedBytes();
     }
 
     /** Packs a value into {@code target}, from {@code at} on. This must be the packing {@link #of} the value. */
@@ -102,37 +94,8 @@ public enum Packing {
         } else if (this == INTEGER) {
             LONGS.set(target, at, ((Long) value).longValue());
         } else {
-            elementsOf(value).pack(target, at);
+            requireNonNull(elementsOf(value)).pack(target, at);
         }
-    }
-
-    private static Elements elementsOf(Object value) {
-        return Objects.requireNonNull(((Value) value).elements());
-    }
-
-    /** Whether Redis keeps such a value in a listpack. */
-    public boolean hasListpack() {
-        return this == LIST || this == SET || this == ZSET || this == HASH;
-    }
-
-    /**
-     * Writes the collection that is packed from {@code at} to the end of an array as a listpack, and returns the length
-     * of that. It creates no objects for the collection. Requires {@link #hasListpack}.
-     *
-     * @param target an array of {@link #MAX_LISTPACK_BYTES}
-     */
-    public int writeListpack(byte[] source, int at, byte[] target) {
-        int count = source[at] & 0xff;
-        int end = Listpack.HEADER_BYTES;
-        if (this == ZSET) {
-            end = PackedMembers.writeElements(source, at + 1, source.length, target, end);
-            count *= 2;
-        } else {
-            System.arraycopy(source, at + 1, target, end, source.length - at - 1);
-            end += source.length - at - 1;
-        }
-        Listpack.frame(target, 0, end + Listpack.TERMINATOR_BYTES, count);
-        return end + Listpack.TERMINATOR_BYTES;
     }
 
     /**
@@ -140,14 +103,11 @@ public enum Packing {
      * array until its first change, so the array must stay as it is. No change of the result affects the array.
      */
     public Object read(byte[] source, int at) {
-        return switch (this) {
-            case BYTES -> Arrays.copyOfRange(source, at, source.length);
-            case INTEGER -> Long.valueOf((long) LONGS.get(source, at));
-            case LIST -> ListValue.of(Listpack.borrowing(source, at));
-            case SET -> new SetValue(Listpack.borrowing(source, at));
-            case INTSET -> new SetValue(IntSet.borrowing(source, at));
-            case ZSET -> new SortedSetValue(PackedMembers.borrowing(source, at));
-            case HASH -> new HashValue(Listpack.borrowing(source, at));
-        };
+        if (this == BYTES) {
+            return Arrays.copyOfRange(source, at, source.length);
+        }
+        return this == INTEGER
+                ? Long.valueOf((long) LONGS.get(source, at))
+                : requireNonNull(unpacker).unpack(source, at);
     }
 }

@@ -6,7 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a value from the pieces of a {@link PieceWriter}. Not thread-safe. */
 public final class PieceReader {
+    private final DataTypes types;
     private @Nullable ItemReader items; // null before the first piece
+
+    public PieceReader(DataTypes types) {
+        this.types = types;
+    }
 
     /**
      * Adds the next piece.
@@ -16,8 +21,7 @@ public final class PieceReader {
     public void add(byte[] piece) throws RdbFormatException {
         RdbReader in = new RdbReader(piece, 0, piece.length);
         if (items == null) {
-            int type = in.readByte();
-            items = type == RdbReader.TYPE_STRING ? new StringItems.Reader() : ValueCodecs.itemReader(type);
+            items = types.itemReader(in);
         }
         while (in.remaining() > 0) {
             items.readNext(in);
@@ -31,7 +35,7 @@ public final class PieceReader {
      */
     public Object finish() throws RdbFormatException {
         Object value = items == null ? null : items.finish();
-        if (value == null || value instanceof Value collection && RdbReader.isEmpty(collection)) {
+        if (value == null || value instanceof Value collection && collection.isEmpty()) {
             throw new RdbFormatException("pieces without a value");
         }
         return value;

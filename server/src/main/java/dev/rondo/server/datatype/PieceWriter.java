@@ -1,23 +1,28 @@
 package dev.rondo.server.datatype;
 
+import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a value in pieces, for a {@link PieceReader} on another node. The first piece begins with the value's RDB
- * type. The rest of each piece consists of whole items. This is not a format of Redis, and no file has it.
+ * type, and its module id if it has one. The rest of each piece consists of whole items. This is not a format of Redis,
+ * and no file has it.
  *
  * <p>Needs the lock that guards the value. Between two pieces, the value may change only after {@link #detach}.
  */
 public final class PieceWriter {
     private final int type;
+    private final @Nullable ModuleId module;
     private final ItemWriter items;
     private boolean hasBegun;
 
     /** Takes a string or a {@link Value}. */
     public PieceWriter(Object value) {
-        this.type = RdbWriter.typeOf(value);
-        this.items =
-                value instanceof Value collection ? ValueCodecs.itemWriter(collection) : new StringItems.Writer(value);
+        ValueCodec<Object> codec = DataType.of(value).codec();
+        this.type = codec.typeOf(value);
+        this.module = codec.moduleId();
+        this.items = codec.itemWriter(value);
     }
 
     /**
@@ -31,6 +36,9 @@ public final class PieceWriter {
         if (!hasBegun) {
             hasBegun = true;
             out.writeByte(type);
+            if (module != null) {
+                out.writeLength(module.bits());
+            }
         }
         int end = out.size() + pieceBytes;
         while (out.size() < end) {
@@ -53,6 +61,7 @@ public final class PieceWriter {
      *   <tr><td>string</td><td>nothing, or a copy if it is changed in place (APPEND, SETBIT and the like)</td></tr>
      *   <tr><td>list, stream</td><td>an object for each node, and a copy of the pending entries</td></tr>
      *   <tr><td>hash, set, sorted set</td><td>a reference to each member that changes</td></tr>
+     *   <tr><td>by default</td><td>the encoding of the whole value</td></tr>
      * </table>
      */
     public void detach() {

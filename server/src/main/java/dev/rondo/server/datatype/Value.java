@@ -2,20 +2,19 @@ package dev.rondo.server.datatype;
 
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.rdb.RdbValue;
+import dev.rondo.server.rdb.RdbWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a key that is not a string: a list, set, sorted set, hash or stream. (Strings need no object of their
- * own; see {@link StringValue}.) Values change in place. They are read and changed only under the lock of the key's
- * slot. They use no clock, randomness or configuration except for what callers pass to them.
- *
- * <p>A collection that becomes empty is removed with its key, so a slot never has an empty one. Only streams may be
- * empty.
+ * The value of a key that is not a string. (Strings need no object of their own; see {@link StringValue}.) Values
+ * change in place. They are read and changed only under the lock of the key's slot. They use no clock, randomness or
+ * configuration except for what callers pass to them. A slot never keeps a value that {@link #isEmpty}.
  */
-public abstract class Value {
-    /** Is told of each change of a hash, set or sorted set. Lists and streams tell nothing. */
+public abstract class Value implements RdbValue {
+    /** Is told of each change of a value, if its type uses {@link MemberItems}. */
     public interface MemberObserver {
         /** Called before a member is written or removed, but not for the removal of a missing one. */
         void changing(byte[] member);
@@ -24,18 +23,38 @@ public abstract class Value {
     private long accountedBytes;
     private @Nullable List<MemberObserver> observers; // null while there are none
 
-    public abstract DataType type();
+    public abstract DataType<?> type();
+
+    @Override
+    public final boolean isEmpty() {
+        return DataType.of(this).isEmpty(this);
+    }
+
+    @Override
+    public final int rdbType() {
+        return DataType.of(this).codec().typeOf(this);
+    }
+
+    @Override
+    public final void writeTo(RdbWriter out) {
+        DataType.of(this).codec().write(this, out);
+    }
 
     /** Redis's name for the present encoding, as OBJECT ENCODING returns it. */
-    public abstract String encoding();
+    public String encoding() {
+        return "raw"; // as for all values of modules
+    }
 
     /** The number of elements. */
     public abstract long size();
 
     /**
-     * The number of pieces that are freed one by one: elements, or nodes of several elements; 1 in a compact encoding.
+     * The number of parts that are freed or sent one by one: elements, or nodes of several elements; 1 in a compact
+     * encoding. A full sync sends a value in pieces only if it has several.
      */
-    public abstract long pieces();
+    public long pieces() {
+        return size();
+    }
 
     /**
      * The Unix time in milliseconds at which the first part of the value expires; {@link Long#MAX_VALUE} if none does.
@@ -44,15 +63,10 @@ public abstract class Value {
         return Long.MAX_VALUE;
     }
 
-    /** The elements, if they alone are enough to restore the value with its encoding; otherwise null. */
-    protected Packing.@Nullable Elements elements() {
-        return null;
-    }
-
     /** An independent copy in the same encoding. */
     public abstract Value copy();
 
-    /** Estimated bytes of memory. For a long list or stream, the estimate is based on a sample. */
+    /** Estimated bytes of memory. Called after each change, unless {@link #quickFootprintBytes} is overridden. */
     public abstract long footprintBytes();
 
     /** As {@link #footprintBytes}, but takes only a few steps, whatever the size. May be some changes behind. */
@@ -72,7 +86,7 @@ public abstract class Value {
     }
 
     /** Changes to the encoding that Redis would use under these limits. For values that were created elsewhere. */
-    public abstract void fit(Limits limits);
+    public void fit(Limits limits) {}
 
     /** Tells the observer of all changes, until {@link #unobserve}. Copies of the value have no observers. */
     public final void observe(MemberObserver observer) {

@@ -1,9 +1,11 @@
 package dev.rondo.server.datatype;
 
+import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encodings of one data type in the RDB format. Reads every encoding that any Redis version writes. Writes one that
@@ -11,10 +13,7 @@ import java.util.List;
  *
  * @param <V> the class of the values
  */
-public interface ValueCodec<V extends Value> {
-    /** Returns the data type of the values. */
-    DataType dataType();
-
+public interface ValueCodec<V> {
     /** Returns the type bytes that this codec can read. */
     List<Integer> types();
 
@@ -29,9 +28,27 @@ public interface ValueCodec<V extends Value> {
 
     void write(V value, RdbWriter out);
 
-    /** Begins to write a value in pieces; see {@link PieceWriter}. */
-    ItemWriter itemWriter(V value);
+    /** The id that begins each value, if the type byte is {@link ModuleId#RDB_TYPE}; otherwise null. */
+    default @Nullable ModuleId moduleId() {
+        return null;
+    }
+
+    /** Writes the type byte and the value for another node. The encoding may be too new for Redis 7.0. */
+    default void writeForNode(V value, RdbWriter out) {
+        out.writeByte(typeOf(value));
+        write(value, out);
+    }
+
+    /**
+     * Begins to write a value in pieces; see {@link PieceWriter}. The default encodes the whole value at once, and
+     * sends the bytes in pieces. A type with huge values overrides this method and {@link #itemReader}.
+     */
+    default ItemWriter itemWriter(V value) {
+        return new EncodedItems.Writer<>(this, value);
+    }
 
     /** Begins to read the items of a value for which {@link #typeOf} has returned this type. */
-    ItemReader itemReader(int type);
+    default ItemReader itemReader(int type) {
+        return new EncodedItems.Reader(this, type);
+    }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.disk;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
@@ -99,9 +100,9 @@ public final class SlotsFile {
      *
      * @throws LoadException if it is damaged or missing
      */
-    public static void check(Path file) throws IOException, LoadException {
+    public static void check(Path file, DataTypes types) throws IOException, LoadException {
         try (InputStream stream = Files.newInputStream(file)) {
-            RdbFileReader.read(stream, Files.size(file), (key, value, expireAtMs) -> {});
+            RdbFileReader.read(stream, Files.size(file), types, (key, value, expireAtMs) -> {});
         } catch (RdbFormatException | EOFException | NoSuchFileException e) {
             throw new LoadException(e.toString());
         }
@@ -118,7 +119,7 @@ public final class SlotsFile {
         String notes;
         try (SnapshotLoader loader = new SnapshotLoader(databases, true, nowMs);
                 InputStream stream = Files.newInputStream(file)) {
-            RdbFileReader.read(stream, Files.size(file), loader);
+            RdbFileReader.read(stream, Files.size(file), databases.types(), loader);
             loader.finish();
             changes = loader.fact(CHANGES);
             notes = loader.fact(NOTES);

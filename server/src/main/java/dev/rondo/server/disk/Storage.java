@@ -249,7 +249,7 @@ public final class Storage {
             long bytes = Files.size(path);
             CountedInput counted = new CountedInput(stream);
             load = new Load(loader, counted, bytes, nowMs);
-            end = RdbFileReader.readBeginning(counted, bytes, loader);
+            end = RdbFileReader.readBeginning(counted, bytes, databases.types(), loader);
             if (end < bytes) {
                 checkBeginning(path, end);
             }

@@ -4,14 +4,13 @@ import static dev.rondo.server.encoding.ListpackElement.signedLength;
 import static dev.rondo.server.encoding.ListpackElement.signedLittleEndian;
 import static dev.rondo.server.encoding.ListpackElement.writeLittleEndian;
 
-import dev.rondo.server.datatype.Packing;
 import java.util.Arrays;
 
 /**
  * A set of integers as a sorted array: the compact encoding of sets that contain only integers. Each number takes as
  * many bytes as the longest one has needed, and at least two, as in Redis. A change moves all larger numbers.
  */
-public final class IntSet implements Packing.Elements {
+public final class IntSet implements Packable {
     private static final int MIN_WIDTH = 2;
     private static final byte[] NO_BYTES = {};
 

@@ -10,7 +10,6 @@ import static dev.rondo.server.encoding.ListpackElement.stringStart;
 import static dev.rondo.server.encoding.ListpackElement.write;
 import static dev.rondo.server.encoding.ListpackElement.writeLittleEndian;
 
-import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see <a href="https://github.com/antirez/listpack/blob/master/listpack.md">Listpack specification</a>
  */
-public final class Listpack implements Packing.Elements {
+public final class Listpack implements Packable {
     /** No element: the position before the first or after the last. */
     public static final int NONE = -1;
 
@@ -69,7 +68,7 @@ public final class Listpack implements Packing.Elements {
     }
 
     /** The number of elements of the listpack {@code bytes[from..to)}; negative if these bytes are not a listpack. */
-    public static int checkedCount(byte[] bytes, int from, int to) {
+    private static int checkedCount(byte[] bytes, int from, int to) {
         int end = to - TERMINATOR_BYTES;
         if (end - from < HEADER_BYTES
                 || littleEndian(bytes, from, 4) != to - from
@@ -501,7 +500,7 @@ public final class Listpack implements Packing.Elements {
     }
 
     /** Writes the header and the terminator of the listpack that has {@code sizeBytes} from {@code at} on. */
-    public static void frame(byte[] target, int at, int sizeBytes, int elements) {
+    private static void frame(byte[] target, int at, int sizeBytes, int elements) {
         writeLittleEndian(target, at, sizeBytes, 4);
         writeLittleEndian(target, at + 4, Math.min(elements, UNKNOWN_COUNT), 2);
         target[at + sizeBytes - TERMINATOR_BYTES] = (byte) TERMINATOR;

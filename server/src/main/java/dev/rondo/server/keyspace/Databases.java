@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.Limits;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Databases {
     private final AtomicReferenceArray<@Nullable Keyspace> keyspaces;
     private final Slot.Role roleOfNewSlots;
+    private final DataTypes types;
     private final TrackingTable tracking = new TrackingTable();
     private final MemoryUse memory = new MemoryUse();
     private final AtomicInteger flushes = new AtomicInteger();
@@ -30,9 +32,10 @@ public final class Databases {
      * @param count number of databases that clients can select
      * @param roleOfNewSlots PRIMARY on a plain server; ABSENT in a cluster, where the slot table assigns the roles
      */
-    public Databases(int count, Slot.Role roleOfNewSlots) {
+    public Databases(int count, Slot.Role roleOfNewSlots, DataTypes types) {
         this.keyspaces = new AtomicReferenceArray<>(count);
         this.roleOfNewSlots = roleOfNewSlots;
+        this.types = types;
         Keyspace first = create(0);
         this.existing = List.of(first);
         keyspaces.set(0, first);
@@ -53,7 +56,7 @@ public final class Databases {
         if (number != 0 && roleOfNewSlots != Slot.Role.PRIMARY) {
             throw new IllegalStateException("a cluster uses no database " + number);
         }
-        Keyspace keyspace = new Keyspace(number, tracking, memory);
+        Keyspace keyspace = new Keyspace(number, types, tracking, memory);
         for (int i = 0; i < KeySlot.SLOTS; i++) {
             Slot slot = keyspace.slot(i);
             slot.lock();
@@ -61,6 +64,11 @@ public final class Databases {
             slot.unlock();
         }
         return keyspace;
+    }
+
+    /** The types that keys can have. */
+    public DataTypes types() {
+        return types;
     }
 
     /** Maximum sizes for the compact encodings of collections. */

@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import java.util.Arrays;
@@ -74,14 +75,14 @@ public final class Entry extends HashTable.Node<Entry> {
     // ---- value ----
 
     /**
-     * A string in one of the forms of {@link dev.rondo.server.encoding.StringValue}, or a {@link Value}. It may be a copy,
-     * unless {@link Slot#changing} was called before.
+     * A string in one of the forms of {@link dev.rondo.server.encoding.StringValue}, or a {@link Value}. It may be a
+     * copy, unless {@link Slot#changing} was called before.
      */
     public Object value() {
         return value instanceof Packing packing ? packing.read(bytes, keyEnd()) : value;
     }
 
-    public DataType type() {
+    public DataType<?> type() {
         return value instanceof Packing packing ? packing.type() : DataType.of(value);
     }
 
@@ -136,7 +137,7 @@ public final class Entry extends HashTable.Node<Entry> {
 
     /** Whether the value is a packed collection. */
     boolean isPackedCollection() {
-        return value instanceof Packing packing && packing.type() != DataType.STRING;
+        return value instanceof Packing packing && packing.type() != StringType.STRING;
     }
 
     /** Gives a packed collection objects of its own, so that it can change. {@link #pack} must follow. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.datatype.DataTypes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -14,18 +15,20 @@ public final class Keyspace {
     private final List<Slot> slots;
     private final SlotContents contents = new SlotContents();
     private final int database;
+    private final DataTypes types;
 
-    public Keyspace(int database) {
-        this(database, new TrackingTable(), new MemoryUse());
+    public Keyspace(int database, DataTypes types) {
+        this(database, types, new TrackingTable(), new MemoryUse());
     }
 
-    Keyspace(int database, TrackingTable tracking, MemoryUse memory) {
-        this(database, IntStream.range(0, KeySlot.SLOTS).toArray(), tracking, memory);
+    Keyspace(int database, DataTypes types, TrackingTable tracking, MemoryUse memory) {
+        this(database, types, IntStream.range(0, KeySlot.SLOTS).toArray(), tracking, memory);
     }
 
-    private Keyspace(int database, int[] indexes, TrackingTable tracking, MemoryUse memory) {
+    private Keyspace(int database, DataTypes types, int[] indexes, TrackingTable tracking, MemoryUse memory) {
         this.memory = memory;
         this.database = database;
+        this.types = types;
         for (int index : indexes) {
             byIndex[index] = new Slot(database, index, tracking, memory, contents);
         }
@@ -33,12 +36,17 @@ public final class Keyspace {
     }
 
     /** Returns a keyspace that has only these slots. */
-    public static Keyspace ofSlots(int... indexes) {
-        return new Keyspace(0, indexes, new TrackingTable(), new MemoryUse());
+    public static Keyspace ofSlots(DataTypes types, int... indexes) {
+        return new Keyspace(0, types, indexes, new TrackingTable(), new MemoryUse());
     }
 
     public int database() {
         return database;
+    }
+
+    /** The types that keys can have. */
+    public DataTypes types() {
+        return types;
     }
 
     /** All slots, in ascending order. */

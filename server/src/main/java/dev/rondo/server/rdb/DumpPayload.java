@@ -60,17 +60,17 @@ public final class DumpPayload {
     }
 
     /** Returns the value of an {@linkplain #isIntact intact} payload. Like Redis, ignores any bytes after the value. */
-    public static Object parse(byte[] payload) throws RdbFormatException {
-        return parse(payload, bytes -> {});
+    public static Object parse(byte[] payload, RdbValue.Decoder types) throws RdbFormatException {
+        return parse(payload, types, bytes -> {});
     }
 
-    /** As {@link #parse(byte[])}. See {@link RdbReader#beforeExpanding} for {@code room}. */
-    public static Object parse(byte[] payload, LongConsumer room) throws RdbFormatException {
+    /** As {@link #parse(byte[], RdbValue.Decoder)}. See {@link RdbReader#beforeExpanding} for {@code room}. */
+    public static Object parse(byte[] payload, RdbValue.Decoder types, LongConsumer room) throws RdbFormatException {
         RdbReader reader = new RdbReader(payload, 0, payload.length);
         reader.beforeExpanding(room);
         if (payload.length >= FOOTER_BYTES) {
             reader.version(versionOf(payload));
         }
-        return reader.readValue(reader.readByte());
+        return reader.readValue(reader.readByte(), types);
     }
 }

@@ -1,12 +1,13 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.server.datatype.Value;
 import dev.rondo.server.resp.Ascii;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads RDB files of Redis 2.6 to 8.8 and Valkey up to 9.1. Checks the checksum, and refuses what Rondo can't
@@ -36,29 +37,31 @@ public final class RdbFileReader {
         void key(byte[] key, Object value, long expireAtMs) throws RdbFormatException;
     }
 
+    private static final Logger LOG = LoggerFactory.getLogger(RdbFileReader.class);
     private static final Pattern HEADER = Pattern.compile("(?:REDIS(\\d)|VALKEY)(\\d{3})");
     private static final int HEADER_BYTES = 9;
     private static final int CHECKSUM_BYTES = Long.BYTES;
     /** The first version with a checksum at the end. */
     private static final int FIRST_WITH_CHECKSUM = 5;
 
-    private static final int MODULE_VALUE = 6;
-    private static final int MODULE_VALUE_2 = 7;
-    private static final String MODULE_CHARACTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    private static final int MODULE_NAME_LENGTH = 9;
-    private static final int MODULE_VERSION_BITS = 10;
+    /** The type of module values before the release of Redis 4.0. */
+    private static final int EARLY_MODULE_VALUE = 6;
+
     private static final int METADATA_NAME_LENGTH = 4;
     private static final int METADATA_NAME_SHIFT = 8;
     private static final int METADATA_IS_OPTIONAL = 1;
 
     private final FileContent content;
     private final RdbReader in;
+    private final RdbValue.Decoder types;
     private final Visitor visitor;
     private final boolean mayHaveMore;
+    private long emptyKeys;
 
-    private RdbFileReader(FileContent content, Visitor visitor, boolean mayHaveMore) {
+    private RdbFileReader(FileContent content, RdbValue.Decoder types, Visitor visitor, boolean mayHaveMore) {
         this.content = content;
         this.in = new RdbReader(content);
+        this.types = types;
         this.visitor = visitor;
         this.mayHaveMore = mayHaveMore;
     }
@@ -69,8 +72,9 @@ public final class RdbFileReader {
      * @param size length of the file in bytes
      * @throws RdbFormatException if the file is damaged or contains something unknown; the message names the offset
      */
-    public static void read(InputStream file, long size, Visitor visitor) throws RdbFormatException {
-        read(file, size, visitor, false);
+    public static void read(InputStream file, long size, RdbValue.Decoder types, Visitor visitor)
+            throws RdbFormatException {
+        read(file, size, types, visitor, false);
     }
 
     /**
@@ -79,15 +83,19 @@ public final class RdbFileReader {
      *
      * @return the offset at which the snapshot ends
      */
-    public static long readBeginning(InputStream file, long size, Visitor visitor) throws RdbFormatException {
-        return read(file, size, visitor, true);
+    public static long readBeginning(InputStream file, long size, RdbValue.Decoder types, Visitor visitor)
+            throws RdbFormatException {
+        return read(file, size, types, visitor, true);
     }
 
-    private static long read(InputStream file, long size, Visitor visitor, boolean mayHaveMore)
+    private static long read(InputStream file, long size, RdbValue.Decoder types, Visitor visitor, boolean mayHaveMore)
             throws RdbFormatException {
-        RdbFileReader reader = new RdbFileReader(new FileContent(file, size), visitor, mayHaveMore);
+        RdbFileReader reader = new RdbFileReader(new FileContent(file, size), types, visitor, mayHaveMore);
         try {
             reader.readAll();
+            if (reader.emptyKeys > 0) { // old versions of Redis wrote them, and newer ones skip them too
+                LOG.warn("Keys of an RDB file that were skipped because they are empty: {}", reader.emptyKeys);
+            }
             return reader.offset();
         } catch (RdbFormatException e) {
             throw new RdbFormatException(e.getMessage() + " (before offset " + reader.offset() + ")", e);
@@ -141,11 +149,13 @@ public final class RdbFileReader {
                 case RdbOpcode.EARLY_FUNCTION ->
                     throw new RdbFormatException("a function library in the format before Redis 7.0");
                 case RdbOpcode.KEY_METADATA -> skipMetadata();
-                case RdbOpcode.MODULE_AUX, MODULE_VALUE, MODULE_VALUE_2 -> throw ofModule(opcode);
+                case RdbOpcode.MODULE_AUX, EARLY_MODULE_VALUE -> throw ofModule(opcode);
                 default -> {
                     byte[] key = in.readStringBytes();
-                    Object value = in.readAnyValue(opcode);
-                    if (!(value instanceof Value collection && RdbReader.isEmpty(collection))) { // as Redis does
+                    Object value = in.readAnyValue(opcode, types);
+                    if (value instanceof RdbValue collection && collection.isEmpty()) {
+                        emptyKeys++;
+                    } else {
                         visitor.key(key, value, expireAtMs);
                     }
                     expireAtMs = -1;
@@ -194,21 +204,12 @@ public final class RdbFileReader {
         }
     }
 
-    /** The error for data of a module. Its id contains its name, in 6 bits for each character. */
+    /** The error for data of a module. */
     private RdbFormatException ofModule(int opcode) throws RdbFormatException {
         if (opcode != RdbOpcode.MODULE_AUX) {
             in.readStringBytes(); // the key
         }
-        String name = moduleName(in.readLength() >>> MODULE_VERSION_BITS, MODULE_NAME_LENGTH);
-        return new RdbFormatException("data of the module type '" + name + "', which Rondo does not have");
-    }
-
-    private static String moduleName(long characters, int length) {
-        StringBuilder name = new StringBuilder();
-        for (int i = length - 1; i >= 0; i--) {
-            name.append(MODULE_CHARACTERS.charAt((int) (characters >>> 6 * i) & 0x3f));
-        }
-        return name.toString();
+        return ModuleId.of(in.readLength()).unknown();
     }
 
     /**
@@ -223,27 +224,10 @@ public final class RdbFileReader {
         for (int left = in.readCount(); left > 0; left--) {
             long kind = in.readLittleEndian(Integer.BYTES);
             if ((kind & METADATA_IS_OPTIONAL) == 0) {
-                String name = moduleName(kind >>> METADATA_NAME_SHIFT, METADATA_NAME_LENGTH);
+                String name = ModuleId.text(kind >>> METADATA_NAME_SHIFT, METADATA_NAME_LENGTH);
                 throw new RdbFormatException("metadata '" + name + "' of a module, which Rondo does not have");
             }
-            skipModuleValue();
-        }
-    }
-
-    /** Skips the parts of a module's value. Each begins with a number that tells its kind. */
-    private void skipModuleValue() throws RdbFormatException {
-        while (true) {
-            int kind = (int) in.readLength();
-            switch (kind) {
-                case 0 -> {
-                    return;
-                }
-                case 1, 2 -> in.readLength();
-                case 3 -> in.readBytes(Float.BYTES);
-                case 4 -> in.readBytes(Double.BYTES);
-                case 5 -> in.readStringBytes();
-                default -> throw new RdbFormatException("unknown part " + kind + " of a module's value");
-            }
+            ModuleReader.skipFields(in);
         }
     }
 

@@ -75,10 +75,11 @@ public final class RdbFileWriter {
      *
      * @param expireAtMs Unix time in milliseconds, or a negative number for none
      * @param payload the reply of DUMP, which contains the value in the encoding of the file
+     * @param types reads a payload of Valkey, which needs another encoding
      */
-    public void key(byte[] key, long expireAtMs, byte[] payload) throws IOException {
+    public void key(byte[] key, long expireAtMs, byte[] payload, RdbValue.Decoder types) throws IOException {
         if (DumpPayload.versionOf(payload) == RdbReader.VALKEY_VERSION) { // which redis-server does not read
-            key(key, expireAtMs, withoutValkey(payload));
+            key(key, expireAtMs, withoutValkey(payload, types), types);
             return;
         }
         if (expireAtMs >= 0) {
@@ -94,9 +95,9 @@ public final class RdbFileWriter {
         }
     }
 
-    private static byte[] withoutValkey(byte[] payload) throws IOException {
+    private static byte[] withoutValkey(byte[] payload, RdbValue.Decoder types) throws IOException {
         try {
-            return DumpPayload.of(DumpPayload.parse(payload));
+            return DumpPayload.of(DumpPayload.parse(payload, types));
         } catch (RdbFormatException e) {
             throw new IOException("the reply of DUMP can't be read: " + e.getMessage(), e);
         }

@@ -1,8 +1,5 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.server.datatype.DataType;
-import dev.rondo.server.datatype.Value;
-import dev.rondo.server.datatype.ValueCodecs;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.encoding.StringValue;
@@ -82,7 +79,7 @@ public final class RdbReader {
     }
 
     /**
-     * Reads what {@link RdbWriter#writeForRondo} has written to {@code bytes[from..to)}. Listpacks are not searched for
+     * Reads what another node has written to {@code bytes[from..to)}. Listpacks are not searched for
      * duplicates then. A replica of Redis trusts its primary in the same way.
      */
     public static RdbReader ofRondo(byte[] bytes, int from, int to) {
@@ -158,25 +155,17 @@ public final class RdbReader {
     }
 
     /** Reads a value. {@link #readByte} has returned its type before. */
-    public Object readValue(int type) throws RdbFormatException {
-        Object value = readAnyValue(type);
-        if (value instanceof Value collection && isEmpty(collection)) {
-            throw new RdbFormatException("empty " + collection.type().redisName());
+    public Object readValue(int type, RdbValue.Decoder types) throws RdbFormatException {
+        Object value = readAnyValue(type, types);
+        if (value instanceof RdbValue collection && collection.isEmpty()) {
+            throw new RdbFormatException("empty collection");
         }
         return value;
     }
 
     /** As {@link #readValue}, but also reads empty collections, which old files may contain. */
-    Object readAnyValue(int type) throws RdbFormatException {
-        if (type == TYPE_STRING) {
-            return readString();
-        }
-        return ValueCodecs.read(isOfValkey && type > LAST_SHARED_TYPE ? VALKEY + type : type, this);
-    }
-
-    /** Whether Redis would remove the key with this value. */
-    public static boolean isEmpty(Value value) {
-        return value.size() == 0 && value.type() != DataType.STREAM;
+    Object readAnyValue(int type, RdbValue.Decoder types) throws RdbFormatException {
+        return types.decode(isOfValkey && type > LAST_SHARED_TYPE ? VALKEY + type : type, this);
     }
 
     /** Reads a string as bytes, whatever its encoding. */
@@ -257,6 +246,15 @@ public final class RdbReader {
     /** Reads a length or any other unsigned number. */
     public long readLength() throws RdbFormatException {
         return length(readByte());
+    }
+
+    /** As {@link #readLength}, but leaves the number unread. */
+    public long peekLength() throws RdbFormatException {
+        require(Math.min(1 + Long.BYTES, remaining()));
+        int start = at;
+        long length = readLength();
+        at = start;
+        return length;
     }
 
     private long length(int first) throws RdbFormatException {

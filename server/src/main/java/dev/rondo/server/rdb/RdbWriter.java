@@ -1,16 +1,8 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.server.datatype.Packing;
-import dev.rondo.server.datatype.Value;
-import dev.rondo.server.datatype.ValueCodecs;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.hash.HashCodec;
-import dev.rondo.server.types.list.ListCodec;
-import dev.rondo.server.types.set.SetCodec;
-import dev.rondo.server.types.set.SetValue;
-import dev.rondo.server.types.zset.SortedSetCodec;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +73,7 @@ public final class RdbWriter {
 
     /** Returns the type byte that precedes the value. */
     public static int typeOf(Object value) {
-        return value instanceof Value collection ? ValueCodecs.typeOf(collection) : RdbReader.TYPE_STRING;
+        return value instanceof RdbValue collection ? collection.rdbType() : RdbReader.TYPE_STRING;
     }
 
     /** Returns the RDB version that a reader must support for a value with this type byte. */
@@ -131,42 +123,11 @@ public final class RdbWriter {
 
     /** Writes the value, without its type. */
     public void writeValue(Object value) {
-        if (value instanceof Value collection) {
-            ValueCodecs.write(collection, this);
+        if (value instanceof RdbValue collection) {
+            collection.writeTo(this);
         } else {
             writeString(value);
         }
-    }
-
-    /** Writes a type and a value that only Rondo reads. This may use an encoding that is too new for Redis 7.0. */
-    public void writeForRondo(Object value) {
-        Listpack members = value instanceof SetValue set ? set.pack() : null;
-        if (members == null) {
-            writeByte(typeOf(value));
-            writeValue(value);
-        } else {
-            writeByte(SetCodec.LISTPACK);
-            writeListpack(members);
-        }
-    }
-
-    /**
-     * Writes what precedes the listpack of a packed collection, so that both are what {@link #writeForRondo} writes.
-     * Requires {@link Packing#hasListpack}.
-     */
-    public void beginListpack(Packing packing, int length) {
-        switch (packing) {
-            case HASH -> writeByte(HashCodec.LISTPACK);
-            case SET -> writeByte(SetCodec.LISTPACK);
-            case ZSET -> writeByte(SortedSetCodec.LISTPACK);
-            case LIST -> {
-                writeByte(ListCodec.NODES);
-                writeLength(1);
-                writeLength(ListCodec.PACKED);
-            }
-            case BYTES, INTEGER, INTSET -> throw new IllegalArgumentException("no listpack for " + packing);
-        }
-        writeLength(length);
     }
 
     /** Writes what precedes the bytes of an uncompressed string value: its type and length. */

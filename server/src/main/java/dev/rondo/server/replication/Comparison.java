@@ -2,7 +2,6 @@ package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotObserver;
-import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.BitSet;
 
 /**
@@ -16,23 +15,17 @@ final class Comparison implements SlotObserver {
     private final Digest theirs;
     private final Digest ours;
     private final BitSet touched;
-    private final RecordWriter scratch;
     private long cursor;
     private boolean isOver;
     /** The approximate size in bytes of the entries that the replica already has. Set by {@link #differences}. */
     long equalBytes;
 
-    /**
-     * Starts to observe the slot, until {@link #close}.
-     *
-     * @param scratch a buffer of the sync thread
-     */
-    Comparison(Slot slot, Digest theirs, RecordWriter scratch) {
+    /** Starts to observe the slot, until {@link #close}. */
+    Comparison(Slot slot, Digest theirs) {
         this.slot = slot;
         this.theirs = theirs;
         this.ours = theirs.like();
         this.touched = new BitSet(theirs.buckets()); // full size now, because later there may be no memory
-        this.scratch = scratch;
         slot.observe(this);
     }
 
@@ -40,7 +33,7 @@ final class Comparison implements SlotObserver {
     boolean step(int chunkBytes) {
         if (!isOver) {
             Chunk chunk = new Chunk(chunkBytes);
-            cursor = chunk.scan(slot, cursor, entry -> ours.add(entry, scratch));
+            cursor = chunk.scan(slot, cursor, entry -> ours.add(entry));
             isOver = cursor == 0;
         }
         return isOver;

@@ -45,7 +45,6 @@ final class Copies {
     private final Predicate<PeerStream> mustCatchUp;
     private final PieceSender pieces;
     private final RecordWriter record = new RecordWriter();
-    private final RecordWriter scratch = new RecordWriter();
     private final Map<PeerStream, CopyQueue> byPeer = new LinkedHashMap<>();
     /** The slots with writes that wait for a copy. Any thread may add to this set. */
     private final Set<Slot> awaited = ConcurrentHashMap.newKeySet();
@@ -280,7 +279,7 @@ final class Copies {
         if (digest != null && (copy.comparison != null || slot.size() > 0)) {
             Comparison comparison = copy.comparison;
             if (comparison == null) {
-                comparison = new Comparison(slot, digest, scratch);
+                comparison = new Comparison(slot, digest);
                 copy.comparison = comparison;
             }
             if (!comparison.step(settings.chunkBytes())) {

@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState.Phase;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 final class CopyIntake {
     private static final Logger log = LoggerFactory.getLogger(CopyIntake.class);
 
+    private final DataTypes types;
     private final UnaryOperator<byte[][]> keysOf;
     private final EffectApplier applier;
     private final Streams streams;
@@ -59,6 +61,7 @@ final class CopyIntake {
      * @param requestSync asks a primary again for copies of slots
      */
     CopyIntake(
+            DataTypes types,
             LongSupplier nanoTime,
             UnaryOperator<byte[][]> keysOf,
             EffectApplier applier,
@@ -68,6 +71,7 @@ final class CopyIntake {
             ReplicationListener listener,
             Takeovers takeovers,
             BiConsumer<NodeId, BitSet> requestSync) {
+        this.types = types;
         this.nanoTime = nanoTime;
         this.keysOf = keysOf;
         this.applier = applier;
@@ -230,7 +234,7 @@ final class CopyIntake {
             return;
         }
         copied(from, state);
-        state.arriving = state.arriving == null ? new ArrivingValue() : state.arriving;
+        state.arriving = state.arriving == null ? new ArrivingValue(types) : state.arriving;
         ArrivingValue.Whole whole = state.arriving.add(record);
         if (whole != null) {
             state.arriving = null;
@@ -268,10 +272,10 @@ final class CopyIntake {
     }
 
     /** Applies the states in the rest of a record. The journal is still to be told. */
-    private static ReplacedKeys takeStates(RecordReader record, Consumer<KeyState> take) {
+    private ReplacedKeys takeStates(RecordReader record, Consumer<KeyState> take) {
         ReplacedKeys replaced = new ReplacedKeys();
         while (record.hasMore()) {
-            KeyState state = KeyState.read(record);
+            KeyState state = KeyState.read(record, types);
             take.accept(state);
             replaced.add(state);
         }
@@ -445,7 +449,7 @@ final class CopyIntake {
                 cleared = true;
                 continue;
             }
-            KeyState key = KeyState.read(record);
+            KeyState key = KeyState.read(record, types);
             key.applyTo(slot);
             doubtful.came(slot, key.key());
             replaced.add(key);

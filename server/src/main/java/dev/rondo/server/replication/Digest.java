@@ -1,20 +1,10 @@
 package dev.rondo.server.replication;
 
-import dev.rondo.server.datatype.Value;
-import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.ValueDigest;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.hash.HashValue;
-import dev.rondo.server.types.list.ListValue;
-import dev.rondo.server.types.set.SetValue;
-import dev.rondo.server.types.stream.StreamConsumer;
-import dev.rondo.server.types.stream.StreamGroup;
-import dev.rondo.server.types.stream.StreamId;
-import dev.rondo.server.types.stream.StreamValue;
-import dev.rondo.server.types.zset.SortedSetValue;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -26,8 +16,8 @@ import java.util.stream.LongStream;
  * hash that is the same on every node. Each bucket has the sum of the hashes of its entries.
  *
  * <ul>
- *   <li>The hash of an entry covers its key, version, expiry and value. The value is included because two sides of a
- *       split may give the same version to different values.
+ *   <li>The hash of an entry covers its key, version, expiry, type and value. The value is included because two sides
+ *       of a split may give the same version to different values.
  *   <li>The hashes are added because entries come in any order. A scan may visit an entry twice. With a sum, this makes
  *       equal buckets differ. With an exclusive or, it would make different buckets equal.
  *   <li>The hashes depend on a seed, which is new for each comparison. So a collision can't hide a difference forever.
@@ -44,17 +34,6 @@ final class Digest {
     private final long seed;
     private final long[] sums;
     private final long[] bytes; // approximate size of the entries; not sent
-
-    /** The hashes and sizes of one value's elements. */
-    private static final class Sum {
-        long hashes;
-        long bytes;
-
-        void add(long hash, int size) {
-            hashes += hash;
-            bytes += size;
-        }
-    }
 
     /** Starts without entries. The number of buckets must be a power of two. */
     Digest(long seed, int buckets) {
@@ -100,125 +79,61 @@ final class Digest {
         return (int) (hashOfKey >>> 32) & buckets - 1;
     }
 
-    /**
-     * Adds an entry of a locked slot. Returns its approximate size in bytes.
-     *
-     * @param scratch a buffer that is overwritten
-     */
-    int add(Entry entry, RecordWriter scratch) {
+    /** Adds an entry of a locked slot. Returns its approximate size in bytes. */
+    int add(Entry entry) {
         byte[] key = entry.key();
         long ofKey = hash(seed, key, key.length);
         long hash = mixed(mixed(ofKey ^ entry.version()) ^ entry.expireAtMs());
         Object value = entry.value();
-        int length;
-        if (value instanceof HashValue || value instanceof SetValue || value instanceof SortedSetValue) {
-            Sum sum = new Sum(); // the other node may have the elements in another order or form
-            if (value instanceof SortedSetValue sorted) {
-                sorted.forEach((member, score) -> {
-                    long ofScore = Double.doubleToLongBits(score + 0.0); // the same for 0.0 and -0.0
-                    sum.add(hash(mixed(ofKey ^ ofScore), member, member.length), member.length + Double.BYTES);
-                    return true;
-                });
-            } else if (value instanceof HashValue hashValue) {
-                hashValue.forEach((field, content) -> sum.add(
-                        hash(
-                                mixed(hash(ofKey, field, field.length) ^ hashValue.expiryOf(field)),
-                                content,
-                                content.length),
-                        field.length + content.length));
-            } else {
-                ((SetValue) value).forEach(member -> sum.add(hash(ofKey, member, member.length), member.length));
-            }
-            length = (int) Math.min(sum.bytes, Integer.MAX_VALUE / 2);
-            hash = mixed(hash ^ sum.hashes);
-        } else if (value instanceof ListValue list) { // the other node may have split it into other chunks
-            ListHash elements = new ListHash(hash);
-            list.forEach(0, list.size(), elements);
-            length = (int) Math.min(elements.bytes, Integer.MAX_VALUE / 2);
-            hash = elements.hash;
-        } else if (value instanceof StreamValue stream) { // likewise
-            ListHash parts = new ListHash(hash);
-            add(stream, parts);
-            length = (int) Math.min(parts.bytes, Integer.MAX_VALUE / 2);
-            hash = parts.hash;
-        } else if (value instanceof Value) {
-            scratch.begin(RecordKind.SYNC_ENTRIES).value(value);
-            length = scratch.size();
-            hash = hash(hash, scratch.array(), length);
-        } else if (value instanceof Long) {
-            byte[] digits = StringValue.bytes(value); // the other node may store the number as bytes
-            length = digits.length;
-            hash = hash(hash, digits, length);
-        } else {
-            length = StringValue.length(value);
-            hash = hash(hash, StringValue.array(value), length);
-        }
-        int size = key.length + length + Long.BYTES;
+        ValueHash content = new ValueHash(mixed(hash ^ entry.type().redisName().hashCode()));
+        DataType.of(value).digest(value, content);
+        int size = (int) Math.min(key.length + content.bytes + Long.BYTES, Integer.MAX_VALUE / 2);
         int bucket = bucket(ofKey, sums.length);
-        sums[bucket] += hash;
+        sums[bucket] += mixed(content.sequence ^ content.sum);
         bytes[bucket] += size;
         return size;
     }
 
-    /**
-     * Adds a stream, except for the times at which its consumers were last seen. Replicas don't get every update of
-     * these times.
-     */
-    private static void add(StreamValue stream, ListHash parts) {
-        stream.forEach(StreamId.MIN, StreamId.MAX, false, entry -> {
-            parts.id(entry.id());
-            parts.word(entry.fields());
-            entry.forEach(parts);
-            return true;
-        });
-        parts.id(stream.lastId());
-        parts.id(stream.maxDeletedId());
-        parts.word(stream.entriesAdded());
-        for (StreamGroup group : stream.groups()) {
-            parts.bytes(group.name(), 0, group.name().length);
-            parts.id(group.lastId());
-            parts.word(group.entriesRead());
-            for (StreamConsumer consumer : group.consumers()) {
-                parts.bytes(consumer.name(), 0, consumer.name().length);
-                consumer.pending().forEach(StreamId.MIN, entry -> {
-                    parts.id(entry.id());
-                    parts.word(entry.deliveredAtMs());
-                    parts.word(entry.deliveries());
-                    return true;
-                });
-            }
-        }
-    }
-
-    /** A hash over the elements of a list, in their order. */
-    private static final class ListHash implements ListValue.Visitor {
-        private long hash;
+    /** The hash and the size of one value. */
+    private static final class ValueHash implements ValueDigest {
+        private final long seed;
+        private long sequence;
+        private long sum; // of the parts without an order
         private long bytes;
 
-        ListHash(long start) {
-            hash = start;
+        ValueHash(long seed) {
+            this.seed = seed;
+            this.sequence = seed;
+        }
+
+        @Override
+        public boolean includesMetadata() {
+            return true;
         }
 
         @Override
         public void bytes(byte[] array, int offset, int length) {
-            hash = hash(hash, array, offset, length);
+            sequence = hash(sequence, array, offset, length);
             bytes += length;
         }
 
         @Override
-        public void number(long value) {
-            byte[] digits = Ascii.decimal(value);
-            bytes(digits, 0, digits.length);
+        public void unordered(byte[] member) {
+            sum += hash(seed, member, member.length);
+            bytes += member.length;
         }
 
-        void word(long value) {
-            hash = mixed(hash ^ value);
-            bytes += Long.BYTES;
+        @Override
+        public void unordered(byte[] name, byte[] value) {
+            sum += hash(hash(seed, name, name.length), value, value.length);
+            bytes += (long) name.length + value.length;
         }
 
-        void id(StreamId id) {
-            word(id.ms());
-            word(id.sequence());
+        @Override
+        public void unordered(byte[] name, double value) {
+            long bits = Double.doubleToLongBits(value + 0.0); // the same for 0.0 and -0.0
+            sum += hash(mixed(seed ^ bits), name, name.length);
+            bytes += (long) name.length + Double.BYTES;
         }
     }
 

@@ -5,7 +5,6 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.SlotState.Phase;
-import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +25,6 @@ final class Inventory {
     private final NodeId self;
     private final SlotStates states;
     private final int chunkBytes;
-    private final RecordWriter scratch = new RecordWriter();
     private final List<CopyDigest> copies = new ArrayList<>();
     private final CompletableFuture<List<CopyDigest>> result = new CompletableFuture<>();
     private int next;
@@ -100,7 +98,7 @@ final class Inventory {
             cursor = 0;
         }
         Digest sums = digest;
-        cursor = new Chunk(chunkBytes).scan(slot, cursor, entry -> sums.add(entry, scratch));
+        cursor = new Chunk(chunkBytes).scan(slot, cursor, entry -> sums.add(entry));
         if (cursor == 0) {
             copies.add(new CopyDigest(slot.index(), primary, sequence, sums.total()));
         }
@@ -110,14 +108,13 @@ final class Inventory {
     /** Computes the digest of each entry of a slot. Clients may write to the slot meanwhile. */
     static List<CopyDigest.OfEntry> entries(Slot slot, int chunkBytes) {
         List<CopyDigest.OfEntry> entries = new ArrayList<>();
-        RecordWriter scratch = new RecordWriter();
         long from = 0;
         do {
             slot.lock();
             try {
                 from = new Chunk(chunkBytes).scan(slot, from, entry -> {
                     Digest digest = new Digest(SEED, 1);
-                    int bytes = digest.add(entry, scratch);
+                    int bytes = digest.add(entry);
                     entries.add(
                             new CopyDigest.OfEntry(entry.key(), entry.version(), entry.expireAtMs(), digest.total()));
                     return bytes;

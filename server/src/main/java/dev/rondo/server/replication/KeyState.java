@@ -1,6 +1,6 @@
 package dev.rondo.server.replication;
 
-import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.SelectiveRemoval;
@@ -34,11 +34,8 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
         int keyEnd = entry.keyEnd();
         record.put(PRESENT).bytes(array, Entry.KEY_START, keyEnd - Entry.KEY_START);
         record.number(entry.version()).number(entry.expireAtMs() + 1);
-        Packing packing = entry.packing();
-        if (packing == Packing.BYTES) {
+        if (entry.isPackedString()) {
             record.string(array, keyEnd, array.length - keyEnd);
-        } else if (packing != null && packing.hasListpack()) {
-            record.packed(packing, array, keyEnd);
         } else {
             record.value(entry.value());
         }
@@ -52,12 +49,12 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
         record.put(FLUSHED).number(version);
     }
 
-    static KeyState read(RecordReader record) {
+    static KeyState read(RecordReader record, DataTypes types) {
         byte form = record.next();
         byte[] key = form == FLUSHED ? EVERY_KEY : record.bytes();
         long version = record.number();
         long expireAtMs = form == PRESENT ? record.number() - 1 : Entry.NO_EXPIRY;
-        Object value = form == PRESENT ? record.value() : null;
+        Object value = form == PRESENT ? record.value(types) : null;
         return new KeyState(key, version, expireAtMs, value, form == FLUSHED);
     }
 

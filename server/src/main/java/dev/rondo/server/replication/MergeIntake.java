@@ -80,7 +80,7 @@ final class MergeIntake {
     private void take(Slot slot, RecordReader record) {
         ReplacedKeys replaced = new ReplacedKeys();
         while (record.hasMore()) {
-            KeyState state = KeyState.read(record);
+            KeyState state = KeyState.read(record, states.keyspace().types());
             if (state.isNewsTo(slot)) {
                 state.applyTo(slot);
                 replaced.add(state);

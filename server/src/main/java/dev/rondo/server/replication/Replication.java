@@ -160,6 +160,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 table,
                 this::requiresConfirmation);
         this.copies = new CopyIntake(
+                states.keyspace().types(),
                 settings.nanoTime(),
                 keysOf,
                 applier,

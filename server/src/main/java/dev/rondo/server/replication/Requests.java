@@ -71,7 +71,6 @@ final class Requests {
     private final Map<NodeId, Long> heardAtNs = new ConcurrentHashMap<>();
     private final Map<NodeId, Queued> queues = new TreeMap<>(); // sync thread only
     private final RecordWriter record = new RecordWriter(); // sync thread only
-    private final RecordWriter scratch = new RecordWriter(); // sync thread only
 
     /**
      * Starts without requests.
@@ -269,7 +268,7 @@ final class Requests {
         }
         Digest sums = digest;
         Chunk chunk = new Chunk(settings.chunkBytes());
-        request.cursor = chunk.scan(slot, request.cursor, entry -> sums.add(entry, scratch));
+        request.cursor = chunk.scan(slot, request.cursor, entry -> sums.add(entry));
         if (request.cursor != 0) {
             return false;
         }

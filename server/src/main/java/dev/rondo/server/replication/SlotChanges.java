@@ -1,6 +1,7 @@
 package dev.rondo.server.replication;
 
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
@@ -16,10 +17,12 @@ public final class SlotChanges {
     private static final int LENGTH_BYTES = 4;
 
     private final EffectApplier applier;
+    private final DataTypes types;
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
-    public SlotChanges(EffectApplier applier) {
+    public SlotChanges(EffectApplier applier, DataTypes types) {
         this.applier = applier;
+        this.types = types;
     }
 
     /** Returns the change that these effects have made to their (locked) slot. The slot has its number already. */
@@ -71,7 +74,7 @@ public final class SlotChanges {
         } else {
             slot.clear();
             while (record.hasMore()) {
-                KeyState.read(record).applyTo(slot);
+                KeyState.read(record, types).applyTo(slot);
             }
             slot.markConsistent();
         }

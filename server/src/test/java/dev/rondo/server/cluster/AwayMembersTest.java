@@ -12,6 +12,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -139,7 +140,7 @@ class AwayMembersTest {
     /** Otherwise a slot would forget its first deletion at once, while other slots remember theirs for an hour. */
     @Test
     void theOldestDeletionsOfAllSlotsMakeRoomForNewOnes() {
-        Keyspace keyspace = new Keyspace(0);
+        Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
         keyspace.keepTombstones(tombstoneBudget);
         next(ONE);
         for (int i = 0; i < 100; i++) {

@@ -9,6 +9,7 @@ import dev.rondo.membership.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,7 +20,7 @@ class MoveNoticesTest {
     private final Random random = new Random(1);
     private final Member self = member(7001);
     private final Member other = member(7002);
-    private final Keyspace keyspace = new Keyspace(0);
+    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
     private final List<String> messages = new ArrayList<>();
     private SlotTable table = SlotTable.ofOne(1, self);
     private long nowMs = 1_000_000;

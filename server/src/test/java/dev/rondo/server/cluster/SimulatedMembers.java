@@ -8,6 +8,7 @@ import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.Succession;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.replication.SyncFigures;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,8 +83,8 @@ final class SimulatedMembers {
     SimulatedNode start(int number, SimulatedDisk disk) {
         incarnation += STREAMS_OF_A_LIFE;
         Member member = member(number, incarnation);
-        SimulatedNode node =
-                new SimulatedNode(member, bus, random, nanoTime, trace, disk, () -> Keyspace.ofSlots(slots));
+        SimulatedNode node = new SimulatedNode(
+                member, bus, random, nanoTime, trace, disk, () -> Keyspace.ofSlots(BuiltIns.TYPES, slots));
         nodes.put(member.id(), node);
         incarnations.add(node);
         return node;

@@ -22,6 +22,7 @@ import dev.rondo.server.replication.ReplicationSettings;
 import dev.rondo.server.replication.stream.Loops;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -71,7 +72,7 @@ final class SimulatedNode {
 
     /** Starts a node without data. */
     SimulatedNode(Member member, SimulatedBus bus, Random random, LongSupplier nanoTime, SimulationTrace trace) {
-        this(member, bus, random, nanoTime, trace, new SimulatedDisk(), () -> new Keyspace(0));
+        this(member, bus, random, nanoTime, trace, new SimulatedDisk(), () -> new Keyspace(0, BuiltIns.TYPES));
     }
 
     /** Starts a node with what the disk has. Only the slots of the keyspaces exist. */

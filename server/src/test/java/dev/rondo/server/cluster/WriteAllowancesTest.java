@@ -12,6 +12,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class WriteAllowancesTest {
     private boolean isCut;
 
     private final class Node {
-        final Keyspace keyspace = new Databases(1, Slot.Role.ABSENT).get(0);
+        final Keyspace keyspace = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES).get(0);
         final Slot slot = Locked.lock(keyspace.slot(0));
         final Member member;
         final WriteAllowances allowances;

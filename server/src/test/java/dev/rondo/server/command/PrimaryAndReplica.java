@@ -19,6 +19,7 @@ import dev.rondo.server.replication.EffectApplier;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
+import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.hash.HashValue;
 import dev.rondo.server.types.list.ListValue;
 import dev.rondo.server.types.set.SetValue;
@@ -42,8 +43,8 @@ public final class PrimaryAndReplica {
     static final long NOW_MS = 1_700_000_000_000L;
 
     private final CommandTable table = new CommandTable(Commands.ofData(() -> 1 << 20));
-    public final Databases primary = new Databases(1, Slot.Role.PRIMARY);
-    public final Databases replica = new Databases(1, Slot.Role.REPLICA);
+    public final Databases primary = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    public final Databases replica = new Databases(1, Slot.Role.REPLICA, BuiltIns.TYPES);
     /** What the commands propagated, as words. */
     public final List<String> effects = new ArrayList<>();
 

@@ -6,6 +6,7 @@ import dev.rondo.server.Commands;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ScriptCommitTest {
     private static final long NOW_MS = 1_700_000_000_000L;
 
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Slot slot = databases.get(0).slotOf(Ascii.bytes("{t}"));
     private final List<Boolean> lost = new ArrayList<>();
     private final CommandRunner runner = new CommandRunner(

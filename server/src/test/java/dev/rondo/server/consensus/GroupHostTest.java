@@ -16,6 +16,7 @@ import dev.rondo.server.raft.node.NodeOptions;
 import dev.rondo.server.replication.PlainStates;
 import dev.rondo.server.replication.SlotChanges;
 import dev.rondo.server.stats.InfoText;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,8 +64,8 @@ class GroupHostTest {
         final ServedGroups served = new ServedGroups();
         final ExecutorService loader = Executors.newSingleThreadExecutor();
         final ExecutorService replayer = Executors.newSingleThreadExecutor();
-        final Databases databases = new Databases(1, Slot.Role.ABSENT);
-        final SlotChanges changes = new SlotChanges((slot, version, nowMs, command) -> false);
+        final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+        final SlotChanges changes = new SlotChanges((slot, version, nowMs, command) -> false, BuiltIns.TYPES);
         final GroupHost host;
 
         Node(int number) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.types.BuiltIns;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class LeaderlessSlotsTest {
     private static final int GROUP = SlotGroups.SLOTS_PER_GROUP;
 
-    private final Keyspace keyspace = new Keyspace(0);
+    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
     private final Set<Integer> askedGroups = new TreeSet<>();
     private final LeaderlessSlots slots = new LeaderlessSlots(keyspace, slot -> false, group -> {
         askedGroups.add(group);

@@ -22,6 +22,7 @@ import dev.rondo.server.replication.PlainStates;
 import dev.rondo.server.replication.SlotChanges;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.CommandStats;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,7 +136,7 @@ final class MemoryCluster {
     final class Node {
         final MemberId member;
         final NodeId id;
-        final Databases databases = new Databases(1, Slot.Role.ABSENT);
+        final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
         final CheckpointFolder checkpoints;
         final CommandRunner commands;
         final RaftCommits commits;
@@ -153,7 +154,7 @@ final class MemoryCluster {
             this.copies = new CheckpointCopies(
                     checkpoints, this::send, MemoryCluster.this::idOf, () -> nowNs, work::add, file -> true);
             Replayer replayer = new Replayer(databases, () -> table, new CommandStats(table.size()));
-            SlotChanges changes = new SlotChanges(replayer::apply);
+            SlotChanges changes = new SlotChanges(replayer::apply, BuiltIns.TYPES);
             this.commits = new RaftCommits(
                     served, changes, RaftCommitsTest.RULES, slot -> 0, new Nowhere(), () -> nowNs, MAX_REQUEST_BYTES);
             this.ledger = commits.newLedger(() -> {});

@@ -25,6 +25,7 @@ import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.ReplicationSettings;
 import dev.rondo.server.replication.SlotState;
 import dev.rondo.server.stats.Watchdog;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -52,12 +53,12 @@ class RaftClusterTest {
     @TempDir
     Path folder;
 
-    private final Databases databases = new Databases(1, Slot.Role.ABSENT);
+    private final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final ClusterClock clock = new ClusterClock(Clock.system(), System::nanoTime);
     private ClusterService service;
     private RaftCluster cluster;
-    private final Slot unserved = new Keyspace(0).slot(0);
+    private final Slot unserved = new Keyspace(0, BuiltIns.TYPES).slot(0);
 
     private static Member member(String digit, int port) {
         return new Member(new NodeId(digit.repeat(40)), 1, "127.0.0.1", port, port + 10_000, "", 100);

@@ -17,6 +17,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.raft.node.ScriptedTerm;
 import dev.rondo.server.replication.SlotChanges;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -45,14 +46,14 @@ class RaftCommitsTest {
         }
     };
 
-    private final Keyspace keyspace = new Keyspace(0);
+    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
     private final Slot slot = serve(GROUP);
     private final Slot otherSlot = serve(OTHER_GROUP);
     private final ServedGroups served = new ServedGroups();
     private boolean isElsewhere;
     private long nowNs = 1;
     private int calls;
-    private final SlotChanges changes = new SlotChanges((any, version, nowMs, command) -> true);
+    private final SlotChanges changes = new SlotChanges((any, version, nowMs, command) -> true, BuiltIns.TYPES);
     private final RaftCommits commits =
             new RaftCommits(served, changes, RULES, Slot::index, new Elsewhere(), () -> nowNs, MAX_REQUEST_BYTES);
     private final CommitLedger ledger = commits.newLedger(() -> calls++);

@@ -21,6 +21,7 @@ import dev.rondo.server.replication.SlotChanges;
 import dev.rondo.server.replication.SlotState.Phase;
 import dev.rondo.server.replication.SlotStates;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ class ReplicatedSlotsTest {
     @TempDir
     Path parent;
 
-    private final Databases databases = new Databases(1, Slot.Role.ABSENT);
+    private final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
     private final List<Slot> slots = SlotGroups.slots(databases.get(0), GROUP);
     private final Slot slot = databases.get(0).slotOf(KEY);
     private final SlotStates states = PlainStates.of(databases.get(0));
@@ -66,7 +67,7 @@ class ReplicatedSlotsTest {
         replicated = new ReplicatedSlots(
                 databases,
                 states,
-                new SlotChanges((any, version, nowMs, command) -> false),
+                new SlotChanges((any, version, nowMs, command) -> false, BuiltIns.TYPES),
                 served,
                 folder,
                 new CheckpointCopies(
@@ -130,7 +131,7 @@ class ReplicatedSlotsTest {
 
     /** The slots of another node. */
     private static final class Elsewhere {
-        final Keyspace keyspace = new Keyspace(0);
+        final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
         final Slot slot = keyspace.slotOf(KEY);
 
         /** Sets the value of the key, and returns the change. */
@@ -144,7 +145,7 @@ class ReplicatedSlotsTest {
                 }
                 slot.setVersion(slot.find(KEY), slot.nextVersion(1));
                 slot.nextSequence();
-                return new SlotChanges((any, version, nowMs, command) -> false).ofAll(slot);
+                return new SlotChanges((any, version, nowMs, command) -> false, BuiltIns.TYPES).ofAll(slot);
             } finally {
                 slot.unlock();
             }

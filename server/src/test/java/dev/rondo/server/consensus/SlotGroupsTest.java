@@ -6,6 +6,7 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.raft.node.NodeOptions;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class SlotGroupsTest {
     @Test
     void eachSlotBelongsToOneGroup() {
-        Keyspace keyspace = new Keyspace(0);
+        Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
         List<Slot> all = new ArrayList<>();
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             List<Slot> slots = SlotGroups.slots(keyspace, group);

@@ -25,6 +25,7 @@ import dev.rondo.server.replication.PlainStates;
 import dev.rondo.server.replication.SlotChanges;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.CommandStats;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -229,7 +230,7 @@ final class TransactionCluster {
         final MemberId member;
         final NodeId id;
         private final MemoryStore store = new MemoryStore();
-        private final Databases databases = new Databases(1, Slot.Role.ABSENT);
+        private final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
         private final Replayer replayer = new Replayer(databases, () -> table, new CommandStats(table.size()));
         private @Nullable RunningNode process; // null while the node is down
 
@@ -320,7 +321,7 @@ final class TransactionCluster {
             CheckpointFolder checkpoints = new CheckpointFolder(folder.resolve(node.member.toString()));
             this.databases = node.databases;
             EffectApplier effects = new NotedEffects(node.replayer::apply);
-            SlotChanges changes = new SlotChanges(effects);
+            SlotChanges changes = new SlotChanges(effects, BuiltIns.TYPES);
             RaftCommits commits = new RaftCommits(
                     served,
                     changes,

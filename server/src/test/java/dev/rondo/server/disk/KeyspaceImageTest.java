@@ -11,6 +11,7 @@ import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ class KeyspaceImageTest {
     @TempDir
     Path folder;
 
-    private final Databases databases = new Databases(DATABASES, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(DATABASES, Slot.Role.PRIMARY, BuiltIns.TYPES);
 
     @Test
     void theFileShowsTheMomentOfTheImage() throws Exception {
@@ -84,7 +85,7 @@ class KeyspaceImageTest {
         }
         Map<String, String> found = new HashMap<>();
         try (InputStream in = Files.newInputStream(file)) {
-            RdbFileReader.read(in, Files.size(file), new RdbFileReader.Visitor() {
+            RdbFileReader.read(in, Files.size(file), BuiltIns.TYPES, new RdbFileReader.Visitor() {
                 private int database;
 
                 @Override

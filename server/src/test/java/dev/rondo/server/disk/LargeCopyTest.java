@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.PieceReader;
 import dev.rondo.server.datatype.PieceWriter;
 import dev.rondo.server.datatype.Value;
@@ -22,6 +21,7 @@ import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.hash.HashValue;
 import dev.rondo.server.types.list.ListValue;
 import dev.rondo.server.types.set.SetValue;
@@ -50,13 +50,12 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file has large collections as they were at its start, and no client waits while they are encoded. */
 class LargeCopyTest {
-    private static final List<DataType> TYPES =
-            List.of(DataType.HASH, DataType.SET, DataType.ZSET, DataType.LIST, DataType.STREAM);
+    private static final List<String> TYPES = List.of("hash", "set", "zset", "list", "stream");
     private static final int ELEMENTS = 6000;
     private static final int ROUNDS = 25;
     private static final byte[] KEY = Ascii.bytes("key");
@@ -64,7 +63,7 @@ class LargeCopyTest {
     @TempDir
     Path folder;
 
-    private final Databases databases = new Databases(2, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(2, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final List<Slot> slots = List.of(slot(0, 0), slot(0, 1), slot(1, 0), slot(1, 1));
     private final Slot slot = slot(0, 0);
     private final SplittableRandom random = new SplittableRandom(1); // guarded by the locks
@@ -87,13 +86,13 @@ class LargeCopyTest {
 
     // ---- values ----
 
-    private Value valueOf(DataType type, int elements) {
+    private Value valueOf(String type, int elements) {
         Value value =
                 switch (type) {
-                    case HASH -> new HashValue();
-                    case SET -> new SetValue();
-                    case ZSET -> new SortedSetValue();
-                    case LIST -> new ListValue();
+                    case "hash" -> new HashValue();
+                    case "set" -> new SetValue();
+                    case "zset" -> new SortedSetValue();
+                    case "list" -> new ListValue();
                     default -> new StreamValue();
                 };
         for (int i = 0; i < elements; i++) {
@@ -180,7 +179,7 @@ class LargeCopyTest {
     private static Map<String, String> read(Path file) throws Exception {
         Map<String, String> found = new HashMap<>();
         try (InputStream in = Files.newInputStream(file)) {
-            RdbFileReader.read(in, Files.size(file), new RdbFileReader.Visitor() {
+            RdbFileReader.read(in, Files.size(file), BuiltIns.TYPES, new RdbFileReader.Visitor() {
                 private int database;
                 private ByteBuffer versions = ByteBuffer.allocate(0);
 
@@ -274,7 +273,7 @@ class LargeCopyTest {
         while (hasMore) {
             hasMore = pieces.writeNext(out, 1 << 30);
         }
-        PieceReader reader = new PieceReader();
+        PieceReader reader = new PieceReader(BuiltIns.TYPES);
         reader.add(out.toByteArray());
         return reader.finish();
     }
@@ -290,7 +289,7 @@ class LargeCopyTest {
         } else if (kind < 3) {
             one.remove(entry.key(), 1);
         } else if (kind < 5) {
-            one.setValue(entry, valueOf(DataType.SET, 200));
+            one.setValue(entry, valueOf("set", 200));
         } else if (kind < 200 && one.index() == other.index() && one != other) {
             one.swap(other);
         } else if (kind < 400) {
@@ -323,8 +322,8 @@ class LargeCopyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"HASH", "SET", "ZSET"})
-    void eachMemberIsWrittenOnceWhileTheTableGrowsAndShrinks(DataType type) throws Exception {
+    @ValueSource(strings = {"hash", "set", "zset"})
+    void eachMemberIsWrittenOnceWhileTheTableGrowsAndShrinks(String type) throws Exception {
         Value value = valueOf(type, ELEMENTS);
         String before = text(value);
         EncodedKeys.Copy copy = copyOf(value);
@@ -348,14 +347,14 @@ class LargeCopyTest {
         }
         List<String> found = new ArrayList<>();
         try (InputStream in = Files.newInputStream(file)) {
-            RdbFileReader.read(in, Files.size(file), (key, loaded, atMs) -> found.add(text(loaded)));
+            RdbFileReader.read(in, Files.size(file), BuiltIns.TYPES, (key, loaded, atMs) -> found.add(text(loaded)));
         }
         assertEquals(List.of(before), found);
     }
 
     @Test
     void aSortedSetIsWrittenFromItsLastMemberToItsFirstAsByRedis() {
-        Value value = valueOf(DataType.ZSET, ELEMENTS);
+        Value value = valueOf("zset", ELEMENTS);
         RdbWriter expected = RdbWriter.uncompressed();
         expected.writeKey(KEY, Entry.NO_EXPIRY, value);
         EncodedKeys.Copy copy = copyOf(value);
@@ -375,8 +374,8 @@ class LargeCopyTest {
 
     /** Encoding the value, or only listing its members, would need more memory than this test allows. */
     @ParameterizedTest
-    @EnumSource(names = "STRING", mode = EnumSource.Mode.EXCLUDE)
-    void neitherAChangeNorTheSnapshotGoesThroughAValueUnderTheLock(DataType type) throws IOException {
+    @FieldSource("TYPES")
+    void neitherAChangeNorTheSnapshotGoesThroughAValueUnderTheLock(String type) throws IOException {
         Value value = valueOf(type, 100_000);
         copyOf(value).release(); // loads classes
         copies.clear();
@@ -399,7 +398,7 @@ class LargeCopyTest {
     @ParameterizedTest
     @ValueSource(strings = {"MOVE", "MOVE over an expired key", "SWAPDB"})
     void aValueThatHasMovedIsReadUnderTheLockOfItsNewSlot(String command) {
-        Value value = valueOf(DataType.SET, ELEMENTS);
+        Value value = valueOf("set", ELEMENTS);
         EncodedKeys.Copy copy = copyOf(value);
         Slot other = slot(1, 0);
         locked(slots, () -> {
@@ -421,10 +420,10 @@ class LargeCopyTest {
 
     @Test
     void aSnapshotThatFailsStopsObservingAllValues() throws IOException {
-        List<Value> values = List.of(valueOf(DataType.SET, ELEMENTS), valueOf(DataType.HASH, ELEMENTS));
+        List<Value> values = List.of(valueOf("set", ELEMENTS), valueOf("hash", ELEMENTS));
         locked(
                 slots,
-                () -> values.forEach(value -> slot.add(Ascii.bytes(value.type().name()), value)));
+                () -> values.forEach(value -> slot.add(Ascii.bytes(value.type().redisName()), value)));
         KeyspaceImage image = KeyspaceImage.take(databases, false, () -> {});
         locked(slots, () -> slot.forEach(slot::changing));
         assertTrue(values.stream().allMatch(Value::isObserved));
@@ -437,7 +436,7 @@ class LargeCopyTest {
 
     @Test
     void aSnapshotThatFailsBetweenTwoDatabasesStopsObservingTheNextValue() throws IOException {
-        Value value = valueOf(DataType.SET, ELEMENTS);
+        Value value = valueOf("set", ELEMENTS);
         Slot other = slot(1, 0);
         locked(slots, () -> {
             slot.add(KEY, 1L);

@@ -8,6 +8,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ class LogCommitsTest {
     void repliesWaitForTheDiskFromTheFirstWriteOn(String policy, boolean isWaiting) throws Exception {
         Config config = new Config().set("appendonly", "yes").set("appendfsync", policy);
         for (String start : List.of("without a log", "with a log")) {
-            Databases databases = new Databases(1, Slot.Role.PRIMARY);
+            Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
             Storage storage = new Storage(config, folder, databases, NO_SCRIPTS, isBehind -> {});
             storage.load(NOTHING, 1);
             Effects effects = new Effects();

@@ -15,6 +15,7 @@ import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -40,7 +41,7 @@ class SlotImageTest {
     @TempDir
     Path folder;
 
-    private final Slot slot = Keyspace.ofSlots(0).slot(0);
+    private final Slot slot = Keyspace.ofSlots(BuiltIns.TYPES, 0).slot(0);
     private final List<EncodedKeys.Copy> copies = new ArrayList<>();
     private final EncodedKeys encoded = new EncodedKeys(false, false);
 
@@ -214,7 +215,7 @@ class SlotImageTest {
         }
         List<Integer> found = new ArrayList<>();
         try (InputStream in = Files.newInputStream(file)) {
-            RdbFileReader.read(in, Files.size(file), new RdbFileReader.Visitor() {
+            RdbFileReader.read(in, Files.size(file), BuiltIns.TYPES, new RdbFileReader.Visitor() {
                 @Override
                 public void database(int number) {}
 

@@ -16,6 +16,7 @@ import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -48,7 +49,7 @@ class SlotsFileTest {
     private final Slot slot = slots(databases).get(0);
 
     private static Databases empty() {
-        return new Databases(1, Slot.Role.REPLICA);
+        return new Databases(1, Slot.Role.REPLICA, BuiltIns.TYPES);
     }
 
     private static List<Slot> slots(Databases of) {
@@ -116,7 +117,7 @@ class SlotsFileTest {
         nodes.runAll("SET {t}k 1 EX 60; HSET {t}h f v; HEXPIRE {t}h 60 FIELDS 1 f");
         Path file = folder.resolve("slots");
         assertTrue(SlotsFile.write(slots(nodes.primary), file));
-        Databases loaded = new Databases(1, Slot.Role.ABSENT);
+        Databases loaded = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
 
         SlotsFile.read(file, loaded, slots(loaded), nodes.nowMs + 3_600_000);
 
@@ -225,7 +226,11 @@ class SlotsFileTest {
         Path file = write(image);
         Map<String, Object> content = new TreeMap<>();
         try (InputStream stream = Files.newInputStream(file)) {
-            RdbFileReader.read(stream, Files.size(file), (key, value, atMs) -> content.put(Ascii.string(key), value));
+            RdbFileReader.read(
+                    stream,
+                    Files.size(file),
+                    BuiltIns.TYPES,
+                    (key, value, atMs) -> content.put(Ascii.string(key), value));
         }
         return content;
     }
@@ -273,7 +278,7 @@ class SlotsFileTest {
         List<String> keys = new ArrayList<>();
         Path file = write(image);
         try (InputStream stream = Files.newInputStream(file)) {
-            RdbFileReader.read(stream, Files.size(file), (key, value, atMs) -> {
+            RdbFileReader.read(stream, Files.size(file), BuiltIns.TYPES, (key, value, atMs) -> {
                 assertEquals(1L, value);
                 keys.add(Ascii.string(key));
             });

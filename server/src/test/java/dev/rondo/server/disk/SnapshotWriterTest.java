@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class SnapshotWriterTest {
     Path folder;
 
     private final Config config = new Config();
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final SnapshotWriter writer = new SnapshotWriter(config, databases, LogCommitsTest.NO_SCRIPTS);
 
     private Snapshots snapshots(Path in) {

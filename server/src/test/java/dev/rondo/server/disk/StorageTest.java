@@ -8,6 +8,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.types.BuiltIns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +40,7 @@ class StorageTest {
             }
         };
         Config config = new Config().set("appendonly", "yes");
-        Databases databases = new Databases(1, Slot.Role.PRIMARY);
+        Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
         Storage storage = new Storage(config, folder, databases, LogCommitsTest.NO_SCRIPTS, isBehind -> {});
         return assertThrows(StartException.class, () -> storage.load(replay, 1)).getMessage();
     }

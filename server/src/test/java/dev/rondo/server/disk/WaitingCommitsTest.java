@@ -14,6 +14,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,7 @@ class WaitingCommitsTest {
     @TempDir
     Path folder;
 
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Replicas replicas = new Replicas();
 
     private AppendLog log(String appendOnly) throws Exception {

@@ -20,6 +20,7 @@ import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandLog;
 import dev.rondo.server.stats.CommandStats;
 import dev.rondo.server.stats.ErrorStats;
+import dev.rondo.server.types.BuiltIns;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Faults after a command has changed its key. */
 class ExecutionTest {
     private final CommandTable table = new CommandTable(Commands.ofData(() -> 1 << 20));
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Slot slot = Locked.lock(databases.get(0).slotOf(Ascii.bytes("k")));
     private final Client client = new Client(1, null, 0, null, true);
     private final Observers observers = new Observers(ExecutionTest::brokenClock);

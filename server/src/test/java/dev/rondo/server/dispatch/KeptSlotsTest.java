@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.rondo.server.command.IdleScript;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.types.BuiltIns;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a script has seen in a slot that was taken from it. */
 class KeptSlotsTest {
-    private final Slot slot = new Databases(1, Slot.Role.PRIMARY).get(0).slot(7);
+    private final Slot slot =
+            new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES).get(0).slot(7);
     private final KeptSlots kept = new KeptSlots(new IdleScript());
 
     private void takeSlot() {

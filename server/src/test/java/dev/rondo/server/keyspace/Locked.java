@@ -1,12 +1,14 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.datatype.DataTypes;
+
 /** Slots of tests with one thread, which holds all locks from the start. */
 public final class Locked {
     private Locked() {}
 
     /** A slot that the calling thread has locked. */
     public static Slot slot(int index) {
-        return lock(new Keyspace(0).slot(index));
+        return lock(new Keyspace(0, DataTypes.STRINGS_ONLY).slot(index));
     }
 
     public static Slot lock(Slot slot) {
@@ -16,7 +18,7 @@ public final class Locked {
 
     /** A database with all slots locked by the calling thread. */
     public static Keyspace keyspace() {
-        return lock(new Keyspace(0));
+        return lock(new Keyspace(0, DataTypes.STRINGS_ONLY));
     }
 
     public static Keyspace lock(Keyspace keyspace) {

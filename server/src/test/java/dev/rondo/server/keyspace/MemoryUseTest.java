@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class MemoryUseTest {
-    private final Databases databases = new Databases(2, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
     private final MemoryUse memory = databases.memory();
     private final Slot slot = Locked.lock(databases.get(0)).slot(3);
 

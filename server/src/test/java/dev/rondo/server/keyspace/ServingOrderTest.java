@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -87,7 +88,8 @@ class ServingOrderTest {
 
     /** Locked slots, each with a client that waits for some keys. */
     private static List<Slot> slots(int count) {
-        Keyspace keyspace = Keyspace.ofSlots(IntStream.range(0, count).toArray());
+        Keyspace keyspace = Keyspace.ofSlots(
+                DataTypes.STRINGS_ONLY, IntStream.range(0, count).toArray());
         List<Slot> slots = Locked.lock(keyspace).slots();
         for (Slot slot : slots) {
             for (int key = 0; key < KEYS; key++) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.datatype.DataTypes;
 import java.lang.reflect.Proxy;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +15,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class SlotLocksTest {
-    private static final Databases DATABASES = new Databases(2, Slot.Role.PRIMARY);
+    private static final Databases DATABASES = new Databases(2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
 
     @Property
     void everySlotIsLockedOnceInTheOrderOfDatabaseAndIndex(

@@ -3,13 +3,14 @@ package dev.rondo.server.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.SlotTally.Holding;
 import dev.rondo.server.resp.Ascii;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class SlotTallyTest {
-    private final Keyspace keyspace = Locked.lock(Keyspace.ofSlots(1, 2));
+    private final Keyspace keyspace = Locked.lock(Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 1, 2));
     private final SlotTally tally = keyspace.tally();
     private final Slot first = keyspace.slot(1);
     private final Slot second = keyspace.slot(2);
@@ -55,7 +56,7 @@ class SlotTallyTest {
 
     @Test
     void swappedKeysCountInTheirNewDatabase() {
-        Keyspace other = Locked.lock(Keyspace.ofSlots(1));
+        Keyspace other = Locked.lock(Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 1));
         first.become(Slot.Role.PRIMARY, true);
         other.slot(1).become(Slot.Role.PRIMARY, true);
         add(other.slot(1), "a", 1000);

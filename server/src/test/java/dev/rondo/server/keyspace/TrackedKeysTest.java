@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,7 +171,7 @@ class TrackedKeysTest {
     @Test
     @Timeout(20)
     void anEvictionGoesStraightToASlotWithTrackedKeys() {
-        Databases databases = new Databases(1, Slot.Role.PRIMARY);
+        Databases databases = new Databases(1, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
         databases.tracking().maxKeys(1000);
         Slot only = Locked.lock(databases.get(0).slot(77));
         for (int i = 0; i < 300_000; i++) {

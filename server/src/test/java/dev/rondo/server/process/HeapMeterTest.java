@@ -8,12 +8,13 @@ import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import org.junit.jupiter.api.Test;
 
 class HeapMeterTest {
     private static final int MB = 1 << 20;
 
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY);
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Slot slot = Locked.lock(databases.get(0).slot(3));
     private final MemoryUse memory = databases.memory();
     private final HeapMeter meter = new HeapMeter(memory, 100 * MB);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.resp.Ascii;
 import java.io.ByteArrayOutputStream;
@@ -46,7 +47,7 @@ class DumpPayloadTest {
         assertArrayEquals(payload, DumpPayload.of(value));
         assertArrayEquals(payload, DumpPayload.of(StringValue.growing(value)));
         assertTrue(DumpPayload.isIntact(payload));
-        assertEquals(text, Ascii.string(StringValue.bytes(DumpPayload.parse(payload))));
+        assertEquals(text, Ascii.string(StringValue.bytes(DumpPayload.parse(payload, DataTypes.STRINGS_ONLY))));
     }
 
     @Example
@@ -56,7 +57,7 @@ class DumpPayloadTest {
                         + "1e0a6c617a7920646f672e2054200de0052c0178210a00291c855ae736cd5c");
         assertTrue(DumpPayload.isIntact(payload));
         String sentence = "The quick brown fox jumps over the lazy dog. The quick brown fox!";
-        assertEquals(sentence, Ascii.string((byte[]) DumpPayload.parse(payload)));
+        assertEquals(sentence, Ascii.string((byte[]) DumpPayload.parse(payload, DataTypes.STRINGS_ONLY)));
     }
 
     @Property
@@ -69,7 +70,7 @@ class DumpPayloadTest {
         byte[] payload = DumpPayload.of(text.toByteArray());
         assertTrue(DumpPayload.isIntact(payload));
         assertTrue(payload.length <= text.size() + 16);
-        assertArrayEquals(text.toByteArray(), StringValue.bytes(DumpPayload.parse(payload)));
+        assertArrayEquals(text.toByteArray(), StringValue.bytes(DumpPayload.parse(payload, DataTypes.STRINGS_ONLY)));
     }
 
     @Property
@@ -97,7 +98,7 @@ class DumpPayloadTest {
             string[0] = 0;
         }
         try {
-            Object value = DumpPayload.parse(signed(string, 10));
+            Object value = DumpPayload.parse(signed(string, 10), DataTypes.STRINGS_ONLY);
             assertTrue(StringValue.length(value) <= 88 * (body.length + 10));
         } catch (RdbFormatException e) {
             assertFalse(e.getMessage().isEmpty());
@@ -109,8 +110,9 @@ class DumpPayloadTest {
         byte[] plain = HexFormat.of().parseHex("0081" + "7fffffffffffffff");
         byte[] compressed = HexFormat.of().parseHex("00c3" + "05" + "8100007fffffffff" + "0061" + "e0ff00");
         byte[] unknownType = {77};
-        assertThrows(RdbFormatException.class, () -> DumpPayload.parse(signed(plain, 10)));
-        assertThrows(RdbFormatException.class, () -> DumpPayload.parse(signed(compressed, 10)));
-        assertThrows(RdbFormatException.class, () -> DumpPayload.parse(signed(unknownType, 10)));
+        assertThrows(RdbFormatException.class, () -> DumpPayload.parse(signed(plain, 10), DataTypes.STRINGS_ONLY));
+        assertThrows(RdbFormatException.class, () -> DumpPayload.parse(signed(compressed, 10), DataTypes.STRINGS_ONLY));
+        assertThrows(
+                RdbFormatException.class, () -> DumpPayload.parse(signed(unknownType, 10), DataTypes.STRINGS_ONLY));
     }
 }

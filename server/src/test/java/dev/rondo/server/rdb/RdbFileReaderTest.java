@@ -7,6 +7,7 @@ import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.set.SetValue;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ class RdbFileReaderTest {
 
     private static List<String> read(byte[] file) throws RdbFormatException {
         Notes notes = new Notes();
-        RdbFileReader.read(new ByteArrayInputStream(file), file.length, notes);
+        RdbFileReader.read(new ByteArrayInputStream(file), file.length, BuiltIns.TYPES, notes);
         return notes.notes;
     }
 

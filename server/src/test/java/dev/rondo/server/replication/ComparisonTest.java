@@ -9,8 +9,8 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.BitSet;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,6 @@ class ComparisonTest {
     private static final int KEYS = 5000;
 
     private final Slot slot = Locked.slot(0);
-    private final RecordWriter scratch = new RecordWriter();
 
     private Comparison comparison() {
         for (int i = 0; i < KEYS; i++) {
@@ -26,8 +25,8 @@ class ComparisonTest {
             slot.setVersion(entry, i);
         }
         Digest theirs = new Digest(1, Digest.buckets(KEYS, 8));
-        slot.forEach(entry -> theirs.add(entry, scratch));
-        return new Comparison(slot, theirs, scratch);
+        slot.forEach(entry -> theirs.add(entry));
+        return new Comparison(slot, theirs);
     }
 
     private static byte[] key(int i) {
@@ -79,7 +78,8 @@ class ComparisonTest {
     void everythingDiffersAfterAFaultThatHasChangedNobodyKnowsWhat() {
         Comparison comparison = comparison();
         assertFalse(comparison.step(4096));
-        new Feeds(new SlotStates(new Keyspace(0)), () -> SlotTable.NONE, peer -> null, () -> {}).endAll(slot);
+        new Feeds(new SlotStates(new Keyspace(0, BuiltIns.TYPES)), () -> SlotTable.NONE, peer -> null, () -> {})
+                .endAll(slot);
         finish(comparison);
         assertEquals(Digest.buckets(KEYS, 8), comparison.differences().cardinality());
     }

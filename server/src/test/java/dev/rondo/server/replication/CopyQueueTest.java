@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.types.BuiltIns;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class CopyQueueTest {
     private static final long MS = 1_000_000;
 
-    private final Keyspace keyspace = new Keyspace(0);
+    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
     private final CopyQueue queue = new CopyQueue();
 
     private Copy ask(int slot) {

@@ -29,11 +29,9 @@ class DigestTest {
     private static final long SEED = 5;
     private static final int BUCKETS = 16;
 
-    private final RecordWriter scratch = new RecordWriter();
-
     private Digest of(Slot slot) {
         Digest digest = new Digest(SEED, BUCKETS);
-        slot.forEach(entry -> digest.add(entry, scratch));
+        slot.forEach(entry -> digest.add(entry));
         return digest;
     }
 
@@ -271,7 +269,7 @@ class DigestTest {
         Digest twice = of(slot);
         slot.forEach(entry -> {
             if (Ascii.string(entry.key()).equals("key7")) {
-                twice.add(entry, scratch);
+                twice.add(entry);
             }
         });
         assertEquals(1, of(slot).differences(twice).cardinality());
@@ -289,6 +287,7 @@ class DigestTest {
     @Test
     void aDigestTravels() {
         Digest digest = of(filled());
+        RecordWriter scratch = new RecordWriter();
         scratch.begin(RecordKind.SYNC_REQUEST);
         new SyncRequest(3, SEED, 17, 18, SyncRequest.Form.DIGEST, null, digest).write(scratch);
         new SyncRequest(4, 0, 1, 2, SyncRequest.Form.EMPTY, null, null).write(scratch);
@@ -304,6 +303,7 @@ class DigestTest {
 
     @Test
     void aDigestLongerThanItsRecordIsRefused() {
+        RecordWriter scratch = new RecordWriter();
         scratch.begin(RecordKind.SYNC_REQUEST).number(1 << 20).fixed(1);
         scratch.end();
         RecordReader reader = new RecordReader(scratch.array(), 5, scratch.size());

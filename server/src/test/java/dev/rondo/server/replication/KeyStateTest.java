@@ -4,9 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.Limits;
@@ -19,11 +17,12 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.hash.HashValue;
 import dev.rondo.server.types.list.ListValue;
 import dev.rondo.server.types.set.SetValue;
+import dev.rondo.server.types.zset.SortedSetType;
 import dev.rondo.server.types.zset.SortedSetValue;
-import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -33,8 +32,8 @@ import org.junit.jupiter.api.Test;
 final class KeyStateTest {
     private static final int HEAD_BYTES = 5; // length and kind
 
-    private final Slot source = new Keyspace(0).slot(0);
-    private final Slot copy = new Keyspace(0).slot(0);
+    private final Slot source = new Keyspace(0, BuiltIns.TYPES).slot(0);
+    private final Slot copy = new Keyspace(0, BuiltIns.TYPES).slot(0);
 
     @BeforeEach
     void lock() {
@@ -101,24 +100,6 @@ final class KeyStateTest {
         }
     }
 
-    /** A garbage collection of the sender would take a large share of the time that a new node needs. */
-    @Test
-    void aPackedCollectionIsWrittenWithoutGarbage() {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        RecordWriter record = new RecordWriter();
-        for (Value value : collectionsOf(10)) {
-            Entry entry = source.add(Ascii.bytes("key" + source.size()), value);
-            packEntries();
-            KeyState.write(record.begin(RecordKind.SYNC_ENTRIES), entry);
-            long before = threads.getCurrentThreadAllocatedBytes();
-            for (int i = 0; i < 1000; i++) {
-                KeyState.write(record.begin(RecordKind.SYNC_ENTRIES), entry);
-            }
-            long bytes = threads.getCurrentThreadAllocatedBytes() - before;
-            assertTrue(bytes < 8000, bytes + " bytes for a " + value.type());
-        }
-    }
-
     @Test
     void aPackedSortedSetWithTheLongestScoresArrives() {
         SortedSetValue sorted = new SortedSetValue();
@@ -128,7 +109,7 @@ final class KeyStateTest {
         Entry entry = source.add(Ascii.bytes("key"), sorted);
         packEntries();
 
-        assertEquals(Packing.ZSET, entry.packing());
+        assertEquals(SortedSetType.ZSET, entry.packing().type());
         assertArrives(entry);
     }
 
@@ -168,13 +149,13 @@ final class KeyStateTest {
         record.array()[record.size() - 2]++; // the length after the member
 
         RecordReader damaged = new RecordReader(record.array(), HEAD_BYTES, record.size());
-        assertThrows(IllegalArgumentException.class, () -> KeyState.read(damaged));
+        assertThrows(IllegalArgumentException.class, () -> KeyState.read(damaged, BuiltIns.TYPES));
     }
 
     private void assertArrives(Entry entry) {
         RecordWriter record = new RecordWriter().begin(RecordKind.SYNC_ENTRIES);
         KeyState.write(record, entry);
-        KeyState state = KeyState.read(new RecordReader(record.array(), HEAD_BYTES, record.size()));
+        KeyState state = KeyState.read(new RecordReader(record.array(), HEAD_BYTES, record.size()), BuiltIns.TYPES);
         state.copyTo(copy);
         Arrays.fill(record.array(), (byte) 0);
 
@@ -190,7 +171,7 @@ final class KeyStateTest {
     /** Depends on the elements, and not on how they are encoded. */
     private static long digestOf(Entry entry) {
         Digest digest = new Digest(1, 1);
-        digest.add(entry, new RecordWriter());
+        digest.add(entry);
         return digest.total();
     }
 }

@@ -20,6 +20,7 @@ import dev.rondo.server.replication.stream.StreamReader;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.replication.stream.Streams;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ class MergesTest {
             StringBuilder text = new StringBuilder("entries of " + record.slot() + ":");
             assertEquals(0, record.next(), "writes need no confirmation");
             while (record.hasMore()) {
-                KeyState state = KeyState.read(record);
+                KeyState state = KeyState.read(record, BuiltIns.TYPES);
                 text.append(' ').append(state.version());
             }
             records.add(text.toString());
@@ -74,7 +75,7 @@ class MergesTest {
     }
 
     private final Winner winner = new Winner();
-    private final Keyspace keyspace = new Keyspace(0);
+    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
     private final List<Loops.Loop> loops = new ArrayList<>();
     private long nowNs = 1;
     private final ReplicationSettings settings = new ReplicationSettings(

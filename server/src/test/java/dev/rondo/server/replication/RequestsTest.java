@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.replication.stream.StreamSettings;
+import dev.rondo.server.types.BuiltIns;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +18,7 @@ class RequestsTest {
 
     private final AtomicLong nowNs = new AtomicLong();
     private final StreamSettings clock = new StreamSettings(StreamSettings.DEFAULT.loops(), nowNs::get, 4096, 4096, 0);
-    private final SlotStates states = new SlotStates(Keyspace.ofSlots(7));
+    private final SlotStates states = new SlotStates(Keyspace.ofSlots(BuiltIns.TYPES, 7));
     private final SlotState state = states.of(7);
     private final Requests requests = new Requests(
             new ReplicationSettings(clock, ReplicationSettings.DEFAULT.journal(), 1, 1, 1, 1, 1, 1), states, null, 0);

@@ -10,6 +10,7 @@ import dev.rondo.server.command.RandomCommand;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +29,7 @@ class SlotChangesTest {
 
     /** Commands go through the log, and reach the replica by {@link #applyAll}. */
     private CommitPath way(EffectApplier applier) {
-        SlotChanges made = new SlotChanges(applier);
+        SlotChanges made = new SlotChanges(applier, BuiltIns.TYPES);
         changes = made;
         return (effects, nowMs) -> {
             effects.slot().nextSequence();

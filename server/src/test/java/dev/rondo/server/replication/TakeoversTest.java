@@ -15,6 +15,7 @@ import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.replication.stream.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.replication.stream.Streams;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,7 @@ class TakeoversTest {
     }
 
     private final List<Boolean> answers = new ArrayList<>();
-    private final Keyspace keyspace = Keyspace.ofSlots(SLOT);
+    private final Keyspace keyspace = Keyspace.ofSlots(BuiltIns.TYPES, SLOT);
     private final SlotStates states = new SlotStates(keyspace);
     private final SlotState state = states.of(SLOT);
     private final Bus bus = new Answers();

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.PieceReader;
 import dev.rondo.server.datatype.PieceWriter;
 import dev.rondo.server.datatype.Value;
@@ -31,24 +30,26 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link PieceWriter} and {@link PieceReader}, with values of every type. */
 class PiecesTest {
+    static final List<String> TYPES = List.of("string", "list", "set", "hash", "zset", "stream");
     private static final int ELEMENTS = 5000;
     private static final int PIECE_BYTES = 1000;
 
     private final Random random = new Random(1);
 
-    private Object valueOf(DataType type, int elements) {
+    private Object valueOf(String type, int elements) {
         Object value =
                 switch (type) {
-                    case STRING -> new RawString(new byte[0]);
-                    case LIST -> new ListValue();
-                    case SET -> new SetValue();
-                    case HASH -> new HashValue();
-                    case ZSET -> new SortedSetValue();
-                    case STREAM -> new StreamValue();
+                    case "string" -> new RawString(new byte[0]);
+                    case "list" -> new ListValue();
+                    case "set" -> new SetValue();
+                    case "hash" -> new HashValue();
+                    case "zset" -> new SortedSetValue();
+                    default -> new StreamValue();
                 };
         for (int i = 0; i < elements; i++) {
             add(value);
@@ -141,7 +142,7 @@ class PiecesTest {
     }
 
     private static Object join(List<byte[]> pieces) throws RdbFormatException {
-        PieceReader reader = new PieceReader();
+        PieceReader reader = new PieceReader(BuiltIns.TYPES);
         for (byte[] piece : pieces) {
             reader.add(piece);
         }
@@ -149,8 +150,8 @@ class PiecesTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aLargeValueArrivesInSmallPieces(DataType type) throws RdbFormatException {
+    @FieldSource("TYPES")
+    void aLargeValueArrivesInSmallPieces(String type) throws RdbFormatException {
         Object value = valueOf(type, ELEMENTS);
         List<byte[]> pieces = pieces(value, -1);
         assertTrue(pieces.size() > 5);
@@ -160,15 +161,15 @@ class PiecesTest {
 
     /** A value may have shrunk since it was postponed. */
     @ParameterizedTest
-    @EnumSource
-    void aSmallValueKeepsItsEncoding(DataType type) throws RdbFormatException {
+    @FieldSource("TYPES")
+    void aSmallValueKeepsItsEncoding(String type) throws RdbFormatException {
         Object value = valueOf(type, 3);
         assertEquals(contents(value), contents(join(pieces(value, -1))));
     }
 
     @ParameterizedTest
-    @EnumSource
-    void aValueThatChangesArrivesAsItWas(DataType type) throws RdbFormatException {
+    @FieldSource("TYPES")
+    void aValueThatChangesArrivesAsItWas(String type) throws RdbFormatException {
         for (int changeAt : new int[] {0, 1, 5}) {
             Object value = valueOf(type, ELEMENTS);
             Set<String> before = contents(value);
@@ -179,7 +180,7 @@ class PiecesTest {
 
     @Test
     void aCompactHashThatChangesKeepsItsOrder() throws RdbFormatException {
-        HashValue hash = (HashValue) valueOf(DataType.HASH, 30);
+        HashValue hash = (HashValue) valueOf("hash", 30);
         byte[] before = DumpPayload.of(hash);
         PieceWriter writer = new PieceWriter(hash);
         writer.detach();
@@ -192,10 +193,10 @@ class PiecesTest {
     /** The tables grow and shrink several times during the scan. */
     @Test
     void aSetThatChangesBetweenAllPiecesArrivesAsItWas() throws RdbFormatException {
-        SetValue set = (SetValue) valueOf(DataType.SET, ELEMENTS);
+        SetValue set = (SetValue) valueOf("set", ELEMENTS);
         Set<String> before = contents(set);
         PieceWriter writer = new PieceWriter(set);
-        PieceReader reader = new PieceReader();
+        PieceReader reader = new PieceReader(BuiltIns.TYPES);
         writer.detach();
         boolean hasMore = true;
         for (int pieces = 0; hasMore; pieces++) {
@@ -216,7 +217,7 @@ class PiecesTest {
     /** Clients wait while a piece is written, and the scan of a sorted set can meet all new members in a row. */
     @Test
     void aPieceEndsEarlyIfTheScanFindsOnlyNewMembers() throws RdbFormatException {
-        SortedSetValue set = (SortedSetValue) valueOf(DataType.ZSET, ELEMENTS);
+        SortedSetValue set = (SortedSetValue) valueOf("zset", ELEMENTS);
         Set<String> before = contents(set);
         PieceWriter writer = new PieceWriter(set);
         writer.detach();
@@ -235,8 +236,8 @@ class PiecesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STRING", "STREAM"})
-    void aValueThatLacksItsEndIsRefused(DataType type) {
+    @ValueSource(strings = {"string", "stream"})
+    void aValueThatLacksItsEndIsRefused(String type) {
         List<byte[]> pieces = pieces(valueOf(type, ELEMENTS), -1);
         assertThrows(RdbFormatException.class, () -> join(pieces.subList(0, 3)));
     }
@@ -248,7 +249,7 @@ class PiecesTest {
         piece.writeString(Ascii.bytes("x"));
         List<PieceReader> readers = new ArrayList<>();
         for (int i = 0; i < 1000; i++) { // a terabyte together
-            readers.add(new PieceReader());
+            readers.add(new PieceReader(BuiltIns.TYPES));
             readers.get(i).add(piece.toByteArray());
         }
         assertThrows(RdbFormatException.class, readers.get(0)::finish);

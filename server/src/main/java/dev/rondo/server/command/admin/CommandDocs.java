@@ -1,5 +1,6 @@
 package dev.rondo.server.command.admin;
 
+import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.BufferedReader;
@@ -29,23 +30,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class CommandDocs {
-    private static final List<String> GROUPS = List.of(
-            "string",
-            "list",
-            "hash",
-            "set",
-            "sorted-set",
-            "geo",
-            "bitmap",
-            "hyperloglog",
-            "stream",
-            "generic",
-            "transactions",
-            "scripting",
-            "pubsub",
-            "connection",
-            "server",
-            "cluster");
+    /** The groups of the commands that belong to no {@link CommandFamily}. */
+    private static final List<String> NODE_GROUPS =
+            List.of("generic", "transactions", "scripting", "pubsub", "connection", "server", "cluster");
 
     /** One command's documentation. */
     private static final class Entry {
@@ -70,20 +57,23 @@ final class CommandDocs {
     private CommandDocs() {}
 
     /** Reads the resources from the class path. */
-    static CommandDocs load() {
+    static CommandDocs load(List<CommandFamily> families) {
         CommandDocs docs = new CommandDocs();
-        for (String group : GROUPS) {
-            String resource = "docs/" + group + ".txt";
-            try (InputStream in = CommandDocs.class.getResourceAsStream(resource)) {
-                if (in == null) {
-                    throw new IllegalStateException("missing resource " + resource);
-                }
-                docs.read(group, new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        families.forEach(family -> family.docGroups().forEach(group -> docs.read(family.getClass(), "", group)));
+        NODE_GROUPS.forEach(group -> docs.read(CommandDocs.class, "docs/", group));
         return docs;
+    }
+
+    private void read(Class<?> owner, String folder, String group) {
+        String resource = folder + group + ".txt";
+        try (InputStream in = owner.getResourceAsStream(resource)) {
+            if (in == null) {
+                throw new IllegalStateException(resource + " is missing next to " + owner.getName());
+            }
+            read(group, new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void read(String group, BufferedReader lines) throws IOException {

@@ -17,7 +17,6 @@ import dev.rondo.server.datatype.Value;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
-import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
@@ -196,18 +195,19 @@ public final class DebugCommands {
         for (Keyspace keyspace : call.databases().existing()) {
             call.servedSlots().each(keyspace, slot -> {
                 for (Entry entry : slot.snapshot()) {
-                    slot.setValue(entry, reloaded(entry.value(), call.limits()));
+                    slot.setValue(entry, reloaded(entry.value(), call));
                 }
             });
         }
         call.reply().ok();
     }
 
-    private static Object reloaded(Object value, Limits limits) {
+    private static Object reloaded(Object value, Call call) {
         try {
-            Object read = DumpPayload.parse(DumpPayload.of(value));
+            Object read =
+                    DumpPayload.parse(DumpPayload.of(value), call.keyspace().types());
             if (read instanceof Value collection) {
-                collection.fit(limits);
+                collection.fit(call.limits());
             }
             return read;
         } catch (RdbFormatException e) {

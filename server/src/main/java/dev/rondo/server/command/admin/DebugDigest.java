@@ -1,15 +1,10 @@
 package dev.rondo.server.command.admin;
 
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.ValueDigest;
 import dev.rondo.server.encoding.ScoreText;
-import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.hash.HashValue;
-import dev.rondo.server.types.list.ListValue;
-import dev.rondo.server.types.set.SetValue;
-import dev.rondo.server.types.stream.StreamId;
-import dev.rondo.server.types.stream.StreamValue;
-import dev.rondo.server.types.zset.SortedSetValue;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -20,24 +15,12 @@ import java.util.HexFormat;
  * Data is either mixed in, so that its order matters, or added, so that its order does not matter. Confined to one
  * thread.
  */
-final class DebugDigest {
+final class DebugDigest implements ValueDigest {
     private static final int BYTES = 20;
     private static final byte[] EXPIRES = Ascii.bytes("!!expire!!");
 
     private final MessageDigest sha1;
     private final byte[] sum = new byte[BYTES];
-
-    private final ListValue.Visitor mixing = new ListValue.Visitor() {
-        @Override
-        public void bytes(byte[] array, int offset, int length) {
-            mix(Arrays.copyOfRange(array, offset, offset + length));
-        }
-
-        @Override
-        public void number(long number) {
-            mix(Ascii.decimal(number));
-        }
-    };
 
     DebugDigest() {
         try {
@@ -63,55 +46,36 @@ final class DebugDigest {
     }
 
     private void value(Entry entry) {
-        value(entry.value());
+        Object value = entry.value();
+        mix(bigEndian(entry.type().objectType()));
+        DataType.of(value).digest(value, this);
         if (entry.hasExpiry()) {
             add(EXPIRES);
         }
     }
 
-    private void value(Object value) {
-        mix(bigEndian(typeNumber(value)));
-        if (StringValue.isString(value)) {
-            mix(StringValue.bytes(value));
-        } else if (value instanceof ListValue list) {
-            list.forEach(0, list.size(), mixing);
-        } else if (value instanceof SetValue set) {
-            set.forEach(this::add);
-        } else if (value instanceof SortedSetValue set) {
-            set.forEach((member, score) -> {
-                addPair(member, ScoreText.bytes(score));
-                return true;
-            });
-        } else if (value instanceof HashValue hash) {
-            hash.forEach(this::addPair);
-        } else if (value instanceof StreamValue stream) {
-            stream.forEach(StreamId.MIN, StreamId.MAX, false, entry -> {
-                mix(Ascii.bytes(Long.toUnsignedString(entry.id().ms())
-                        + '.'
-                        + Long.toUnsignedString(entry.id().sequence())));
-                entry.forEach(mixing);
-                return true;
-            });
-        } else {
-            throw new IllegalArgumentException("not a value: " + value.getClass());
-        }
+    @Override
+    public boolean includesMetadata() {
+        return false;
     }
 
-    /** The type numbers of Redis. */
-    private static int typeNumber(Object value) {
-        if (value instanceof ListValue) {
-            return 1;
-        }
-        if (value instanceof SetValue) {
-            return 2;
-        }
-        if (value instanceof SortedSetValue) {
-            return 3;
-        }
-        return value instanceof HashValue ? 4 : StringValue.isString(value) ? 0 : 6;
+    @Override
+    public void bytes(byte[] array, int offset, int length) {
+        mix(length == array.length ? array : Arrays.copyOfRange(array, offset, offset + length));
     }
 
-    private void addPair(byte[] first, byte[] second) {
+    @Override
+    public void unordered(byte[] member) {
+        add(member);
+    }
+
+    @Override
+    public void unordered(byte[] name, double value) {
+        unordered(name, ScoreText.bytes(value));
+    }
+
+    @Override
+    public void unordered(byte[] first, byte[] second) {
         DebugDigest pair = new DebugDigest();
         pair.mix(first);
         pair.mix(second);

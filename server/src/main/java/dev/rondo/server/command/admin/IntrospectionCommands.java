@@ -6,6 +6,7 @@ import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
@@ -34,10 +35,12 @@ public final class IntrospectionCommands {
     private static final Category[] CONNECTION = {Category.CONNECTION};
 
     private final NodeParts parts;
+    private final List<CommandFamily> families;
     private volatile @Nullable CommandDocs docs;
 
-    public IntrospectionCommands(NodeParts parts) {
+    public IntrospectionCommands(NodeParts parts, List<CommandFamily> families) {
         this.parts = parts;
+        this.families = families;
     }
 
     public List<CommandSpec> commands() {
@@ -142,7 +145,7 @@ public final class IntrospectionCommands {
     private CommandDocs documentation() {
         CommandDocs present = docs;
         if (present == null) {
-            present = CommandDocs.load();
+            present = CommandDocs.load(families);
             docs = present;
         }
         return present;

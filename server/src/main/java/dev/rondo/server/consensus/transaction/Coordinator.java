@@ -232,7 +232,7 @@ final class Coordinator {
 
     private void run(Attempt attempt) {
         attempt.phase = Attempt.Phase.RUNNING;
-        CopiedKeys copies = new CopiedKeys(attempt.reservations, attempt.copies);
+        CopiedKeys copies = new CopiedKeys(attempt.reservations, attempt.copies, keyspace.types());
         attempt.copies.clear();
         attempt.work.run(
                 copies.keyspace(),

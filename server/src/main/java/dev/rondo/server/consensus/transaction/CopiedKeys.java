@@ -1,5 +1,6 @@
 package dev.rondo.server.consensus.transaction;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
@@ -46,10 +47,10 @@ final class CopiedKeys {
     private final Map<Key, Long> versions = new HashMap<>();
     private final List<Changed> changed = new ArrayList<>(); // in the order of the reservations
 
-    CopiedKeys(List<Reservation> reservations, List<KeyCopy> copies) {
+    CopiedKeys(List<Reservation> reservations, List<KeyCopy> copies, DataTypes types) {
         this.reservations = reservations;
         this.keyspace = Keyspace.ofSlots(
-                reservations.stream().mapToInt(Reservation::slot).toArray());
+                types, reservations.stream().mapToInt(Reservation::slot).toArray());
         for (KeyCopy copy : copies) {
             versions.put(new Key(copy.key()), copy.version());
             if (copy.exists()) {
@@ -74,7 +75,7 @@ final class CopiedKeys {
         Slot slot = keyspace.slotOf(copy.key());
         slot.lock();
         try {
-            Entry entry = slot.add(copy.key(), DumpPayload.parse(copy.payload()));
+            Entry entry = slot.add(copy.key(), DumpPayload.parse(copy.payload(), keyspace.types()));
             slot.setExpiry(entry, copy.expireAtMs());
             slot.setVersion(entry, copy.version());
         } catch (RdbFormatException e) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.replication.large;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.datatype.PieceReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.replication.stream.RecordKind;
@@ -15,8 +16,12 @@ public final class ArrivingValue {
      */
     public record Whole(byte[] key, long version, long expireAtMs, Object value) {}
 
-    private final PieceReader pieces = new PieceReader();
+    private final PieceReader pieces;
     private long count;
+
+    public ArrivingValue(DataTypes types) {
+        this.pieces = new PieceReader(types);
+    }
 
     /**
      * Reads the fields that follow the slot. Returns null if more pieces follow.

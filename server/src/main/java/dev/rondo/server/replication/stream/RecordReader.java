@@ -2,6 +2,7 @@ package dev.rondo.server.replication.stream;
 
 import static dev.rondo.server.replication.stream.RecordWriter.MAX_NUMBER_BYTES;
 
+import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import java.lang.invoke.MethodHandles;
@@ -98,13 +99,13 @@ public final class RecordReader {
     }
 
     /** Reads a value that {@link RecordWriter#value} wrote. */
-    public Object value() {
+    public Object value(DataTypes types) {
         int length = length();
         RdbReader reader =
                 RdbReader.ofRondo(bytes, position, position + length); // no copy: it may fill most of the heap
         position += length;
         try {
-            return reader.readValue(reader.readByte());
+            return reader.readValue(reader.readByte(), types);
         } catch (RdbFormatException e) {
             throw new IllegalArgumentException("bad value in a record", e);
         }

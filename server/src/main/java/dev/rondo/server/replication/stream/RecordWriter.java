@@ -1,12 +1,11 @@
 package dev.rondo.server.replication.stream;
 
-import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.rdb.RdbWriter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds one record at a time: a 4-byte length of what follows, the kind, and the fields. Numbers have a variable
@@ -22,7 +21,6 @@ public final class RecordWriter {
     private RdbWriter values = RdbWriter.uncompressed();
     private byte[] bytes = new byte[1024];
     private int size;
-    private byte @Nullable [] listpack; // null until the first packed collection
 
     /** Starts a record and discards the previous one. */
     public RecordWriter begin(RecordKind kind) {
@@ -99,25 +97,6 @@ public final class RecordWriter {
     public RecordWriter string(byte[] array, int offset, int length) {
         values.reset();
         values.beginString(length);
-        return endValue(array, offset, length);
-    }
-
-    /**
-     * Writes the same as {@link #value}, for a collection that is packed from {@code at} to the end of an array. It
-     * makes no garbage. Requires {@link Packing#hasListpack}.
-     */
-    public RecordWriter packed(Packing packing, byte[] array, int at) {
-        if (listpack == null) {
-            listpack = new byte[Packing.MAX_LISTPACK_BYTES];
-        }
-        int length = packing.writeListpack(array, at, listpack);
-        values.reset();
-        values.beginListpack(packing, length);
-        return endValue(listpack, 0, length);
-    }
-
-    /** Writes a value that consists of the bytes in {@link #values} and a part of an array. */
-    private RecordWriter endValue(byte[] array, int offset, int length) {
         return number((long) values.size() + length)
                 .append(values.array(), 0, values.size())
                 .append(array, offset, length);
@@ -129,7 +108,7 @@ public final class RecordWriter {
             return string(string, 0, string.length);
         }
         values.reset();
-        values.writeForRondo(value);
+        DataType.of(value).codec().writeForNode(value, values);
         bytes(values.array(), 0, values.size());
         if (values.size() > KEPT_BYTES) {
             values = RdbWriter.uncompressed();

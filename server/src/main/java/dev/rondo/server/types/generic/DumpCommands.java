@@ -137,7 +137,7 @@ public final class DumpCommands {
         }
         try {
             call.requireRoom(payload.length);
-            return DumpPayload.parse(payload, call::requireRoom);
+            return DumpPayload.parse(payload, call.keyspace().types(), call::requireRoom);
         } catch (RdbFormatException e) {
             throw new CommandException("ERR Bad data format");
         }

@@ -15,13 +15,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on the expiry of keys: EXPIRE and TTL in all variants, and PERSIST. */
-public final class ExpiryCommands {
+final class ExpiryCommands {
     private static final long MS_PER_SECOND = 1000;
     private static final int LONGEST_CONDITION = 2;
 
     private ExpiryCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 setting("expire", -3).runs(call -> expire(call, true, call.agreedNowMs())),
                 setting("pexpire", -3).runs(call -> expire(call, false, call.agreedNowMs())),

@@ -21,7 +21,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that check, delete, rename, copy and move keys of any type. */
-public final class KeyCommands {
+final class KeyCommands {
     private static final int DATABASE_NOT_GIVEN = -1;
 
     /** Maximum number of pieces of a value that Redis frees at once. Only larger values count as freed lazily. */
@@ -29,7 +29,7 @@ public final class KeyCommands {
 
     private KeyCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("del", -2)
                         .flags(Flag.WRITE)

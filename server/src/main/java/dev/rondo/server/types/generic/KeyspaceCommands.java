@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Commands on whole databases: their size, and emptying, selecting and swapping them. */
-public final class KeyspaceCommands {
+final class KeyspaceCommands {
     private static final byte[] FLUSHDB = Ascii.bytes("FLUSHDB");
 
     private KeyspaceCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("dbsize", 1)
                         .flags(Flag.READONLY, Flag.FAST)

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** OBJECT: information about the representation and the use of a value. */
-public final class ObjectCommands {
+final class ObjectCommands {
     /**
      * Redis shares the non-negative integers below this limit among keys, and reports a fixed reference count for them.
      */
@@ -47,7 +47,7 @@ public final class ObjectCommands {
 
     private ObjectCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(command("object", -2)
                 .subcommands(
                         subcommand("object", "encoding", 3)

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that find keys: KEYS, SCAN and RANDOMKEY. They search the slots that this node serves as primary. */
-public final class ScanCommands {
+final class ScanCommands {
     private static final String NOT_AT_REPLICA_PORT =
             "ERR The copies here are not all copies of one primary, so SCAN works only at the primaries' ports";
 
@@ -37,7 +37,7 @@ public final class ScanCommands {
 
     private ScanCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("keys", 2)
                         .flags(Flag.READONLY)

@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.command.PartialSort;
+import dev.rondo.server.datatype.Sortable;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.keyspace.Entry;
@@ -16,11 +17,8 @@ import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.types.list.ListValue;
-import dev.rondo.server.types.set.SetValue;
-import dev.rondo.server.types.zset.SortedSetValue;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * SORT and SORT_RO. They sort the elements of a list, set or sorted set, and reply with the elements or with values
  * that belong to them.
  */
-public final class SortCommands {
+final class SortCommands {
     private static final byte[] RPUSH = Ascii.bytes("RPUSH");
     /** Maximum number of elements in one effect of SORT with STORE. */
     private static final int ELEMENTS_PER_EFFECT = 1024;
@@ -40,7 +38,7 @@ public final class SortCommands {
 
     private SortCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 sorting("sort")
                         .flags(Flag.WRITE, Flag.DENYOOM)
@@ -65,13 +63,13 @@ public final class SortCommands {
 
     private static void sort(Call call, boolean mayStore) {
         SortOptions options = SortOptions.parse(call, mayStore);
-        Object source = source(call);
+        Sortable source = source(call);
         boolean repeatable = options.target() != null || call.isInScript();
-        if (options.unsorted() && repeatable && source instanceof SetValue) {
+        if (options.unsorted() && repeatable && !source.isOrdered()) {
             options = options.byBytes(); // a set can have another order on replicas
         }
         if (options.by() != null && !options.unsorted()) {
-            checkWork(size(source), List.of(options.by()));
+            checkWork((int) source.size(), List.of(options.by()));
         }
         List<byte[]> elements = elements(source, options, call);
         checkWork(elements.size(), options.gets());
@@ -93,97 +91,33 @@ public final class SortCommands {
         }
     }
 
-    /** The collection to sort; null if the key does not exist. */
-    private static @Nullable Object source(Call call) {
+    /** The collection to sort. A missing key counts as an empty list. */
+    private static Sortable source(Call call) {
         Entry entry = call.read(call.argument(1));
         if (entry == null) {
-            return null;
+            return new ListValue();
         }
-        Object value = entry.value();
-        if (!(value instanceof ListValue || value instanceof SetValue || value instanceof SortedSetValue)) {
-            throw CommandException.wrongType();
+        if (entry.value() instanceof Sortable source) {
+            return source;
         }
-        return value;
+        throw CommandException.wrongType();
     }
 
     // ---- choosing ----
 
-    private static List<byte[]> elements(@Nullable Object source, SortOptions options, Call call) {
-        int size = size(source);
+    private static List<byte[]> elements(Sortable source, SortOptions options, Call call) {
+        int size = (int) source.size();
         int from = (int) Math.max(0, Math.min(size, options.offset()));
         int to = options.count() < 0 ? size : (int) Math.min(size, from + Math.min(size, options.count()));
         if (from == to) {
             from = 0; // weights must be valid even if the result is empty
             to = 0;
         }
-        requireWorkingRoom(call, source, options.unsorted() && !(source instanceof SetValue) ? to - from : size);
-        if (!options.unsorted()) {
-            return sorted(allOf(source), options, call, from, to);
-        }
-        if (source instanceof ListValue list) {
-            return inOrder(list, options.descending(), from, to);
-        }
-        if (source instanceof SortedSetValue set) {
-            return inOrder(set, options.descending(), from, to);
-        }
-        return allOf(source).subList(from, to);
-    }
-
-    /** Requires room for so many elements of the source, with their weights. Those of a list are copied. */
-    private static void requireWorkingRoom(Call call, @Nullable Object source, int elements) {
-        long copyBytes = source instanceof ListValue list ? list.footprintBytes() / list.size() : 0;
-        call.requireWorkingRoom(elements * (ObjectSize.MEMBER_BYTES + copyBytes));
-    }
-
-    private static int size(@Nullable Object source) {
-        if (source instanceof ListValue list) {
-            return (int) list.size();
-        }
-        if (source instanceof SetValue set) {
-            return (int) set.size();
-        }
-        return source instanceof SortedSetValue set ? set.count() : 0;
-    }
-
-    private static List<byte[]> allOf(@Nullable Object source) {
-        if (source instanceof SetValue set) {
-            return set.members();
-        }
-        if (source instanceof ListValue list) {
-            return inOrder(list, false, 0, (int) list.size());
-        }
-        return source instanceof SortedSetValue set ? inOrder(set, false, 0, set.count()) : List.of();
-    }
-
-    private static List<byte[]> inOrder(ListValue list, boolean fromTail, int from, int to) {
-        List<byte[]> elements = new ArrayList<>(to - from);
-        int first = fromTail ? (int) list.size() - to : from;
-        list.forEach(first, to - from, new ListValue.Visitor() {
-            @Override
-            public void bytes(byte[] array, int offset, int length) {
-                elements.add(Arrays.copyOfRange(array, offset, offset + length));
-            }
-
-            @Override
-            public void number(long value) {
-                elements.add(Ascii.decimal(value));
-            }
-        });
-        if (fromTail) {
-            Collections.reverse(elements);
-        }
-        return elements;
-    }
-
-    private static List<byte[]> inOrder(SortedSetValue set, boolean downwards, int from, int to) {
-        List<byte[]> elements = new ArrayList<>(to - from);
-        if (from < to) {
-            set.forEach(downwards ? set.count() - 1 - from : from, downwards, (member, score) -> {
-                elements.add(member);
-                return elements.size() < to - from;
-            });
-        }
-        return elements;
+        int taken = options.unsorted() && source.isOrdered() ? to - from : size;
+        call.requireWorkingRoom(taken * (ObjectSize.MEMBER_BYTES + source.copiedBytesPerElement()));
+        return options.unsorted()
+                ? source.slice(from, to, options.descending())
+                : sorted(source.slice(0, size, false), options, call, from, to);
     }
 
     // ---- ordering ----

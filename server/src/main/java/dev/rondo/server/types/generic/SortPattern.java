@@ -1,7 +1,7 @@
 package dev.rondo.server.types.generic;
 
 import dev.rondo.server.command.Call;
-import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.types.hash.HashValue;
@@ -79,7 +79,7 @@ final class SortPattern {
         if (nameEnd < pattern.length) {
             return entry.value() instanceof HashValue hash ? field(call, hash) : null;
         }
-        return entry.type() == DataType.STRING ? StringValue.bytes(entry.value()) : null;
+        return entry.type() == StringType.STRING ? StringValue.bytes(entry.value()) : null;
     }
 
     private byte[] key(byte[] of) {

@@ -21,14 +21,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that add places to sorted sets, and return their positions, geohashes and distances. */
-public final class GeoCommands {
+final class GeoCommands {
     private static final byte[] ZADD = Ascii.bytes("ZADD");
     private static final int DISTANCE_DECIMALS = 4;
     private static final double DISTANCE_SCALE = 10_000;
 
     private GeoCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("geoadd", -5)
                         .flags(Flag.WRITE, Flag.DENYOOM)

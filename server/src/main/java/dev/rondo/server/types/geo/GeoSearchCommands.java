@@ -20,7 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Commands that search for places in an area: GEOSEARCH, GEORADIUS and their variants. */
-public final class GeoSearchCommands {
+final class GeoSearchCommands {
     /** A member in the area. */
     private record Found(byte[] member, double score, GeoPoint point, double meters) {}
 
@@ -29,7 +29,7 @@ public final class GeoSearchCommands {
 
     private GeoSearchCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 reading("geosearch", -7).runs(call -> search(call, 1, GeoQuery.Form.SEARCH, false)),
                 command("geosearchstore", -8)

@@ -1,8 +1,6 @@
 package dev.rondo.server.types.hash;
 
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.ItemReader;
-import dev.rondo.server.datatype.ItemWriter;
 import dev.rondo.server.datatype.MemberItems;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.Limits;
@@ -21,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * the difference between its expiry time and the earliest one, plus 1; or 0 if it does not expire. The release
  * candidates of Redis 7.4 had no earliest time, and Valkey 9 has an encoding of its own. These are only read.
  */
-public final class HashCodec implements ValueCodec<HashValue> {
+final class HashCodec implements ValueCodec<HashValue> {
     private static final int PAIRS = 4;
     private static final int ZIPMAP = 9;
     private static final int ZIPLIST = 13;
-    public static final int LISTPACK = 16;
+    private static final int LISTPACK = 16;
     private static final int EARLY_PAIRS_WITH_TIMES = 22;
     private static final int EARLY_LISTPACK_WITH_TIMES = 23;
     private static final int PAIRS_WITH_TIMES = 24;
@@ -34,11 +32,6 @@ public final class HashCodec implements ValueCodec<HashValue> {
     private static final int TRIPLE = 3;
     /** The expiry time of a field that does not expire, in the encoding of Valkey. */
     private static final long NEVER = -1;
-
-    @Override
-    public DataType dataType() {
-        return DataType.HASH;
-    }
 
     @Override
     public List<Integer> types() {
@@ -204,7 +197,7 @@ public final class HashCodec implements ValueCodec<HashValue> {
     private record Field(byte[] name, byte[] value, long expireAtMs) {}
 
     @Override
-    public ItemWriter itemWriter(HashValue hash) {
+    public MemberItems<?> itemWriter(HashValue hash) {
         long earliestMs = hash.earliestExpiryMs();
         return new MemberItems<Field>(hash) {
             @Override

@@ -23,13 +23,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on the fields of hashes and their values. */
-public final class HashCommands {
+final class HashCommands {
     private static final byte[] HSET = Ascii.bytes("HSET");
     private static final byte[] ZERO = Ascii.bytes("0");
 
     private HashCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         List<CommandSpec> all = new ArrayList<>(writes());
         all.addAll(reads());
         return all;
@@ -86,7 +86,7 @@ public final class HashCommands {
     /** Finds the entry of the command's key, and removes its expired fields among the arguments {@code [2..to)}. */
     private static @Nullable Entry write(Call call, int to, int step) {
         Entry entry = call.write(call.argument(1), HashValue.class);
-        return entry == null || !call.maintenance().removeNamedFields(entry, 2, to, step) ? null : entry;
+        return entry == null || !ExpiredFields.removeNamed(call, entry, 2, to, step) ? null : entry;
     }
 
     /** Like {@link #write}, but adds a new hash if there is none. */

@@ -20,7 +20,7 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on the expiry of hash fields, as in Redis 7.4: HEXPIRE, HTTL, HPERSIST and their variants. */
-public final class HashExpiryCommands {
+final class HashExpiryCommands {
     private static final byte[] HPEXPIREAT = Ascii.bytes("HPEXPIREAT");
     private static final byte[] HPERSIST = Ascii.bytes("HPERSIST");
     private static final byte[] HDEL = Ascii.bytes("HDEL");
@@ -37,7 +37,7 @@ public final class HashExpiryCommands {
 
     private HashExpiryCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 expiring("hexpire").runs(call -> expire(call, true, call.agreedNowMs())),
                 expiring("hpexpire").runs(call -> expire(call, false, call.agreedNowMs())),
@@ -164,7 +164,7 @@ public final class HashExpiryCommands {
      * Returns the hash; null if there is none.
      */
     private static @Nullable HashValue withoutExpired(Call call, @Nullable Entry entry, int fields) {
-        return entry != null && call.maintenance().removeNamedFields(entry, call.count() - fields, call.count(), 1)
+        return entry != null && ExpiredFields.removeNamed(call, entry, call.count() - fields, call.count(), 1)
                 ? (HashValue) entry.value()
                 : null;
     }

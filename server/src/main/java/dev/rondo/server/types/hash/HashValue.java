@@ -1,12 +1,12 @@
 package dev.rondo.server.types.hash;
 
 import dev.rondo.server.datatype.DataType;
-import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.Packable;
 import dev.rondo.server.encoding.Sampling;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,8 +78,8 @@ public final class HashValue extends Value {
     }
 
     @Override
-    public DataType type() {
-        return DataType.HASH;
+    public DataType<?> type() {
+        return HashType.HASH;
     }
 
     @Override
@@ -341,8 +341,8 @@ public final class HashValue extends Value {
         pack = null;
     }
 
-    @Override
-    protected Packing.@Nullable Elements elements() {
+    /** The elements, if they alone are enough to restore the value; otherwise null. */
+    @Nullable Packable packable() {
         return expiries == null ? pack : null;
     }
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.types.list;
 
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.ItemReader;
 import dev.rondo.server.datatype.ItemWriter;
 import dev.rondo.server.datatype.ValueCodec;
@@ -16,19 +15,14 @@ import java.util.List;
  * The encodings of a list: strings, one ziplist, several ziplists, or several nodes. Each node is a listpack or a
  * single large element. Stateless.
  */
-public final class ListCodec implements ValueCodec<ListValue> {
+final class ListCodec implements ValueCodec<ListValue> {
     private static final int STRINGS = 1;
     private static final int ZIPLIST = 10;
     private static final int ZIPLISTS = 14;
-    public static final int NODES = 18;
+    private static final int NODES = 18;
 
     private static final int PLAIN = 1;
-    public static final int PACKED = 2;
-
-    @Override
-    public DataType dataType() {
-        return DataType.LIST;
-    }
+    private static final int PACKED = 2;
 
     @Override
     public List<Integer> types() {

@@ -8,6 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.ReplyWriter;
@@ -15,12 +16,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on the ends of lists, on elements by index or value, and on ranges of elements. */
-public final class ListCommands {
+final class ListCommands {
     private static final String MUST_BE_POSITIVE = "ERR value is out of range, must be positive";
 
     private ListCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 push("lpush").runs(call -> push(call, true, false)),
                 push("rpush").runs(call -> push(call, false, false)),
@@ -180,8 +181,8 @@ public final class ListCommands {
         }
     }
 
-    private static ListValue.Visitor elementsTo(ReplyWriter reply) {
-        return new ListValue.Visitor() {
+    private static ElementVisitor elementsTo(ReplyWriter reply) {
+        return new ElementVisitor() {
             @Override
             public void bytes(byte[] array, int offset, int length) {
                 reply.bulk(array, offset, length);

@@ -10,7 +10,6 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyWait;
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
@@ -22,7 +21,7 @@ import java.util.List;
  * Commands that move elements between lists, or pop elements from the first list that has any. The blocking variants
  * wait for elements.
  */
-public final class ListMoveCommands {
+final class ListMoveCommands {
     private static final byte[] LPOP = Ascii.bytes("LPOP");
     private static final byte[] RPOP = Ascii.bytes("RPOP");
     private static final byte[] LMOVE = Ascii.bytes("LMOVE");
@@ -30,7 +29,7 @@ public final class ListMoveCommands {
 
     private ListMoveCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 move("lmove", 5).runs(call -> moveNow(call, Move.between(call))),
                 move("rpoplpush", 3).runs(call -> moveNow(call, Move.RIGHT_TO_LEFT)),
@@ -130,7 +129,7 @@ public final class ListMoveCommands {
                         keys,
                         call.argument(2),
                         Arguments.timeoutMs(timeout, call.nowMs()),
-                        popper.from(DataType.LIST),
+                        popper.from(ListType.LIST),
                         call.mayWait() ? ReplyWriter::nullArray : ReplyWriter::nullBulk)
                 .takeOrWait(call);
     }
@@ -154,7 +153,7 @@ public final class ListMoveCommands {
             serving.reply().bulk(ListCommands.take(serving, entry, left));
             serving.propagate(left ? LPOP : RPOP, entry.key());
         };
-        KeyWait.on(keys, timeoutMs, popper.from(DataType.LIST)).takeOrWait(call);
+        KeyWait.on(keys, timeoutMs, popper.from(ListType.LIST)).takeOrWait(call);
     }
 
     private static void popFromFirst(Call call) {
@@ -190,7 +189,7 @@ public final class ListMoveCommands {
                 ListCommands.popAll(call, entry, left, popped);
                 call.propagate(left ? LPOP : RPOP, entry.key(), Ascii.decimal(popped));
             };
-            return KeyWait.on(keys, timeoutMs, popper.from(DataType.LIST));
+            return KeyWait.on(keys, timeoutMs, popper.from(ListType.LIST));
         }
     }
 

@@ -1,11 +1,17 @@
 package dev.rondo.server.types.list;
 
 import dev.rondo.server.datatype.DataType;
-import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.Sortable;
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.Packable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Indices count elements from the head, starting with 0. No method checks them.
  */
-public final class ListValue extends Value {
+public final class ListValue extends Value implements Sortable {
     private static final int OBJECT_BYTES = 40;
     private static final int LISTPACK_BYTES = 32;
     /** The number of nodes that are measured to estimate the memory of a long list. */
@@ -48,23 +54,15 @@ public final class ListValue extends Value {
     }
 
     /** A list in the encoding "listpack". */
-    public static ListValue of(Listpack only) {
+    static ListValue of(Listpack only) {
         ListValue list = new ListValue();
         list.nodes.addLast(only);
         return list;
     }
 
-    /** Receives the elements of a list in order. The array holds the bytes until the list changes. */
-    public interface Visitor {
-        void bytes(byte[] array, int offset, int length);
-
-        /** Called for an element that is the canonical form of an integer. */
-        void number(long value);
-    }
-
     @Override
-    public DataType type() {
-        return DataType.LIST;
+    public DataType<?> type() {
+        return ListType.LIST;
     }
 
     @Override
@@ -211,7 +209,7 @@ public final class ListValue extends Value {
     }
 
     /** Passes {@code count} elements to the visitor, from {@code from} on towards the tail. */
-    public void forEach(long from, long count, Visitor visitor) {
+    public void forEach(long from, long count, ElementVisitor visitor) {
         long left = count;
         for (int place = nodes.find(from); left > 0; place++) {
             Listpack node = nodes.get(place);
@@ -224,7 +222,7 @@ public final class ListValue extends Value {
     }
 
     /** Passes the last {@code count} elements to the visitor, last one first. */
-    public void forEachFromTail(long count, Visitor visitor) {
+    public void forEachFromTail(long count, ElementVisitor visitor) {
         long left = count;
         for (int place = nodes.count() - 1; left > 0; place--) {
             Listpack node = nodes.get(place);
@@ -235,7 +233,7 @@ public final class ListValue extends Value {
         }
     }
 
-    private static void visit(Listpack node, int at, Visitor visitor) {
+    private static void visit(Listpack node, int at, ElementVisitor visitor) {
         if (node.isLong(at)) {
             visitor.number(node.toLong(at));
         } else {
@@ -405,8 +403,8 @@ public final class ListValue extends Value {
         return node.count() == 1 && ListNodeLimit.isLarge(Limits.DEFAULT, node.length(node.first()));
     }
 
-    @Override
-    protected Packing.@Nullable Elements elements() {
+    /** The elements, if they alone are enough to restore the value; otherwise null. */
+    @Nullable Packable packable() {
         return !quicklist && nodes.count() == 1 ? nodes.last() : null;
     }
 
@@ -451,5 +449,32 @@ public final class ListValue extends Value {
             bytes += LISTPACK_BYTES + ObjectSize.ofArray(nodes.get(place).allocatedBytes());
         }
         return sampled == 0 ? 0 : bytes * nodes.count() / sampled;
+    }
+
+    // ---- SORT ----
+
+    @Override
+    public boolean isOrdered() {
+        return true;
+    }
+
+    @Override
+    public List<byte[]> slice(int from, int to, boolean descending) {
+        List<byte[]> elements = new ArrayList<>(to - from);
+        if (from < to) {
+            forEach(
+                    descending ? size() - to : from,
+                    to - from,
+                    (array, offset, length) -> elements.add(Arrays.copyOfRange(array, offset, offset + length)));
+        }
+        if (descending) {
+            Collections.reverse(elements);
+        }
+        return elements;
+    }
+
+    @Override
+    public long copiedBytesPerElement() {
+        return size() == 0 ? 0 : footprintBytes() / size();
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Intersections, unions and differences of sets: SINTER, SUNION, SDIFF, and the variants that store or count the
  * result.
  */
-public final class SetAlgebraCommands {
+final class SetAlgebraCommands {
     private SetAlgebraCommands() {}
 
     /** One of the three operations. Passes the members of the result to a consumer. */
@@ -32,7 +32,7 @@ public final class SetAlgebraCommands {
 
     private static final Operation INTERSECTION = (sets, found) -> SetAlgebra.intersection(sets, Long.MAX_VALUE, found);
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 answering("sinter").runs(call -> answer(call, INTERSECTION)),
                 answering("sunion").runs(call -> answer(call, SetAlgebra::union)),

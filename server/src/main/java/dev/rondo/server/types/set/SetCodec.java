@@ -1,8 +1,6 @@
 package dev.rondo.server.types.set;
 
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.ItemReader;
-import dev.rondo.server.datatype.ItemWriter;
 import dev.rondo.server.datatype.MemberItems;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.IntSet;
@@ -17,16 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The encodings of a set: strings, or one string that is a sorted array of integers or a listpack. Stateless. */
-public final class SetCodec implements ValueCodec<SetValue> {
+final class SetCodec implements ValueCodec<SetValue> {
     private static final int MEMBERS = 2;
     private static final int INTSET = 11;
-    public static final int LISTPACK = 20; // new in Redis 7.2, so it is written only for Rondo
+    private static final int LISTPACK = 20; // new in Redis 7.2, so it is written only for Rondo
     private static final int INTSET_HEADER_BYTES = 8;
-
-    @Override
-    public DataType dataType() {
-        return DataType.SET;
-    }
 
     @Override
     public List<Integer> types() {
@@ -110,6 +103,17 @@ public final class SetCodec implements ValueCodec<SetValue> {
         value.forEach(out::writeString);
     }
 
+    @Override
+    public void writeForNode(SetValue value, RdbWriter out) {
+        Listpack members = value.pack();
+        if (members == null) {
+            ValueCodec.super.writeForNode(value, out);
+        } else {
+            out.writeByte(LISTPACK);
+            out.writeListpack(members);
+        }
+    }
+
     /** Writes the width in bytes, the count and the numbers. The width is the smallest one that fits all numbers. */
     private static byte[] bytes(IntSet integers) {
         long least = integers.get(0);
@@ -130,7 +134,7 @@ public final class SetCodec implements ValueCodec<SetValue> {
     }
 
     @Override
-    public ItemWriter itemWriter(SetValue set) {
+    public MemberItems<?> itemWriter(SetValue set) {
         return new MemberItems<byte[]>(set) {
             @Override
             protected long scan(long from) {

@@ -23,14 +23,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on the members of sets, including the choice of random members. */
-public final class SetCommands {
+final class SetCommands {
     static final byte[] SREM = Ascii.bytes("SREM");
     /** Maximum number of members that one effect removes. */
     private static final int MEMBERS_PER_EFFECT = 1024;
 
     private SetCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("sadd", -3)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)

@@ -1,7 +1,7 @@
 package dev.rondo.server.types.set;
 
 import dev.rondo.server.datatype.DataType;
-import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.Sortable;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.IntSet;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exactly one of the three is present.
  */
-public final class SetValue extends Value {
+public final class SetValue extends Value implements Sortable {
     private static final class Member extends HashTable.Node<Member> {
         Member(byte[] member, int hash) {
             super(member, hash);
@@ -87,8 +87,8 @@ public final class SetValue extends Value {
     }
 
     @Override
-    public DataType type() {
-        return DataType.SET;
+    public DataType<?> type() {
+        return SetType.SET;
     }
 
     @Override
@@ -309,11 +309,6 @@ public final class SetValue extends Value {
     }
 
     @Override
-    protected Packing.@Nullable Elements elements() {
-        return integers != null ? integers : pack;
-    }
-
-    @Override
     public void fit(Limits limits) {
         boolean tooLarge = integers != null && integers.size() > limits.intsetEntries()
                 || pack != null && (pack.count() > limits.setEntries() || longest(pack) > limits.setValueBytes());
@@ -353,5 +348,17 @@ public final class SetValue extends Value {
             return OBJECT_BYTES + ObjectSize.ofArray(pack.allocatedBytes());
         }
         return OBJECT_BYTES + tableBytes;
+    }
+
+    // ---- SORT ----
+
+    @Override
+    public boolean isOrdered() {
+        return false;
+    }
+
+    @Override
+    public List<byte[]> slice(int from, int to, boolean descending) {
+        return members().subList(from, to);
     }
 }

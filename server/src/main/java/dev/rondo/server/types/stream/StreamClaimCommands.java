@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that transfer pending entries from one consumer of a group to another. */
-public final class StreamClaimCommands {
+final class StreamClaimCommands {
     private static final long NOT_GIVEN = -1;
     private static final long DEFAULT_COUNT = 100;
     /** Maximum COUNT, as in Redis. For more entries, the size of their ids in bytes would overflow there. */
@@ -26,7 +26,7 @@ public final class StreamClaimCommands {
 
     private StreamClaimCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("xclaim", -6)
                         .flags(Flag.WRITE, Flag.FAST)

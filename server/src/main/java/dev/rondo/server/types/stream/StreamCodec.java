@@ -1,6 +1,5 @@
 package dev.rondo.server.types.stream;
 
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.ItemReader;
 import dev.rondo.server.datatype.ItemWriter;
 import dev.rondo.server.datatype.ValueCodec;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In the first two encodings, that time is missing. The time of the consumer's last request replaces it.
  */
-public final class StreamCodec implements ValueCodec<StreamValue> {
+final class StreamCodec implements ValueCodec<StreamValue> {
     private static final int WITHOUT_COUNTERS = 15;
     private static final int WITH_COUNTERS = 19;
     private static final int WITH_ACTIVE_TIMES = 21;
@@ -41,11 +40,6 @@ public final class StreamCodec implements ValueCodec<StreamValue> {
     // The first byte of an item.
     private static final int NODE_ITEM = 0;
     private static final int LAST_ITEM = 1;
-
-    @Override
-    public DataType dataType() {
-        return DataType.STREAM;
-    }
 
     @Override
     public List<Integer> types() {

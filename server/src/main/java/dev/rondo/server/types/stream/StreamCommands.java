@@ -13,13 +13,13 @@ import dev.rondo.server.pubsub.EventClass;
 import java.util.List;
 
 /** Commands that add entries to streams, remove them, and count them. */
-public final class StreamCommands {
+final class StreamCommands {
     private static final String NOT_BEHIND_THE_LAST =
             "ERR The ID specified in XADD is equal or smaller than the target stream top item";
 
     private StreamCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("xadd", -5)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)

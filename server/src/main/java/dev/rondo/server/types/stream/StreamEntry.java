@@ -1,6 +1,6 @@
 package dev.rondo.server.types.stream;
 
-import dev.rondo.server.types.list.ListValue;
+import dev.rondo.server.encoding.ElementVisitor;
 
 /** A view of an entry in its stream. Valid until the stream changes. */
 public final class StreamEntry {
@@ -22,7 +22,7 @@ public final class StreamEntry {
     }
 
     /** Passes the alternating fields and values to the visitor. */
-    public void forEach(ListValue.Visitor visitor) {
+    public void forEach(ElementVisitor visitor) {
         node.forEach(at, visitor);
     }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on consumer groups and their pending entries. */
-public final class StreamGroupCommands {
+final class StreamGroupCommands {
     /** The event for a new consumer. It is the same for all commands that create one. */
     static final String CONSUMER_CREATED = "xgroup-createconsumer";
 
@@ -26,7 +26,7 @@ public final class StreamGroupCommands {
 
     private StreamGroupCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command(XGROUP, -2)
                         .subcommands(

@@ -16,13 +16,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** XINFO: information about a stream, its groups and their consumers. */
-public final class StreamInfoCommands {
+final class StreamInfoCommands {
     private static final String XINFO = "xinfo";
     private static final long DEFAULT_COUNT = 10;
 
     private StreamInfoCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(command(XINFO, -2)
                 .subcommands(
                         sub("stream", -3).runs(StreamInfoCommands::stream),

@@ -1,8 +1,8 @@
 package dev.rondo.server.types.stream;
 
+import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.list.ListValue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -243,7 +243,7 @@ final class StreamNode {
     }
 
     /** Passes the alternating fields and values of an entry to the visitor. */
-    void forEach(int at, ListValue.Visitor visitor) {
+    void forEach(int at, ElementVisitor visitor) {
         int fields = fields(at);
         int place = skip(at, ENTRY_HEAD);
         if (hasHeadFields(at)) {
@@ -262,7 +262,7 @@ final class StreamNode {
         }
     }
 
-    private void visit(int at, ListValue.Visitor visitor) {
+    private void visit(int at, ElementVisitor visitor) {
         if (pack.isLong(at)) {
             visitor.number(pack.toLong(at));
         } else {

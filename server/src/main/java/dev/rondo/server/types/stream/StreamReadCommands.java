@@ -12,12 +12,12 @@ import dev.rondo.server.command.Flag;
 import java.util.List;
 
 /** Commands that read entries of streams. */
-public final class StreamReadCommands {
+final class StreamReadCommands {
     private static final long ALL = -1;
 
     private StreamReadCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 range("xrange").runs(call -> range(call, false)),
                 range("xrevrange").runs(call -> range(call, true)),

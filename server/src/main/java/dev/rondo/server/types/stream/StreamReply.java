@@ -1,10 +1,10 @@
 package dev.rondo.server.types.stream;
 
+import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.types.list.ListValue;
 
 /** Writes entries of streams. Each entry is an id and a list of alternating fields and values. */
-final class StreamReply implements ListValue.Visitor {
+final class StreamReply implements ElementVisitor {
     private final ReplyWriter reply;
 
     StreamReply(ReplyWriter reply) {

@@ -67,8 +67,8 @@ public final class StreamValue extends Value {
     }
 
     @Override
-    public DataType type() {
-        return DataType.STREAM;
+    public DataType<?> type() {
+        return StreamType.STREAM;
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxStringBytes maximum length of a string in bytes (proto-max-bulk-len)
  */
-public record BitAccess(LongSupplier maxStringBytes) {
+record BitAccess(LongSupplier maxStringBytes) {
     private static final byte[] EMPTY = {};
 
     /** Parses the offset of a bit. */

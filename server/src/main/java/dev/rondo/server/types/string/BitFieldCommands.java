@@ -18,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** BITFIELD and BITFIELD_RO: integers of any width in strings. */
-public final class BitFieldCommands {
+final class BitFieldCommands {
     private static final byte[] EMPTY = {};
     private static final int NONE = -1;
     private static final int GET_OPERANDS = 2;
@@ -26,11 +26,11 @@ public final class BitFieldCommands {
 
     private final BitAccess access;
 
-    public BitFieldCommands(BitAccess access) {
+    BitFieldCommands(BitAccess access) {
         this.access = access;
     }
 
-    public List<CommandSpec> commands() {
+    List<CommandSpec> commands() {
         return List.of(
                 command("bitfield", -2)
                         .flags(Flag.WRITE, Flag.DENYOOM)

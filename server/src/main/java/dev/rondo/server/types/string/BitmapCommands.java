@@ -19,16 +19,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on strings as arrays of bits: single bits, counting, searching and combining. */
-public final class BitmapCommands {
+final class BitmapCommands {
     private static final byte[] EMPTY = {};
 
     private final BitAccess access;
 
-    public BitmapCommands(BitAccess access) {
+    BitmapCommands(BitAccess access) {
         this.access = access;
     }
 
-    public List<CommandSpec> commands() {
+    List<CommandSpec> commands() {
         return List.of(
                 command("setbit", 4)
                         .flags(Flag.WRITE, Flag.DENYOOM)

@@ -8,7 +8,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
-import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.types.string.ValueCondition.Comparison;
@@ -21,12 +21,12 @@ import java.util.List;
  * <p>With a condition, the commands never delete a missing key: no node knows whether the condition holds for a value
  * that only an unreachable node has.
  */
-public final class ComparisonCommands {
+final class ComparisonCommands {
     private static final int WITH_CONDITION = 4;
 
     private ComparisonCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("delex", -2)
                         .flags(Flag.WRITE, Flag.FAST)
@@ -66,7 +66,7 @@ public final class ComparisonCommands {
 
     /** Redis checks the name of the condition only if the key has a string. */
     private static ValueCondition delExCondition(Call call, Entry entry) {
-        if (entry.type() != DataType.STRING) {
+        if (entry.type() != StringType.STRING) {
             throw new CommandException("ERR Key should be of string type if conditions are specified");
         }
         Comparison comparison = Comparison.named(call.argument(2));

@@ -16,13 +16,13 @@ import dev.rondo.server.resp.Ascii;
 import java.util.List;
 
 /** Strings as numbers: INCR, DECR and INCRBYFLOAT. */
-public final class CounterCommands {
+final class CounterCommands {
     private static final byte[] SET = Ascii.bytes("SET");
     private static final byte[] KEEPTTL = Ascii.bytes("KEEPTTL");
 
     private CounterCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 counter("incr", 2).runs(call -> add(call, 1)),
                 counter("decr", 2).runs(call -> add(call, -1)),

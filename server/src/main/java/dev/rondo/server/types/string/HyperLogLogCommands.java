@@ -23,7 +23,7 @@ import java.util.Locale;
  * decides at which size a sparse string becomes dense. Replicas convert the string only when the primary propagates the
  * conversion.
  */
-public final class HyperLogLogCommands {
+final class HyperLogLogCommands {
     private static final String PFADD = "pfadd"; // the event of every change
     private static final byte[] PFDEBUG = Ascii.bytes("PFDEBUG");
     private static final byte[] TODENSE = Ascii.bytes("TODENSE");
@@ -33,7 +33,7 @@ public final class HyperLogLogCommands {
 
     private HyperLogLogCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("pfadd", -2)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)

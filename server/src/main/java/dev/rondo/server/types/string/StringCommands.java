@@ -9,7 +9,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
-import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on whole strings: GET and SET in all variants, and the commands for several keys. */
-public final class StringCommands {
+final class StringCommands {
     private static final byte[] SET = Ascii.bytes("SET");
     private static final byte[] MSET = Ascii.bytes("MSET");
     private static final byte[] PXAT = Ascii.bytes("PXAT");
@@ -27,7 +27,7 @@ public final class StringCommands {
 
     private StringCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("get", 2)
                         .flags(Flag.READONLY, Flag.FAST)
@@ -234,7 +234,7 @@ public final class StringCommands {
         reply.array(call.count() - 1);
         for (int i = 1; i < call.count(); i++) {
             Entry entry = call.read(call.argument(i));
-            replyWithValue(reply, entry != null && entry.type() == DataType.STRING ? entry : null);
+            replyWithValue(reply, entry != null && entry.type() == StringType.STRING ? entry : null);
         }
     }
 

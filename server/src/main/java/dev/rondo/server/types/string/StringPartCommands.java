@@ -8,7 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
@@ -19,16 +19,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on parts of strings: APPEND, STRLEN, ranges and LCS. */
-public final class StringPartCommands {
+final class StringPartCommands {
     private static final byte[] EMPTY = {};
 
     private final LongSupplier maxStringBytes;
 
-    public StringPartCommands(LongSupplier maxStringBytes) {
+    StringPartCommands(LongSupplier maxStringBytes) {
         this.maxStringBytes = maxStringBytes;
     }
 
-    public List<CommandSpec> commands() {
+    List<CommandSpec> commands() {
         return List.of(
                 command("append", 3)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
@@ -180,7 +180,7 @@ public final class StringPartCommands {
         if (entry == null) {
             return EMPTY;
         }
-        if (entry.type() != DataType.STRING) {
+        if (entry.type() != StringType.STRING) {
             throw new CommandException("ERR The specified keys must contain string values");
         }
         call.requireWorkingRoom(StringValue.length(entry.value()));

@@ -1,9 +1,9 @@
 package dev.rondo.server.types.zset;
 
-import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.ListpackElement;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.Packable;
 import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.resp.Ascii;
 import java.lang.invoke.MethodHandles;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>its bytes
  * </ol>
  */
-public final class PackedMembers implements MemberStore, Packing.Elements {
+final class PackedMembers implements MemberStore, Packable {
     /** Maximum bytes of a compact set, regardless of the configured limits. */
     private static final int MAX_BYTES = 1 << 30;
 
@@ -43,7 +43,7 @@ public final class PackedMembers implements MemberStore, Packing.Elements {
     private int count;
     private boolean isBorrowed; // the array must be copied before a change
 
-    public PackedMembers() {
+    PackedMembers() {
         this(new byte[FIRST_BYTES], 0, 0);
     }
 
@@ -54,7 +54,7 @@ public final class PackedMembers implements MemberStore, Packing.Elements {
     }
 
     /** What {@link #pack} has written to the end of an array. The result never changes this array. */
-    public static PackedMembers borrowing(byte[] source, int at) {
+    static PackedMembers borrowing(byte[] source, int at) {
         PackedMembers members = new PackedMembers(source, source.length, source[at] & 0xff);
         members.begin = at + 1;
         members.isBorrowed = true;
@@ -303,7 +303,7 @@ public final class PackedMembers implements MemberStore, Packing.Elements {
      * Replaces all members by some valid elements of a listpack, which begin at {@code from}. Returns false if they are
      * not a sorted set; then the members are undefined. The array must not be borrowed.
      */
-    public boolean replaceBy(byte[] source, int from, int elements) {
+    private boolean replaceBy(byte[] source, int from, int elements) {
         assert !isBorrowed;
         byte[] target = bytes; // avoids the garbage collector's read barrier in the loop
         int size = begin;
@@ -360,21 +360,7 @@ public final class PackedMembers implements MemberStore, Packing.Elements {
         return new Listpack(target, 0, size, 2 * count);
     }
 
-    /**
-     * Writes the entries {@code source[from..to)} as elements of a listpack, and returns their end. There must be room
-     * for them.
-     */
-    public static int writeElements(byte[] source, int from, int to, byte[] target, int targetAt) {
-        int size = targetAt;
-        for (int at = from; at < to; ) {
-            int next = memberEnd(source, at);
-            size = writePair(source, at, next, target, size);
-            at = next;
-        }
-        return size;
-    }
-
-    /** The same for one entry. */
+    /** Writes the entry {@code source[from..to)} as two elements of a listpack, and returns their end. */
     private static int writePair(byte[] source, int from, int to, byte[] target, int targetAt) {
         int at = ListpackElement.write(target, targetAt, source, memberStart(source, from), to);
         double score = scoreAt(source, from);

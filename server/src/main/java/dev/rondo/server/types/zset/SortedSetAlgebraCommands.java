@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Unions, intersections and differences of sorted sets. Inputs can also be sets. Their members have the score 1. */
-public final class SortedSetAlgebraCommands {
+final class SortedSetAlgebraCommands {
     private enum Operation {
         UNION,
         INTERSECTION,
@@ -66,7 +66,7 @@ public final class SortedSetAlgebraCommands {
 
     private SortedSetAlgebraCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 reading("zunion").runs(call -> run(call, Operation.UNION, Use.REPLY)),
                 storing("zunionstore").runs(call -> run(call, Operation.UNION, Use.STORE)),

@@ -1,8 +1,7 @@
 package dev.rondo.server.types.zset;
 
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.ItemReader;
-import dev.rondo.server.datatype.ItemWriter;
+import dev.rondo.server.datatype.MemberItems;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
@@ -16,20 +15,15 @@ import java.util.List;
 /**
  * The encodings of a sorted set: members with scores as text or binary, or one string that is a listpack or ziplist.
  */
-public final class SortedSetCodec implements ValueCodec<SortedSetValue> {
+final class SortedSetCodec implements ValueCodec<SortedSetValue> {
     private static final int TEXT_SCORES = 3;
     private static final int BINARY_SCORES = 5;
     private static final int ZIPLIST = 12;
-    public static final int LISTPACK = 17;
+    private static final int LISTPACK = 17;
 
     private static final int MINUS_INFINITY = 255;
     private static final int INFINITY = 254;
     private static final int NOT_A_NUMBER = 253;
-
-    @Override
-    public DataType dataType() {
-        return DataType.ZSET;
-    }
 
     @Override
     public List<Integer> types() {
@@ -122,7 +116,7 @@ public final class SortedSetCodec implements ValueCodec<SortedSetValue> {
     }
 
     @Override
-    public ItemWriter itemWriter(SortedSetValue set) {
+    public MemberItems<?> itemWriter(SortedSetValue set) {
         return new SortedItems(set);
     }
 

@@ -10,7 +10,6 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyWait;
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.resp.Ascii;
@@ -18,13 +17,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Commands that pop the lowest or highest members of sorted sets. The blocking variants wait for members. */
-public final class SortedSetPopCommands {
+final class SortedSetPopCommands {
     private static final byte[] ZPOPMIN = Ascii.bytes("ZPOPMIN");
     private static final byte[] ZPOPMAX = Ascii.bytes("ZPOPMAX");
 
     private SortedSetPopCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("zpopmin", -2)
                         .flags(Flag.WRITE, Flag.FAST)
@@ -88,7 +87,7 @@ public final class SortedSetPopCommands {
             ScoredReply.score(serving.reply(), member.score());
             remove(serving, entry, highest, 1);
         };
-        KeyWait.on(keys, timeoutMs, popper.from(DataType.ZSET)).takeOrWait(call);
+        KeyWait.on(keys, timeoutMs, popper.from(SortedSetType.ZSET)).takeOrWait(call);
     }
 
     private static void popFromFirst(Call call) {
@@ -141,7 +140,7 @@ public final class SortedSetPopCommands {
                 call.reply().bulk(entry.key());
                 take(call, entry, highest, count, ScoredReply.ofPairs(call.reply()));
             };
-            return KeyWait.on(keys, timeoutMs, popper.from(DataType.ZSET));
+            return KeyWait.on(keys, timeoutMs, popper.from(SortedSetType.ZSET));
         }
     }
 

@@ -1,12 +1,15 @@
 package dev.rondo.server.types.zset;
 
 import dev.rondo.server.datatype.DataType;
-import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.datatype.Sortable;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.Packable;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All ranges are ranges of ranks, because the members that a range selects are neighbours. Ranks start with 0.
  */
-public final class SortedSetValue extends Value {
+public final class SortedSetValue extends Value implements Sortable {
     /** Receives members and their scores. Returns whether to continue. */
     @FunctionalInterface
     public interface Visitor {
@@ -51,13 +54,13 @@ public final class SortedSetValue extends Value {
         return small ? new SortedSetValue() : indexed();
     }
 
-    public SortedSetValue(MemberStore members) {
+    SortedSetValue(MemberStore members) {
         this.members = members;
     }
 
     @Override
-    public DataType type() {
-        return DataType.ZSET;
+    public DataType<?> type() {
+        return SortedSetType.ZSET;
     }
 
     @Override
@@ -262,8 +265,8 @@ public final class SortedSetValue extends Value {
         return packed == null ? null : new SortedSetValue(packed);
     }
 
-    @Override
-    protected Packing.@Nullable Elements elements() {
+    /** The elements, if they alone are enough to restore the value; otherwise null. */
+    @Nullable Packable packable() {
         return members instanceof PackedMembers packed ? packed : null;
     }
 
@@ -303,5 +306,24 @@ public final class SortedSetValue extends Value {
     @Override
     public long footprintBytes() {
         return OBJECT_BYTES + members.footprintBytes();
+    }
+
+    // ---- SORT ----
+
+    @Override
+    public boolean isOrdered() {
+        return true;
+    }
+
+    @Override
+    public List<byte[]> slice(int from, int to, boolean descending) {
+        List<byte[]> elements = new ArrayList<>(to - from);
+        if (from < to) {
+            forEach(descending ? count() - 1 - from : from, descending, (member, score) -> {
+                elements.add(member);
+                return elements.size() < to - from;
+            });
+        }
+        return elements;
     }
 }

@@ -8,6 +8,7 @@ import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +33,7 @@ class HashCodecTest {
 
     private static Object parse(String hex) throws RdbFormatException {
         byte[] payload = HexFormat.of().parseHex(hex);
-        return DumpPayload.parse(payload);
+        return DumpPayload.parse(payload, BuiltIns.TYPES);
     }
 
     @Example
@@ -64,7 +65,7 @@ class HashCodecTest {
         for (int i = 0; i < fields; i++) {
             hash.put(Ascii.bytes("field" + i), Ascii.bytes("x".repeat(i % 70)), Limits.DEFAULT);
         }
-        HashValue read = (HashValue) DumpPayload.parse(DumpPayload.of(hash));
+        HashValue read = (HashValue) DumpPayload.parse(DumpPayload.of(hash), BuiltIns.TYPES);
         assertEquals(content(hash), content(read));
         assertEquals(hash.encoding(), read.encoding());
     }
@@ -76,7 +77,7 @@ class HashCodecTest {
         byte[] payload = HexFormat.of().parseHex(compact ? COMPACT : TABLE);
         payload[at % (payload.length - 10)] = wrong;
         try {
-            Object value = DumpPayload.parse(payload);
+            Object value = DumpPayload.parse(payload, BuiltIns.TYPES);
             if (value instanceof HashValue hash) {
                 assertTrue(hash.size() > 0);
                 assertEquals(hash.size(), content(hash).size());
@@ -141,7 +142,7 @@ class HashCodecTest {
         byte[] payload = DumpPayload.of(hash);
         assertTrue(DumpPayload.isIntact(payload));
         assertEquals(12, payload[payload.length - 10]);
-        HashValue read = (HashValue) DumpPayload.parse(payload);
+        HashValue read = (HashValue) DumpPayload.parse(payload, BuiltIns.TYPES);
         assertEquals(content(hash), content(read));
         hash.forEach((field, value) -> assertEquals(hash.expiryOf(field), read.expiryOf(field)));
         assertEquals(hash.earliestExpiryMs(), read.earliestExpiryMs());

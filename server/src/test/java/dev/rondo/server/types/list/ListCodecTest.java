@@ -7,6 +7,7 @@ import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,7 +30,7 @@ class ListCodecTest {
     }
 
     private static Object parse(String hex) throws RdbFormatException {
-        return DumpPayload.parse(HexFormat.of().parseHex(hex));
+        return DumpPayload.parse(HexFormat.of().parseHex(hex), BuiltIns.TYPES);
     }
 
     @Example
@@ -67,7 +68,7 @@ class ListCodecTest {
                     random.nextBoolean() ? Integer.toString(random.nextInt()) : "e".repeat(random.nextInt(100));
             list.addLast(Ascii.bytes(random.nextInt(100) == 0 ? "L".repeat(8193) : element), Limits.DEFAULT);
         }
-        ListValue read = (ListValue) DumpPayload.parse(DumpPayload.of(list));
+        ListValue read = (ListValue) DumpPayload.parse(DumpPayload.of(list), BuiltIns.TYPES);
         read.fit(Limits.DEFAULT);
         assertEquals(content(list), content(read));
         assertEquals(list.encoding(), read.encoding());

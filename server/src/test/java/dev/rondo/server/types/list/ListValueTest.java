@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.resp.Ascii;
@@ -31,7 +32,7 @@ class ListValueTest {
     }
 
     /** Collects what a list shows. */
-    private static final class Seen implements ListValue.Visitor {
+    private static final class Seen implements ElementVisitor {
         final List<String> elements = new ArrayList<>();
 
         @Override

@@ -7,6 +7,7 @@ import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +25,7 @@ class SetCodecTest {
     }
 
     private static Object parse(String hex) throws RdbFormatException {
-        return DumpPayload.parse(HexFormat.of().parseHex(hex));
+        return DumpPayload.parse(HexFormat.of().parseHex(hex), BuiltIns.TYPES);
     }
 
     /** Recorded from DUMP of redis-server 7.0.15. */
@@ -42,7 +43,7 @@ class SetCodecTest {
         assertEquals(new TreeSet<>(Set.of(members.split(" "))), content(value));
         assertEquals("intset", ((SetValue) value).encoding());
         byte[] written = DumpPayload.of(value);
-        assertEquals(new TreeSet<>(Set.of(members.split(" "))), content(DumpPayload.parse(written)));
+        assertEquals(new TreeSet<>(Set.of(members.split(" "))), content(DumpPayload.parse(written, BuiltIns.TYPES)));
         if (written.length == hex.length() / 2) { // else it was compressed, by another compressor than Redis's
             assertEquals(hex, HexFormat.of().formatHex(written));
         }
@@ -62,7 +63,7 @@ class SetCodecTest {
         for (int i = 0; i < members; i++) {
             set.add(Ascii.bytes(numbers ? Long.toString(i * factor) : "member" + i), Limits.DEFAULT);
         }
-        SetValue read = (SetValue) DumpPayload.parse(DumpPayload.of(set));
+        SetValue read = (SetValue) DumpPayload.parse(DumpPayload.of(set), BuiltIns.TYPES);
         assertEquals(content(set), content(read));
         assertEquals(set.encoding(), read.encoding());
     }
@@ -80,7 +81,7 @@ class SetCodecTest {
         byte[] payload = HexFormat.of().parseHex(hex);
         payload[at % (payload.length - 10)] = wrong;
         try {
-            if (DumpPayload.parse(payload) instanceof SetValue set) {
+            if (DumpPayload.parse(payload, BuiltIns.TYPES) instanceof SetValue set) {
                 assertEquals(set.size(), content(set).size());
             }
         } catch (RdbFormatException e) {

@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.list.ListValue;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -64,7 +65,7 @@ class StreamCodecTest {
         assertEquals(CONTENT, text(stream));
         byte[] written = DumpPayload.of(stream); // may be compressed in another way
         assertEquals(OF_7_0.substring(0, 2), HexFormat.of().toHexDigits(written[0]));
-        StreamValue again = (StreamValue) DumpPayload.parse(written);
+        StreamValue again = (StreamValue) DumpPayload.parse(written, BuiltIns.TYPES);
         assertEquals(CONTENT, text(again));
         assertArrayEquals(stream.node(0).toByteArray(), again.node(0).toByteArray());
     }
@@ -76,7 +77,7 @@ class StreamCodecTest {
         StreamConsumer idle = consumer(stream, "idle");
         assertEquals(StreamConsumer.NEVER, idle.activeAtMs());
         assertEquals(consumer(stream, "c1").seenAtMs(), consumer(stream, "c1").activeAtMs());
-        StreamValue again = (StreamValue) DumpPayload.parse(DumpPayload.of(stream));
+        StreamValue again = (StreamValue) DumpPayload.parse(DumpPayload.of(stream), BuiltIns.TYPES);
         assertEquals(CONTENT, text(again));
         assertEquals(idle.seenAtMs(), consumer(again, "idle").activeAtMs(), "the best there is");
     }
@@ -118,7 +119,7 @@ class StreamCodecTest {
     void anEmptyStreamIsOne() throws RdbFormatException {
         StreamValue empty = new StreamValue();
         empty.lastId(new StreamId(-1, 5));
-        assertEquals(text(empty), text((StreamValue) DumpPayload.parse(DumpPayload.of(empty))));
+        assertEquals(text(empty), text((StreamValue) DumpPayload.parse(DumpPayload.of(empty), BuiltIns.TYPES)));
     }
 
     @Example
@@ -143,12 +144,12 @@ class StreamCodecTest {
         byte[] bytes = HexFormat.of().parseHex(OF_7_2);
         for (int i = 1; i < bytes.length - 10; i++) {
             byte[] part = Arrays.copyOf(bytes, i);
-            assertThrows(RdbFormatException.class, () -> DumpPayload.parse(part));
+            assertThrows(RdbFormatException.class, () -> DumpPayload.parse(part, BuiltIns.TYPES));
             byte[] changed = bytes.clone();
             for (int bit = 0; bit < 8; bit++) {
                 changed[i] ^= (byte) (1 << bit);
                 try {
-                    text((StreamValue) DumpPayload.parse(changed));
+                    text((StreamValue) DumpPayload.parse(changed, BuiltIns.TYPES));
                 } catch (RdbFormatException expected) {
                     assertNotNull(expected.getMessage());
                 }
@@ -157,14 +158,14 @@ class StreamCodecTest {
     }
 
     private static StreamValue parse(String hex) throws RdbFormatException {
-        return (StreamValue) DumpPayload.parse(HexFormat.of().parseHex(hex));
+        return (StreamValue) DumpPayload.parse(HexFormat.of().parseHex(hex), BuiltIns.TYPES);
     }
 
     private static String text(StreamValue stream) {
         List<String> words = new ArrayList<>();
         stream.forEach(StreamId.MIN, StreamId.MAX, false, entry -> {
             words.add(entry.id().toString());
-            entry.forEach(new ListValue.Visitor() {
+            entry.forEach(new ElementVisitor() {
                 @Override
                 public void bytes(byte[] array, int offset, int length) {
                     words.add(new String(array, offset, length, java.nio.charset.StandardCharsets.ISO_8859_1));

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.list.ListValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +46,7 @@ class StreamValueTest {
     }
 
     /** Collects what an entry shows. */
-    private static final class Seen implements ListValue.Visitor {
+    private static final class Seen implements ElementVisitor {
         final List<String> words = new ArrayList<>();
 
         @Override

@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandRunner;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.types.BuiltIns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,7 +18,7 @@ class SortedSetAlgebraCommandsTest {
 
     private final CommandRunner runner = new CommandRunner(
             new CommandTable(Commands.ofData(() -> 1 << 20)),
-            new Databases(1, Slot.Role.PRIMARY),
+            new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES),
             (effects, nowMs) -> {});
 
     private String run(String line) {

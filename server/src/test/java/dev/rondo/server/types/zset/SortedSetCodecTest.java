@@ -12,6 +12,7 @@ import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -42,7 +43,7 @@ class SortedSetCodecTest {
     }
 
     private static Object parse(String hex) throws RdbFormatException {
-        return DumpPayload.parse(HexFormat.of().parseHex(hex));
+        return DumpPayload.parse(HexFormat.of().parseHex(hex), BuiltIns.TYPES);
     }
 
     @Example
@@ -80,7 +81,7 @@ class SortedSetCodecTest {
         for (int i = 0; i < members; i++) {
             set.put(Ascii.bytes("member" + i), i % 100 * factor, Limits.DEFAULT);
         }
-        SortedSetValue read = (SortedSetValue) DumpPayload.parse(DumpPayload.of(set));
+        SortedSetValue read = (SortedSetValue) DumpPayload.parse(DumpPayload.of(set), BuiltIns.TYPES);
         assertEquals(content(set), content(read));
         assertEquals(set.encoding(), read.encoding());
     }
@@ -92,7 +93,7 @@ class SortedSetCodecTest {
         byte[] payload = HexFormat.of().parseHex(compact ? COMPACT : INDEXED);
         payload[at % (payload.length - 10)] = wrong;
         try {
-            if (DumpPayload.parse(payload) instanceof SortedSetValue set) {
+            if (DumpPayload.parse(payload, BuiltIns.TYPES) instanceof SortedSetValue set) {
                 assertTrue(set.size() > 0);
                 assertEquals(set.size(), content(set).size());
                 set.forEach((member, score) -> {

@@ -5,10 +5,39 @@ import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
 import java.util.Arrays;
+import java.util.List;
 
-/** A string as items. Each item has the length of the whole string, and the next bytes. */
-final class StringItems {
-    private StringItems() {}
+/** The encoding of a string. In pieces, each item has the length of the whole string, and the next bytes. */
+final class StringCodec implements ValueCodec<Object> {
+    @Override
+    public List<Integer> types() {
+        return List.of(RdbReader.TYPE_STRING);
+    }
+
+    @Override
+    public Object read(int type, RdbReader in) throws RdbFormatException {
+        return in.readString();
+    }
+
+    @Override
+    public int typeOf(Object string) {
+        return RdbReader.TYPE_STRING;
+    }
+
+    @Override
+    public void write(Object string, RdbWriter out) {
+        out.writeString(string);
+    }
+
+    @Override
+    public ItemWriter itemWriter(Object string) {
+        return new Writer(string);
+    }
+
+    @Override
+    public ItemReader itemReader(int type) {
+        return new Reader();
+    }
 
     static final class Writer implements ItemWriter {
         private Object string;

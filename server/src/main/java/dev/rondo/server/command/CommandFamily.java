@@ -1,0 +1,23 @@
+package dev.rondo.server.command;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Commands on keys that belong together, with their documentation. */
+public interface CommandFamily {
+    /** Declares the commands. Each call returns new objects, because a {@link CommandTable} numbers them. */
+    List<CommandSpec> commands();
+
+    /** The groups of COMMAND DOCS. The text of each is the file {@code <group>.txt} in the folder of this class. */
+    List<String> docGroups();
+
+    /** Joins the declarations of several classes. */
+    @SafeVarargs
+    static List<CommandSpec> concat(List<CommandSpec>... parts) {
+        List<CommandSpec> all = new ArrayList<>();
+        for (List<CommandSpec> part : parts) {
+            all.addAll(part);
+        }
+        return all;
+    }
+}

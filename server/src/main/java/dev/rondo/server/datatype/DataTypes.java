@@ -1,0 +1,81 @@
+package dev.rondo.server.datatype;
+
+import dev.rondo.server.rdb.ModuleId;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
+import dev.rondo.server.rdb.RdbValue;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The data types of a node. Finds the codec for an encoded value. Immutable. */
+public final class DataTypes implements RdbValue.Decoder {
+    public static final DataTypes STRINGS_ONLY = new DataTypes(List.of());
+
+    /** Types of Redis that Rondo does not have. */
+    private static final Map<Integer, String> UNSUPPORTED = Map.of(28, "an array, which is new in Redis 8.8");
+
+    private final Map<Integer, ValueCodec<?>> byRdbType = new HashMap<>();
+    private final Map<String, ValueCodec<?>> byModuleName = new HashMap<>();
+
+    /**
+     * Has strings and the given types.
+     *
+     * @throws IllegalArgumentException if two types claim the same type byte or module name
+     */
+    public DataTypes(List<? extends DataType<?>> types) {
+        add(StringType.STRING.codec());
+        types.forEach(type -> add(type.codec()));
+    }
+
+    private void add(ValueCodec<?> codec) {
+        ModuleId module = codec.moduleId();
+        if (module == null) {
+            codec.types().forEach(rdbType -> claim(byRdbType, rdbType, codec));
+        } else {
+            claim(byModuleName, module.name(), codec);
+        }
+    }
+
+    private static <K> void claim(Map<K, ValueCodec<?>> codecs, K id, ValueCodec<?> codec) {
+        if (codecs.put(id, codec) != null) {
+            throw new IllegalArgumentException("two data types have the RDB id " + id);
+        }
+    }
+
+    @Override
+    public Object decode(int rdbType, RdbReader in) throws RdbFormatException {
+        return codecOf(rdbType, in).read(rdbType, in);
+    }
+
+    /** Reads the start of the first piece of a value; see {@link PieceWriter}. */
+    ItemReader itemReader(RdbReader in) throws RdbFormatException {
+        int rdbType = in.readByte();
+        ValueCodec<?> codec = codecOf(rdbType, in);
+        if (codec.moduleId() != null) {
+            in.readLength();
+        }
+        return codec.itemReader(rdbType);
+    }
+
+    /** Leaves the id of a module unread. */
+    private ValueCodec<?> codecOf(int rdbType, RdbReader in) throws RdbFormatException {
+        if (rdbType == ModuleId.RDB_TYPE) {
+            return codecOfModule(in);
+        }
+        ValueCodec<?> codec = byRdbType.get(rdbType);
+        if (codec == null) {
+            throw new RdbFormatException(
+                    UNSUPPORTED.getOrDefault(rdbType, "unknown type " + rdbType % RdbReader.VALKEY));
+        }
+        return codec;
+    }
+
+    private ValueCodec<?> codecOfModule(RdbReader in) throws RdbFormatException {
+        ValueCodec<?> codec = byModuleName.get(ModuleId.of(in.peekLength()).name());
+        if (codec == null) {
+            throw ModuleId.of(in.readLength()).unknown();
+        }
+        return codec;
+    }
+}

@@ -1,0 +1,48 @@
+package dev.rondo.server.rdb;
+
+/**
+ * Writes the fields of one module value, as RedisModule_SaveSigned and its siblings do. An opcode precedes each field,
+ * so a reader can skip a value without knowing its type.
+ */
+public final class ModuleWriter {
+    static final int END = 0;
+    static final int SIGNED = 1;
+    static final int UNSIGNED = 2;
+    static final int FLOAT = 3;
+    static final int DOUBLE = 4;
+    static final int STRING = 5;
+
+    private final RdbWriter out;
+
+    /** Begins a value with its id. */
+    public ModuleWriter(ModuleId id, RdbWriter out) {
+        this.out = out;
+        out.writeLength(id.bits());
+    }
+
+    /** Writes a signed or unsigned number. Redis uses the same opcode for both. */
+    public void writeLong(long value) {
+        out.writeLength(UNSIGNED);
+        out.writeLength(value);
+    }
+
+    public void writeFloat(float value) {
+        out.writeLength(FLOAT);
+        out.writeLittleEndian(Float.floatToRawIntBits(value), Float.BYTES);
+    }
+
+    public void writeDouble(double value) {
+        out.writeLength(DOUBLE);
+        out.writeDouble(value);
+    }
+
+    public void writeString(byte[] value) {
+        out.writeLength(STRING);
+        out.writeString(value);
+    }
+
+    /** Ends the value. */
+    public void end() {
+        out.writeLength(END);
+    }
+}

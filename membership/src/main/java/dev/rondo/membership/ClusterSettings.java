@@ -29,7 +29,7 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     /** No values. */
     public static final ClusterSettings NONE = new ClusterSettings(new TreeMap<>());
 
-    /** The directive for the number of copies of each slot besides the primary. */
+    /** The directive for the number of replicas of each slot besides the primary. */
     public static final String REPLICAS = "replicas";
     /** The directive that says what to do with a slot when no reachable member has its data; see {@link LostSlots}. */
     public static final String LOST_SLOTS = "lost-slots";

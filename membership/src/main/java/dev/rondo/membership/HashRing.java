@@ -10,16 +10,17 @@ import java.util.Map;
 
 /**
  * Computes who should own each slot, as a pure function. Members form a ring in the order of their ids. The replicas of
- * a primary are the next members clockwise, as far as balance, zones and existing copies allow. Stateless; any thread.
+ * a primary are the next members clockwise, as far as balance, zones and existing replicas allow. Stateless; any
+ * thread.
  *
  * <ul>
  *   <li>Each member is primary of its weighted share of slots, rounded down or up.
  *   <li>As few slots as possible change their primary. If a primary is gone, a surviving replica takes over where the
- *       shares allow it. A slot that must move goes first to a member with a copy, then to one with a stale copy.
+ *       shares allow it. A slot that must move goes first to a member with a replica, then to one with a stale replica.
  *   <li>Each slot has exactly {@code min(replicas, members - 1)} replicas, in distinct zones if there are enough.
  *   <li>Replicas are distributed by weight too. The replicas of one primary are spread over all other members, so that
  *       its load spreads evenly after a crash.
- *   <li>Existing copies are kept where possible. New copies go first to members with stale ones.
+ *   <li>Existing replicas are kept where possible. New replicas go first to members with stale ones.
  *   <li>The slots of one primary form few runs. A fresh assignment has one run for each member.
  * </ul>
  */
@@ -27,7 +28,7 @@ public final class HashRing {
 
     private HashRing() {}
 
-    /** Computes the ideal owners when there are no stale copies. */
+    /** Computes the ideal owners when there are no stale replicas. */
     public static Assignment assign(Assignment previous, Collection<Member> members, int replicas) {
         return assign(previous, Assignment.EMPTY, members, replicas);
     }
@@ -36,10 +37,10 @@ public final class HashRing {
      * Computes the ideal owners.
      *
      * @param previous the owners so far; ids that are not among {@code members} count as gone
-     * @param stale the members with a stale copy of each slot, which is the cheapest base for a new copy; they are not
-     *     owners
+     * @param stale the members with a stale replica of each slot, which is the cheapest base for a new replica; they
+     *     are not owners
      * @param members the live members in any order; members with weight 0 get nothing, unless all have weight 0
-     * @param replicas number of copies besides the primary
+     * @param replicas number of replicas besides the primary
      */
     public static Assignment assign(Assignment previous, Assignment stale, Collection<Member> members, int replicas) {
         List<Member> ring = eligible(members);
@@ -60,9 +61,10 @@ public final class HashRing {
             Arrays.fill(oldPrimary, first, previous.runEnd(first), id == null ? -1 : indexes.getOrDefault(id, -1));
         }
         int[] primary = new PrimaryBalance(weights, oldPrimary, holders, formerHolders).balance();
-        int copies = Math.min(replicas, ring.size() - 1);
-        int[][] replicaSets =
-                new ReplicaBalance(weights, zones(ring), copies, primary, oldPrimary, holders, formerHolders).balance();
+        int replicaCount = Math.min(replicas, ring.size() - 1);
+        int[][] replicaSets = new ReplicaBalance(
+                        weights, zones(ring), replicaCount, primary, oldPrimary, holders, formerHolders)
+                .balance();
         return Assignment.ofRuns(runsOf(primary, replicaSets), slot -> idsOf(ring, primary[slot], replicaSets[slot]));
     }
 

@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>primary</b>: the node serves the slot.
- *   <li><b>in sync</b>: the node has a complete copy.
- *   <li><b>outdated</b>: the node has a copy that was complete once. Nobody keeps it up to date, and it lacks only the
- *       writes since then.
+ *   <li><b>in sync</b>: the node has a complete replica.
+ *   <li><b>outdated</b>: the node has a replica that was complete once. Nobody keeps it up to date, and it lacks only
+ *       the writes since then.
  *   <li><b>unmerged</b>: the node has lost the slot to another primary, and has not sent its entries to that primary
  *       yet.
  * </ul>
  *
- * <p>Each held slot has a sequence number. Each copy has an origin, which is its primary, and a term. For the slots
- * that the node serves, the followers are the members that have reported a complete copy to it. The node may also keep
- * stale copies, which can soon be made complete, and {@link RestoredCopies} from its disk.
+ * <p>Each held slot has a sequence number. Each replica has an origin, which is its primary, and a term. For the slots
+ * that the node serves, the followers are the members that have reported a complete replica to it. The node may also
+ * keep stale replicas, which can soon be made complete, and {@link RestoredCopies} from its disk.
  */
 public final class Holdings {
 
@@ -82,11 +82,11 @@ public final class Holdings {
      * Creates holdings from copies of the sets. A slot in several sets counts for the first one.
      *
      * @param primary slots that the node serves
-     * @param inSync slots with a complete in-sync copy as replica
-     * @param outdated slots with a copy that was complete once and has not changed since
+     * @param inSync slots with a complete in-sync replica
+     * @param outdated slots with a replica that was complete once and has not changed since
      * @param unmerged slots that were lost to another primary, which does not have the entries of this node yet
      * @param seqOf returns the sequence number of a held slot; called once for each
-     * @param origins the primary that each copy follows or followed last; null if it is unknown
+     * @param origins the primary that each replica follows or followed last; null if it is unknown
      */
     public static Holdings of(
             BitSet primary,
@@ -119,25 +119,25 @@ public final class Holdings {
         return rest;
     }
 
-    /** The same with stale copies of these slots. Held slots are ignored, unless their copy is outdated. */
-    public Holdings withStale(BitSet copies) {
+    /** The same with stale replicas of these slots. Held slots are ignored, unless their replica is outdated. */
+    public Holdings withStale(BitSet replicas) {
         return new Holdings(
-                this, without(copies, primary, inSync, unmerged), followers, restored, positions, onlyAcknowledged);
+                this, without(replicas, primary, inSync, unmerged), followers, restored, positions, onlyAcknowledged);
     }
 
-    /** The same with followers: for each member, the served slots of which it has a complete copy. */
+    /** The same with followers: for each member, the served slots of which it has a complete replica. */
     public Holdings withFollowers(Map<Identity, BitSet> slotsOf) {
         Map<Identity, BitSet> copy = new HashMap<>();
         slotsOf.forEach((member, slots) -> copy.put(member, (BitSet) slots.clone()));
         return new Holdings(this, stale, copy, restored, positions, onlyAcknowledged);
     }
 
-    /** The same with copies from the node's disk, which may also be stale or outdated copies. */
-    public Holdings withRestored(RestoredCopies copies) {
-        return new Holdings(this, stale, followers, copies, positions, onlyAcknowledged);
+    /** The same with replicas from the node's disk, which may also be stale or outdated replicas. */
+    public Holdings withRestored(RestoredCopies replicas) {
+        return new Holdings(this, stale, followers, replicas, positions, onlyAcknowledged);
     }
 
-    /** The same with the {@linkplain #term terms} of the copies. */
+    /** The same with the {@linkplain #term terms} of the replicas. */
     public Holdings withTerms(SlotMap<Long> terms) {
         return new Holdings(this, stale, followers, restored, positions.withTerms(terms), onlyAcknowledged);
     }
@@ -160,7 +160,7 @@ public final class Holdings {
         return primary.get(slot) ? positions.origin(slot) : null;
     }
 
-    /** The copies from the node's disk that nobody has compared with others yet. */
+    /** The replicas from the node's disk that nobody has compared with others yet. */
     public RestoredCopies restored() {
         return restored;
     }
@@ -170,13 +170,13 @@ public final class Holdings {
         return primary.get(slot);
     }
 
-    /** Whether the node has a complete in-sync copy of the slot as replica. */
+    /** Whether the node has a complete in-sync replica of the slot. */
     public boolean isInSync(int slot) {
         return inSync.get(slot);
     }
 
     /**
-     * Whether a member has a complete copy of a slot that this node serves and keeps up to date; also true if the
+     * Whether a member has a complete replica of a slot that this node serves and keeps up to date; also true if the
      * followers are unknown. The member's own report may be out of date: the primary may have changed since, or may
      * have given up the member.
      */
@@ -189,7 +189,7 @@ public final class Holdings {
     }
 
     /**
-     * Whether the node's copy of the slot was complete once, and has neither changed nor been kept up to date since.
+     * Whether the node's replica of the slot was complete once, and has neither changed nor been kept up to date since.
      */
     public boolean isOutdated(int slot) {
         return outdated.get(slot);
@@ -202,7 +202,7 @@ public final class Holdings {
         return unmerged.get(slot);
     }
 
-    /** Whether the node keeps a stale copy of the slot. */
+    /** Whether the node keeps a stale replica of the slot. */
     public boolean isStale(int slot) {
         return stale.get(slot);
     }
@@ -227,14 +227,17 @@ public final class Holdings {
         return positions.sequence(slot);
     }
 
-    /** The primary that the node's copy of the slot comes from; null if there is no copy or the primary is unknown. */
+    /**
+     * The primary that the node's replica of the slot comes from; null if there is no replica or the primary is
+     * unknown.
+     */
     public @Nullable Identity origin(int slot) {
         return inSync.get(slot) || outdated.get(slot) ? positions.origin(slot) : null;
     }
 
     /**
-     * The epoch of the table that made the origin of a copy the primary; 0 if it is unknown. While the node waits for
-     * the answer to a handover, this is the table that ordered the handover.
+     * The epoch of the table that made the origin of a replica the primary; 0 if it is unknown. While the node waits
+     * for the answer to a handover, this is the table that ordered the handover.
      */
     public long term(int slot) {
         return positions.term(slot);
@@ -256,7 +259,7 @@ public final class Holdings {
      * <ul>
      *   <li>the sets as run lengths;
      *   <li>the {@link Positions} of the held slots;
-     *   <li>the copies from the disk;
+     *   <li>the replicas from the disk;
      *   <li>whether only acknowledged writes count;
      *   <li>the number of followers plus 1, and the followers; or 0 if they are unknown.
      * </ul>

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param host the address announced to clients
  * @param port the port announced to clients without TLS; 0 = there is none
  * @param tlsPort the port announced to clients with TLS; 0 = there is none
- * @param replicaPort the port announced to clients that read from this node's copies; 0 = there is none
+ * @param replicaPort the port announced to clients that read from this node's replicas; 0 = there is none
  * @param busPort the port of the cluster bus, 1 to 65535
- * @param zone the failure zone (rack, availability zone); copies of a slot go to distinct zones first. Nodes without a
- *     zone share the zone {@code ""}
+ * @param zone the failure zone (rack, availability zone); replicas of a slot go to distinct zones first. Nodes without
+ *     a zone share the zone {@code ""}
  * @param weight the node's share of slots relative to other nodes, 0 to {@value #MAX_WEIGHT}; 0 = hand over everything
  *     and own nothing
  */
@@ -105,7 +105,7 @@ public record Member(
     }
 
     /**
-     * The port of the copies for clients with or without TLS; 0 = there is none. It uses TLS only if every port for
+     * The port of the replicas for clients with or without TLS; 0 = there is none. It uses TLS only if every port for
      * clients does.
      */
     public int replicaPort(boolean withTls) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides which steps of a slot towards its target are safe, so that no copy is given up too early. Members are
+ * Decides which steps of a slot towards its target are safe, so that no replica is given up too early. Members are
  * identified by their index in {@link Succession}. Immutable; any thread.
  */
 public final class MoveRules {
@@ -20,50 +20,53 @@ public final class MoveRules {
     }
 
     /**
-     * Whether the member has a complete copy that the slot's primary keeps up to date. Both must say so, and the newest
-     * table must list the member. A copy of the old primary does not count: when the member hears of the handover, it
-     * makes a new one.
+     * Whether the member has a complete replica that the slot's primary keeps up to date. Both must say so, and the
+     * newest table must list the member. A replica of the old primary does not count: when the member hears of the
+     * handover, it makes a new one.
      */
-    public boolean hasCopy(int index, int primary, int slot) {
+    public boolean hasReplica(int index, int primary, int slot) {
         return isListed(index, slot) && succession.follows(index, primary, slot);
     }
 
     /**
-     * Whether the first member of the target serves the slot and all other members of the target have complete copies.
+     * Whether the first member of the target serves the slot and all other members of the target have complete
+     * replicas.
      */
     public boolean isReached(int slot, int primary, List<NodeId> target) {
         if (succession.indexOf(target.get(0)) != primary) {
             return false;
         }
         if (!succession.hasTable(primary) && newest.owners(slot).size() > target.size()) {
-            return false; // only the primary can tell which copies are current, so none is given up without its report
+            // only the primary can tell which replicas are current, so none is given up without its report
+            return false;
         }
         for (int i = 1; i < target.size(); i++) {
-            if (!hasCopy(succession.indexOf(target.get(i)), primary, slot)) {
+            if (!hasReplica(succession.indexOf(target.get(i)), primary, slot)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Whether there are fewer complete copies than {@code wanted}, including the primary's. */
-    boolean lacksCopies(int slot, int primary, int wanted) {
-        int copies = 1;
+    /** Whether there are fewer in-sync owners than {@code wanted}, including the primary. */
+    boolean lacksReplicas(int slot, int primary, int wanted) {
+        int owners = 1;
         for (int i = 0; i < succession.members().size(); i++) {
-            copies += i != primary && hasCopy(i, primary, slot) ? 1 : 0;
+            owners += i != primary && hasReplica(i, primary, slot) ? 1 : 0;
         }
-        return copies < wanted;
+        return owners < wanted;
     }
 
     /**
-     * The owners of the slot until the target is reached: the current primary, then the target, then all other copies.
+     * The owners of the slot until the target is reached: the current primary, then the target, then all other
+     * replicas.
      *
      * <p>An old primary that has handed the slot over stays an owner. Its last report is from before the handover, and
-     * it has the only copy until the other members have made new ones. While copies are missing, two more kinds of
+     * it alone has the data until the other members are in sync. While replicas are missing, two more kinds of
      * members stay owners:
      *
      * <ul>
-     *   <li>Members with a copy in progress. It may be complete by now, and may have confirmed writes.
+     *   <li>Members with a full sync in progress. It may be complete by now, and may have confirmed writes.
      *   <li>Members with data that could replace a lost primary. Without them, the death of the primary would lose the
      *       slot.
      * </ul>
@@ -73,7 +76,7 @@ public final class MoveRules {
         owners.add(id(primary));
         target.forEach(id -> addOnce(owners, id));
         int oldOwner = primary == succession.handedTo(slot) ? succession.sameIncarnation(newest.primary(slot)) : NOBODY;
-        boolean lacking = !succession.hasTable(primary) || lacksCopies(slot, primary, target.size());
+        boolean lacking = !succession.hasTable(primary) || lacksReplicas(slot, primary, target.size());
         for (int i = 0; i < succession.members().size(); i++) {
             if (succession.holdings(i).isInSync(slot)
                     || i == oldOwner
@@ -85,8 +88,8 @@ public final class MoveRules {
     }
 
     /**
-     * Whether the member has an outdated copy, or has served the slot on the other side of a split. Its data replaces a
-     * lost primary if there is no complete copy.
+     * Whether the member has an outdated replica, or has served the slot on the other side of a split. Its data
+     * replaces a lost primary if there is no complete replica.
      */
     private boolean isReserve(int index, int slot) {
         Holdings held = succession.holdings(index);
@@ -108,7 +111,7 @@ public final class MoveRules {
      * The target that the next table may have for the slot. It is {@code wanted}, unless this starts a handover to:
      *
      * <ul>
-     *   <li>a former primary that still serves the slot, or from which a member still has a copy
+     *   <li>a former primary that still serves the slot, or from which a member still has a replica
      *   <li>a silent member, which could be such a former primary
      * </ul>
      *
@@ -126,17 +129,17 @@ public final class MoveRules {
     }
 
     /**
-     * Returns the target of a slot. If the primary is leaving, the target begins with a member that has a copy,
-     * even if {@code wanted} begins with another one. The primary may exit before a new copy is complete. Later tables
-     * restore the balance.
+     * Returns the target of a slot. If the primary is leaving, the target begins with a member that has a replica,
+     * even if {@code wanted} begins with another one. The primary may exit before a new replica is complete. Later
+     * tables restore the balance.
      */
     List<NodeId> withReadySuccessor(int slot, int primary, List<NodeId> wanted) {
-        if (!isLeaving(primary) || hasCopy(succession.indexOf(wanted.get(0)), primary, slot)) {
+        if (!isLeaving(primary) || hasReplica(succession.indexOf(wanted.get(0)), primary, slot)) {
             return wanted;
         }
         int successor = NOBODY;
         for (int i = 0; i < succession.members().size(); i++) {
-            if (!isLeaving(i) && hasCopy(i, primary, slot) && (successor == NOBODY || wanted.contains(id(i)))) {
+            if (!isLeaving(i) && hasReplica(i, primary, slot) && (successor == NOBODY || wanted.contains(id(i)))) {
                 successor = i;
             }
         }
@@ -172,7 +175,7 @@ public final class MoveRules {
         return succession.mayBeSilent(index) || hasTracesAsPrimary(index, primary, slot);
     }
 
-    /** Whether a member reports that it serves the slot, or any member but the primary reports a copy from it. */
+    /** Whether a member reports that it serves the slot, or any member but the primary reports a replica from it. */
     private boolean hasTracesAsPrimary(int index, int primary, int slot) {
         Identity former = Identity.of(succession.members().get(index));
         for (int i = 0; i < succession.members().size(); i++) {

@@ -59,10 +59,10 @@ public final class NodeId implements Comparable<NodeId> {
     }
 
     /**
-     * The id under which clients see the copies that this node keeps of another one's slots. The first half depends on
-     * this node, the second half on the other one.
+     * The id under which clients see the replicas that this node keeps of another one's slots. The first half depends
+     * on this node, the second half on the other one.
      */
-    public NodeId ofCopies(NodeId primary) {
+    public NodeId asReplicaOf(NodeId primary) {
         byte[] own = HexFormat.of().parseHex(hex);
         byte[] others = HexFormat.of().parseHex(primary.hex);
         for (int i = 0; i < SIZE_BYTES; i++) {

@@ -28,7 +28,7 @@ final class PrimaryBalance {
      * @param weights positive weights
      * @param oldPrimary the previous primary of each slot; -1 if it is gone or there was none
      * @param holders the live members that owned each slot, including the primary
-     * @param formerHolders the live members with a stale copy of each slot
+     * @param formerHolders the live members with a stale replica of each slot
      */
     PrimaryBalance(int[] weights, int[] oldPrimary, int[][] holders, int[][] formerHolders) {
         this.members = weights.length;
@@ -98,7 +98,7 @@ final class PrimaryBalance {
         owner[slot] = member;
     }
 
-    /** Gives slots without a primary to members that have a copy, as far as these have room. */
+    /** Gives slots without a primary to members that have a replica, as far as these have room. */
     private void promoteSurvivors() {
         int[] orphans = new int[SlotTable.SLOTS];
         int orphanCount = 0;
@@ -163,7 +163,7 @@ final class PrimaryBalance {
         }
     }
 
-    /** Moves slots from members above their share to members below it that have some kind of copy. */
+    /** Moves slots from members above their share to members below it that have some kind of replica. */
     private void giveTo(int[][] havers) {
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             if (owner[slot] == NOBODY || count[owner[slot]] <= share[owner[slot]]) {

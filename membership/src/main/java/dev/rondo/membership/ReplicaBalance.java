@@ -4,11 +4,11 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the replicas for {@link HashRing} after the primaries are chosen. It keeps existing copies within the share
+ * Chooses the replicas for {@link HashRing} after the primaries are chosen. It keeps existing replicas within the share
  * of each member, fills missing ones clockwise from the primary, and then evens out the load. Members are indexes in
  * ring order. One use, one thread.
  *
- * <p>The priorities, highest first: distinct members, distinct zones, even load, existing copies, even spread of one
+ * <p>The priorities, highest first: distinct members, distinct zones, even load, existing replicas, even spread of one
  * primary's replicas over the other members.
  */
 final class ReplicaBalance {
@@ -18,7 +18,7 @@ final class ReplicaBalance {
 
     private static final int MAX_CHAINS = 64;
     private static final int EVENING_LEVELS = 5;
-    /** Existing copies move for a better spread only if at least one in this many replicas benefits. */
+    /** Existing replicas move for a better spread only if at least one in this many replicas benefits. */
     private static final int CLUSTERED_PARTS = 16;
 
     private static final int[] NONE = {};
@@ -27,7 +27,7 @@ final class ReplicaBalance {
     private final int[] weights;
     private final int[] zones;
     private final int zoneCount;
-    private final int copies;
+    private final int replicaCount;
     private final int[] primary;
     private final int[] oldPrimary;
     private final int[][] holders;
@@ -46,7 +46,7 @@ final class ReplicaBalance {
     ReplicaBalance(
             int[] weights,
             int[] zones,
-            int copies,
+            int replicaCount,
             int[] primary,
             int[] oldPrimary,
             int[][] holders,
@@ -55,7 +55,7 @@ final class ReplicaBalance {
         this.weights = weights;
         this.zones = zones;
         this.zoneCount = Arrays.stream(zones).max().orElse(0) + 1;
-        this.copies = copies;
+        this.replicaCount = replicaCount;
         this.primary = primary;
         this.oldPrimary = oldPrimary;
         this.holders = holders;
@@ -64,7 +64,7 @@ final class ReplicaBalance {
         for (int index : primary) {
             primaries[index]++;
         }
-        this.shares = new ReplicaShares(weights, zones, zoneCount, copies, primaries);
+        this.shares = new ReplicaShares(weights, zones, zoneCount, replicaCount, primaries);
         this.otherWeight = otherWeights();
     }
 
@@ -80,13 +80,13 @@ final class ReplicaBalance {
         }
         int[] others = new int[members];
         for (int i = 0; i < members; i++) {
-            others[i] = total - (copies < zoneCount ? zoneWeight[zones[i]] : weights[i]);
+            others[i] = total - (replicaCount < zoneCount ? zoneWeight[zones[i]] : weights[i]);
         }
         return others;
     }
 
     int[][] balance() {
-        if (copies == 0) {
+        if (replicaCount == 0) {
             clear();
             return chosen;
         }
@@ -98,7 +98,7 @@ final class ReplicaBalance {
         }
         clear();
         keep();
-        for (int rank = 0; rank < copies; rank++) {
+        for (int rank = 0; rank < replicaCount; rank++) {
             fill(rank);
         }
         even();
@@ -118,18 +118,18 @@ final class ReplicaBalance {
     }
 
     /**
-     * Loads the previously chosen replicas, which precede further copies in {@link #holders}. Returns false if a
-     * primary has changed or a slot has too few replicas. So a copy in progress is not given up for another one that is
-     * equally good.
+     * Loads the previously chosen replicas, which precede further holders in {@link #holders}. Returns false if a
+     * primary has changed or a slot has too few replicas. So a full sync in progress is not given up for another one
+     * that is equally good.
      */
     private boolean loadPrevious() {
         clear();
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            if (primary[slot] != oldPrimary[slot] || holders[slot].length <= copies) {
+            if (primary[slot] != oldPrimary[slot] || holders[slot].length <= replicaCount) {
                 return false;
             }
             for (int holder : holders[slot]) {
-                if (holder != primary[slot] && chosen[slot].length < copies) {
+                if (holder != primary[slot] && chosen[slot].length < replicaCount) {
                     add(slot, holder);
                 }
             }
@@ -140,7 +140,7 @@ final class ReplicaBalance {
     /** Counts the faults of the chosen replicas: zones shared needlessly, uneven load, uneven spread. */
     private long[] faults() {
         long shared = 0;
-        int attainable = Math.min(copies + 1, zoneCount);
+        int attainable = Math.min(replicaCount + 1, zoneCount);
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             shared += attainable - distinctZones(slot, -1, -1);
         }
@@ -152,18 +152,18 @@ final class ReplicaBalance {
                 clustered += Math.max(0, pairs[i * members + j] - keepLimit(i, j));
             }
         }
-        return new long[] {shared, uneven, clustered * CLUSTERED_PARTS / ((long) copies * SlotTable.SLOTS)};
+        return new long[] {shared, uneven, clustered * CLUSTERED_PARTS / ((long) replicaCount * SlotTable.SLOTS)};
     }
 
     /** The even share of primary i's replicas on j, rounded up. */
     private int pairLimit(int i, int j) {
-        long wanted = (long) primaries[i] * copies * weights[j];
+        long wanted = (long) primaries[i] * replicaCount * weights[j];
         return (int) Math.min(primaries[i], (wanted + otherWeight[i] - 1) / otherWeight[i]);
     }
 
     /**
-     * Maximum number of existing replicas of primary i that j may keep. It is a little higher, because a copy that is
-     * kept need not be made.
+     * Maximum number of existing replicas of primary i that j may keep. It is a little higher, because a replica that
+     * is kept need not be made.
      */
     private int keepLimit(int i, int j) {
         int limit = pairLimit(i, j);
@@ -237,8 +237,8 @@ final class ReplicaBalance {
     }
 
     /**
-     * Keeps existing copies as far as zones, load and spread allow. Slots with more copies than needed come last,
-     * because a new copy of them costs little.
+     * Keeps existing replicas as far as zones, load and spread allow. Slots with more replicas than needed come last,
+     * because a new replica of them costs little.
      */
     private void keep() {
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
@@ -253,19 +253,19 @@ final class ReplicaBalance {
         }
     }
 
-    /** Whether more members than needed have copies, including stale ones. Then it costs little to change owners. */
+    /** Whether more members than needed have replicas, including stale ones. Then it costs little to change owners. */
     private boolean isCheap(int slot) {
-        return holders[slot].length + formerHolders[slot].length > copies + 1;
+        return holders[slot].length + formerHolders[slot].length > replicaCount + 1;
     }
 
     private void keep(int slot) {
-        int sharedAllowed = Math.max(0, copies - (zoneCount - 1));
+        int sharedAllowed = Math.max(0, replicaCount - (zoneCount - 1));
         int shared = 0;
         for (int holder : holders[slot]) {
             int i = primary[slot];
             int limit = isCheap(slot) ? pairLimit(i, holder) : keepLimit(i, holder);
             boolean fits = holder != i
-                    && chosen[slot].length < copies
+                    && chosen[slot].length < replicaCount
                     && load[holder] < shares.high[holder]
                     && pairs[i * members + holder] < limit;
             if (!fits) {
@@ -362,7 +362,7 @@ final class ReplicaBalance {
             int[] hungry = below(shares.low);
             int[] notFull = below(shares.high);
             for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-                for (int at = 0; at < copies; at++) {
+                for (int at = 0; at < replicaCount; at++) {
                     int from = chosen[slot][at];
                     if (load[from] > shares.high[from]) {
                         evenOut(slot, at, from, notFull, level);
@@ -384,12 +384,13 @@ final class ReplicaBalance {
     }
 
     private boolean isHarmless(int slot, int from, int to, int level) {
-        boolean newCopy = !contains(holders[slot], from);
+        boolean isNewReplica = !contains(holders[slot], from);
         boolean spread = pairs[primary[slot] * members + to] < pairLimit(primary[slot], to);
         return switch (level) {
-            case 0 -> newCopy && spread && (isReplicaBeside(slot, slot - 1, to) || isReplicaBeside(slot, slot + 1, to));
-            case 1 -> newCopy && spread;
-            case 2 -> newCopy;
+            case 0 ->
+                isNewReplica && spread && (isReplicaBeside(slot, slot - 1, to) || isReplicaBeside(slot, slot + 1, to));
+            case 1 -> isNewReplica && spread;
+            case 2 -> isNewReplica;
             case 3 -> spread;
             default -> true;
         };
@@ -421,7 +422,7 @@ final class ReplicaBalance {
     private int moveSome(int from, int to, int amount) {
         int moved = 0;
         for (int slot = 0; slot < SlotTable.SLOTS && moved < amount; slot++) {
-            for (int at = 0; at < copies; at++) {
+            for (int at = 0; at < replicaCount; at++) {
                 if (chosen[slot][at] == from && mayReplace(slot, at, to)) {
                     replace(slot, at, to);
                     moved++;
@@ -439,7 +440,7 @@ final class ReplicaBalance {
     private int[] path() {
         boolean[] edges = new boolean[members * members];
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            for (int at = 0; at < copies; at++) {
+            for (int at = 0; at < replicaCount; at++) {
                 for (int to = 0; to < members; to++) {
                     int edge = chosen[slot][at] * members + to;
                     if (!edges[edge] && mayReplace(slot, at, to)) {

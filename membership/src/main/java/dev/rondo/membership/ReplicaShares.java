@@ -20,10 +20,10 @@ final class ReplicaShares {
      * Computes the shares.
      *
      * @param zones the zone of each member, as a number below {@code zoneCount}
-     * @param copies the number of replicas of each slot
+     * @param replicaCount the number of replicas of each slot
      * @param primaries the number of slots that each member serves
      */
-    ReplicaShares(int[] weights, int[] zones, int zoneCount, int copies, int[] primaries) {
+    ReplicaShares(int[] weights, int[] zones, int zoneCount, int replicaCount, int[] primaries) {
         int members = weights.length;
         double[] zoneWeight = new double[zoneCount];
         double[] zoneUpper = new double[zoneCount];
@@ -32,9 +32,9 @@ final class ReplicaShares {
             zoneWeight[zones[i]] += weights[i];
             zoneUpper[zones[i]] -= primaries[i];
         }
-        double total = (double) copies * SlotTable.SLOTS;
+        double total = (double) replicaCount * SlotTable.SLOTS;
         double[] share = new double[members];
-        if (copies < zoneCount) { // a zone has at most one owner of each slot: its primary or a replica
+        if (replicaCount < zoneCount) { // a zone has at most one owner of each slot: its primary or a replica
             double[] zoneShare = fill(total, zoneWeight, new double[zoneCount], zoneUpper);
             for (int i = 0; i < members; i++) {
                 share[i] = zoneShare[zones[i]] * weights[i] / zoneWeight[zones[i]];

@@ -7,15 +7,15 @@ import java.util.BitSet;
 import java.util.function.IntToLongFunction;
 
 /**
- * The copies of a node that were complete once, while other nodes may have newer ones on their disks. Most are from the
- * node's own disk. Immutable; any thread.
+ * The replicas of a node that were complete once, while other nodes may have newer ones on their disks. Most are from
+ * the node's own disk. Immutable; any thread.
  *
- * <p>Each copy has the version and the sequence number of its last change. In the history of a slot, versions never
- * decrease, whatever node is the primary. So copies from different disks can be compared. Changes without a client's
+ * <p>Each replica has the version and the sequence number of its last change. In the history of a slot, versions never
+ * decrease, whatever node is the primary. So replicas from different disks can be compared. Changes without a client's
  * write, such as expiry, only have a new sequence number.
  */
 public final class RestoredCopies {
-    /** No copies. */
+    /** No replicas. */
     public static final RestoredCopies NONE = new RestoredCopies(new BitSet(), new long[0], new long[0]);
 
     private final BitSet slots;
@@ -29,7 +29,7 @@ public final class RestoredCopies {
     }
 
     /**
-     * Takes copies of these slots.
+     * Takes replicas of these slots.
      *
      * @param versionOf returns the version of the last write; called once for each slot
      * @param sequenceOf returns the sequence number of the last change; called once for each slot
@@ -48,12 +48,12 @@ public final class RestoredCopies {
         return new RestoredCopies(copy, versions, sequences);
     }
 
-    /** Whether there is a copy of the slot. */
+    /** Whether there is a replica of the slot. */
     public boolean has(int slot) {
         return slots.get(slot);
     }
 
-    /** Compares the copies of a slot that two nodes have; positive if this one is newer, 0 if both are equal. */
+    /** Compares the replicas of a slot that two nodes have; positive if this one is newer, 0 if both are equal. */
     int compare(RestoredCopies other, int slot) {
         int order = Long.compare(versions[slot], other.versions[slot]);
         return order == 0 ? Long.compare(sequences[slot], other.sequences[slot]) : order;
@@ -84,7 +84,7 @@ public final class RestoredCopies {
         return slots.isEmpty() ? NONE : new RestoredCopies(slots, versions, sequences);
     }
 
-    /** Splits runs until each has either only restored copies or none. */
+    /** Splits runs until each has either only restored replicas or none. */
     void split(SlotRuns runs) {
         runs.split(slots);
     }

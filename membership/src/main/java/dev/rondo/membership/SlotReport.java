@@ -12,7 +12,7 @@ import java.util.BitSet;
  * @param epoch the epoch of the newest table that the node has applied; 0 = none
  * @param table the newest table that the node knows, which may be from before a restart; {@link SlotTable#NONE} if it
  *     knows none or the coordinator has it already
- * @param holdings the slots that the node serves or has copies of, at {@code epoch} or later
+ * @param holdings the slots that the node serves or has replicas of, at {@code epoch} or later
  * @param settings the cluster's directives as the node knows them, has changed them, or is configured with them
  * @param clusterId the {@linkplain SlotTable#clusterId cluster} that the node's data comes from; 0 if it was in none
  */

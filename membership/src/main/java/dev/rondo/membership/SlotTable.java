@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each slot has two lists, which are equal when nothing moves:
  *
  * <ul>
- *   <li>{@code owners}: the primary first, then the members that have a copy or must fetch one.
+ *   <li>{@code owners}: the primary first, then the members that have a replica or must fetch one.
  *   <li>{@code target}: the owners after the current moves.
  * </ul>
  *
@@ -176,7 +176,7 @@ public final class SlotTable {
         return isPrimary(from, slot) && isTargetPrimary(to, slot);
     }
 
-    /** Whether owners and target differ: a copy is being made, or the primary must hand over. */
+    /** Whether owners and target differ: a full sync is under way, or the primary must hand over. */
     public boolean isMoving(int slot) {
         return owners[slot] != target[slot];
     }
@@ -206,7 +206,7 @@ public final class SlotTable {
 
     /**
      * Whether the slot was declared empty in this epoch, because the cluster is new or lost slots were given up. Its
-     * primary may then serve it without a copy. The flag does not mean that the primary has no data. A table that is
+     * primary may then serve it without any data. The flag does not mean that the primary has no data. A table that is
      * repeated with a higher epoch may repeat the flag, and a primary that serves the slot by then keeps its data.
      */
     public boolean isBorn(int slot) {

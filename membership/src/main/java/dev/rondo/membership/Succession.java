@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>1d</td><td>the one with the highest sequence number;</td></tr>
  *   <tr><td>1e</td><td>the one with the lowest id.</td></tr>
  *   <tr><td>2</td><td>A member that serves the slot does not count if the newest table names another primary, and there
- *       is a complete or outdated copy of that primary's data. It counts after all:</td></tr>
- *   <tr><td>2a</td><td>if it is on another side of a split, and that side has more copies;</td></tr>
- *   <tr><td>2b</td><td>if it is the target of a handover, and neither the named primary nor a copy from that primary
+ *       is a complete or outdated replica of that primary's data. It counts after all:</td></tr>
+ *   <tr><td>2a</td><td>if it is on another side of a split, and that side has more replicas;</td></tr>
+ *   <tr><td>2b</td><td>if it is the target of a handover, and neither the named primary nor a replica from that primary
  *       has a later term;</td></tr>
  *   <tr><td>2c</td><td>if it is not such a target, and has seen the newest table.</td></tr>
  *   <tr><td>3</td><td>{@link Claim#NAMED}</td></tr>
  *   <tr><td>4</td><td>{@link Claim#HANDED_TO}</td></tr>
- *   <tr><td>5</td><td>{@link Claim#COPY_OF_LINE}: the latest term, then the highest sequence number</td></tr>
- *   <tr><td>6</td><td>{@link Claim#COPY}: the one with the highest sequence number</td></tr>
+ *   <tr><td>5</td><td>{@link Claim#REPLICA_OF_LINE}: the latest term, then the highest sequence number</td></tr>
+ *   <tr><td>6</td><td>{@link Claim#REPLICA}: the one with the highest sequence number</td></tr>
  *   <tr><td>7</td><td>{@link Claim#UNMERGED}: the one with the highest sequence number</td></tr>
  *   <tr><td>8</td><td>{@link Claim#RESTORED}: the one with the newest position</td></tr>
  *   <tr><td>9</td><td>Nobody. The slot starts empty if no member knows any table, or if {@link LostSlots#RESET} gives
@@ -49,14 +49,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>If it has made the newest table alone, the plan {@linkplain #needsAllReports needs all reports}, and
  *       {@linkplain #base starts from the table of the others}. If they have none, the number of acknowledged writes
  *       decides in rules 1, 2 and 5.
- *   <li>Rule 2 also applies while an owner is silent, because that owner may have such a copy.
- *   <li>Rule 1 may not apply to a member that {@linkplain #yieldsCopyFromDisk serves a copy from its disk}.
+ *   <li>Rule 2 also applies while an owner is silent, because that owner may have such a replica.
+ *   <li>Rule 1 may not apply to a member that {@linkplain #yieldsDataFromDisk serves a replica from its disk}.
  * </ul>
  *
- * <p>Rules 5 to 8 wait until all members have reported, unless the copy is in sync. If members write an append-only
- * log, a slot without a copy in sync also waits for its last owners, but not forever. One of them may have newer data
- * on its disk, so the best outdated copy is then compared with the copies of rule 8. A slot without a copy in sync
- * always waits for a last owner that has withdrawn because it is stuck.
+ * <p>Rules 5 to 8 wait until all members have reported, unless the replica is in sync. If members write an append-only
+ * log, a slot without a replica in sync also waits for its last owners, but not forever. One of them may have newer
+ * data on its disk, so the best outdated replica is then compared with the replicas of rule 8. A slot without a replica
+ * in sync always waits for a last owner that has withdrawn because it is stuck.
  */
 public final class Succession {
     /** The index that stands for no member. */
@@ -65,27 +65,27 @@ public final class Succession {
     /** Why a member can become the primary of a slot that nobody serves, from the strongest reason to the weakest. */
     enum Claim {
         /**
-         * The newest table names the member, and the member has not seen that table yet or has a copy. In the second
+         * The newest table names the member, and the member has not seen that table yet or has a replica. In the second
          * case it has just handed the slot over, and the report of the new primary is still on its way.
          */
         NAMED,
         /** The newest table hands the slot over to the member, and the old primary is alive. */
         HANDED_TO,
         /**
-         * The member has a copy that is or was complete. The copy comes from the primary in the newest table, or from
-         * the member that this primary hands over to. It goes before any other copy for two reasons. Sequence numbers
-         * from two sides of a split cannot be compared. And a member that was cut off may regard an old copy as in
-         * sync. Of several copies from one of these members, only those of its latest term count.
+         * The member has a replica that is or was complete. The replica comes from the primary in the newest table, or
+         * from the member that this primary hands over to. It goes before any other replica for two reasons. Sequence
+         * numbers from two sides of a split cannot be compared. And a member that was cut off may regard an old replica
+         * as in sync. Of several replicas from one of these members, only those of its latest term count.
          */
-        COPY_OF_LINE,
-        /** The member has another copy. */
-        COPY,
+        REPLICA_OF_LINE,
+        /** The member has another replica. */
+        REPLICA,
         /**
          * The member or its primary has lost the slot to another primary. The member will still send its entries to the
          * one that serves the slot.
          */
         UNMERGED,
-        /** The member has restarted, and has loaded a copy from its disk. */
+        /** The member has restarted, and has loaded a replica from its disk. */
         RESTORED,
         NONE
     }
@@ -125,7 +125,7 @@ public final class Succession {
      * @param newest the table with the highest epoch that any member knows; {@link SlotTable#NONE} if there is none
      * @param reports one for each live member
      * @param lostSlots what to do with slots that nobody holds
-     * @param isComplete whether all members have reported; until then a member may have an unknown copy, and nothing
+     * @param isComplete whether all members have reported; until then a member may have an unknown replica, and nothing
      *     weaker replaces it
      * @param isPatient whether a slot that nobody serves waits for its last owners that are away
      */
@@ -248,7 +248,7 @@ public final class Succession {
         }
     }
 
-    /** Whether members compete for a slot. Only then can the positions of their copies matter. */
+    /** Whether members compete for a slot. Only then can the positions of their replicas matter. */
     private boolean isContested(int slot) {
         int servers = 0;
         for (Holdings each : holdings) {
@@ -285,13 +285,13 @@ public final class Succession {
                 best = better(best, i, best.length == 0 ? 1 : compareClaims(i, best[0], slot));
             }
         }
-        if (best.length == 0 || claim(best[0], slot).compareTo(Claim.COPY_OF_LINE) < 0) {
+        if (best.length == 0 || claim(best[0], slot).compareTo(Claim.REPLICA_OF_LINE) < 0) {
             return best;
         }
-        if (holdings[best[0]].restored().has(slot) && !hasCurrentCopy(slot)) {
-            return areAllCopiesKnown(slot) && !isAwaited(slot) ? withCopiesFromDisk(best, slot) : NONE;
+        if (holdings[best[0]].restored().has(slot) && !hasCurrentReplica(slot)) {
+            return areAllReplicasKnown(slot) && !isAwaited(slot) ? withReplicasFromDisk(best, slot) : NONE;
         }
-        return areAllCopiesKnown(slot) || holdings[best[0]].isInSync(slot) ? best : NONE;
+        return areAllReplicasKnown(slot) || holdings[best[0]].isInSync(slot) ? best : NONE;
     }
 
     /** The best members after comparing one more with them; {@code order} is positive if that one is better. */
@@ -306,16 +306,16 @@ public final class Succession {
 
     private int compareClaims(int i, int other, int slot) {
         int order = claim(other, slot).compareTo(claim(i, slot));
-        return order == 0 ? compareCopies(i, other, slot) : order;
+        return order == 0 ? compareReplicas(i, other, slot) : order;
     }
 
     /**
-     * Whether a member's copy has old data, although it names the right origin. The member may have been cut off while
-     * it was handing the slot over to that origin, or while the origin was the primary in an earlier term.
+     * Whether a member's replica has old data, although it names the right origin. The member may have been cut off
+     * while it was handing the slot over to that origin, or while the origin was the primary in an earlier term.
      */
     private boolean isFromEarlierTerm(int i, int slot) {
         Identity origin = holdings[i].origin(slot);
-        return anyCopyHasLaterTerm(origin, i, slot) || isFromBeforeHandover(i, origin, slot);
+        return anyReplicaHasLaterTerm(origin, i, slot) || isFromBeforeHandover(i, origin, slot);
     }
 
     /**
@@ -330,14 +330,14 @@ public final class Succession {
         if (primaries.size() != 2 || !primaries.get(1).equals(author)) {
             return false;
         }
-        // Nobody has a copy from a newly promoted primary yet. So the term of its own copy counts too.
+        // Nobody has a replica from a newly promoted primary yet. So the term of its own data counts too.
         int named = sameIncarnation(newest.primary(slot));
-        return anyCopyHasLaterTerm(primaries.get(0), i, slot)
+        return anyReplicaHasLaterTerm(primaries.get(0), i, slot)
                 || named != NOBODY && wasComplete(named, slot) && hasLaterTermThan(named, i, slot);
     }
 
-    /** Whether any copy from {@code origin} has a later term than the data of member {@code i}. */
-    private boolean anyCopyHasLaterTerm(@Nullable Identity origin, int i, int slot) {
+    /** Whether any replica from {@code origin} has a later term than the data of member {@code i}. */
+    private boolean anyReplicaHasLaterTerm(@Nullable Identity origin, int i, int slot) {
         for (int other = 0; other < holdings.length; other++) {
             if (hasLaterTermThan(other, i, slot) && Objects.equals(holdings[other].origin(slot), origin)) {
                 return true;
@@ -352,28 +352,28 @@ public final class Succession {
         return term != 0 && holdings[member].term(slot) > term;
     }
 
-    /** Whether any member has a copy that was in sync with the last primary until the end. */
-    private boolean hasCurrentCopy(int slot) {
+    /** Whether any member has a replica that was in sync with the last primary until the end. */
+    private boolean hasCurrentReplica(int slot) {
         return IntStream.range(0, holdings.length)
-                .anyMatch(i -> holdings[i].isInSync(slot) && isCopyOfLine(i, slot) && !isFromEarlierTerm(i, slot));
+                .anyMatch(i -> holdings[i].isInSync(slot) && isReplicaOfLine(i, slot) && !isFromEarlierTerm(i, slot));
     }
 
-    /** Compares the best outdated copies with the copies that restarted members have loaded, which may be newer. */
-    private int[] withCopiesFromDisk(int[] freshest, int slot) {
+    /** Compares the best outdated replicas with the replicas that restarted members have loaded, which may be newer. */
+    private int[] withReplicasFromDisk(int[] freshest, int slot) {
         if (claim(freshest[0], slot) == Claim.RESTORED) {
             return freshest; // they were compared already
         }
         int[] best = freshest;
         for (int i = 0; i < holdings.length; i++) {
             if (claim(i, slot) == Claim.RESTORED) {
-                best = better(best, i, compareCopies(i, best[0], slot));
+                best = better(best, i, compareReplicas(i, best[0], slot));
             }
         }
         return best;
     }
 
-    /** Whether all nodes that are alive and may have a copy have reported. */
-    private boolean areAllCopiesKnown(int slot) {
+    /** Whether all nodes that are alive and may have a replica have reported. */
+    private boolean areAllReplicasKnown(int slot) {
         return isComplete
                 && (withdrawn.isEmpty()
                         || Collections.disjoint(
@@ -394,9 +394,9 @@ public final class Succession {
         } else if (i == handedTo(slot) && named != NOBODY && i != named) {
             return Claim.HANDED_TO;
         } else if (wasComplete(i, slot)) {
-            return !isLoneTable && isCopyOfLine(i, slot) && !isFromEarlierTerm(i, slot)
-                    ? Claim.COPY_OF_LINE
-                    : Claim.COPY;
+            return !isLoneTable && isReplicaOfLine(i, slot) && !isFromEarlierTerm(i, slot)
+                    ? Claim.REPLICA_OF_LINE
+                    : Claim.REPLICA;
         }
         if (holdings[i].isUnmerged(slot)) {
             return Claim.UNMERGED;
@@ -404,16 +404,16 @@ public final class Succession {
         return holdings[i].restored().has(slot) ? Claim.RESTORED : Claim.NONE;
     }
 
-    /** Whether a member has a copy that is complete or outdated. Both kinds can hold confirmed writes. */
+    /** Whether a member has a replica that is complete or outdated. Both kinds can hold confirmed writes. */
     private boolean wasComplete(int i, int slot) {
         return holdings[i].isInSync(slot) || holdings[i].isOutdated(slot);
     }
 
     /**
-     * Whether a member's copy comes from the primary in the newest table, or from the member that it hands over to. For
-     * a lost slot, the last table with a primary counts.
+     * Whether a member's replica comes from the primary in the newest table, or from the member that it hands over to.
+     * For a lost slot, the last table with a primary counts.
      */
-    private boolean isCopyOfLine(int i, int slot) {
+    private boolean isReplicaOfLine(int i, int slot) {
         Identity origin = holdings[i].origin(slot);
         if (origin == null) {
             return false;
@@ -424,10 +424,10 @@ public final class Succession {
     }
 
     /**
-     * Compares the copies of two members with the same claim; positive if the first one is fresher, 0 if they are
+     * Compares the replicas of two members with the same claim; positive if the first one is fresher, 0 if they are
      * equal.
      */
-    private int compareCopies(int i, int other, int slot) {
+    private int compareReplicas(int i, int other, int slot) {
         if (holdings[i].restored().has(slot) && holdings[other].restored().has(slot)) {
             return holdings[i].restored().compare(holdings[other].restored(), slot);
         }
@@ -438,7 +438,7 @@ public final class Succession {
     /** Whether the slot starts empty with these {@link #primaries}, or with any member if there are none. */
     public boolean isBorn(int slot, int[] primaries) {
         if (primaries.length == 0) {
-            return newest.epoch() == 0 || areAllCopiesKnown(slot) && lostSlots == LostSlots.RESET && !isAwaited(slot);
+            return newest.epoch() == 0 || areAllReplicasKnown(slot) && lostSlots == LostSlots.RESET && !isAwaited(slot);
         }
         int named = sameIncarnation(newest.primary(slot)); // may not know yet that the slot starts empty with it
         boolean isUnaware = newest.isBorn(slot) && primaries[0] == named && !hasSeenNewest(named);
@@ -450,7 +450,7 @@ public final class Succession {
         int best = NOBODY;
         for (int i = 0; i < reports.size(); i++) {
             if (holdings[i].isPrimary(slot)
-                    && !yieldsCopyFromDisk(i, slot)
+                    && !yieldsDataFromDisk(i, slot)
                     && (best == NOBODY || outranks(i, best, slot))) {
                 best = i;
             }
@@ -459,10 +459,10 @@ public final class Succession {
     }
 
     /**
-     * Whether a server has only served its copy from disk alone, while several other members have kept the slot. Its
+     * Whether a server has only served its replica from disk alone, while several other members have kept the slot. Its
      * position can't be compared with theirs, because its log may end with writes that were never acknowledged.
      */
-    private boolean yieldsCopyFromDisk(int server, int slot) {
+    private boolean yieldsDataFromDisk(int server, int slot) {
         if (!holdings[server].restored().has(slot)) {
             return false;
         }
@@ -516,8 +516,8 @@ public final class Succession {
     }
 
     /**
-     * Whether a member's copy goes before a server that was alone, because it has all acknowledged writes of that
-     * server, and perhaps more. The primary of the copy is dead, or is handing the slot over.
+     * Whether a member's replica goes before a server that was alone, because it has all acknowledged writes of that
+     * server, and perhaps more. The primary of the replica is dead, or is handing the slot over.
      */
     private boolean overtakesLoneServer(int i, int server, int slot) {
         return wasAlone(server)
@@ -558,11 +558,11 @@ public final class Succession {
         if (holdings[server].countsOnlyAcknowledged() && hasSilentRival(server, slot)) {
             return true;
         }
-        int copies = 0;
+        int replicaCount = 0;
         for (int i = 0; i < reports.size(); i++) {
-            copies += (isLost ? isWaitingCopy(i, server, slot) : isCopyOfSuccessor(i, named, slot)) ? 1 : 0;
+            replicaCount += (isLost ? isWaitingReplica(i, server, slot) : isReplicaOfSuccessor(i, named, slot)) ? 1 : 0;
         }
-        return copies > (isKnown[server] ? 0 : followers(server, slot));
+        return replicaCount > (isKnown[server] ? 0 : followers(server, slot));
     }
 
     /** Whether the report of another owner than the server may be missing. */
@@ -572,14 +572,14 @@ public final class Succession {
                 .anyMatch(i -> i != NOBODY && i != server && mayBeSilent(i));
     }
 
-    /** An outdated copy of a member that the newest table does not know may be from before a split. */
-    private boolean isCopyOfSuccessor(int i, int named, int slot) {
-        boolean isCopy = isKnown[i] ? wasComplete(i, slot) : holdings[i].isInSync(slot);
-        return isCopy && (i == named || isCopyOfLine(i, slot));
+    /** An outdated replica of a member that the newest table does not know may be from before a split. */
+    private boolean isReplicaOfSuccessor(int i, int named, int slot) {
+        boolean isReplica = isKnown[i] ? wasComplete(i, slot) : holdings[i].isInSync(slot);
+        return isReplica && (i == named || isReplicaOfLine(i, slot));
     }
 
-    /** Whether a member has a copy of a lost slot that does not come from the server. */
-    private boolean isWaitingCopy(int i, int server, int slot) {
+    /** Whether a member has a replica of a lost slot that does not come from the server. */
+    private boolean isWaitingReplica(int i, int server, int slot) {
         return isKnown[i]
                 && wasComplete(i, slot)
                 && !incarnations[server].equals(holdings[i].origin(slot))
@@ -594,7 +594,7 @@ public final class Succession {
 
     /**
      * Number of members that follow a server on its own side of a split. Members of the other side do not count,
-     * because what they report about its copies is from before the split.
+     * because what they report about its replicas is from before the split.
      */
     private int followers(int server, int slot) {
         int count = 0;
@@ -604,7 +604,7 @@ public final class Succession {
         return count;
     }
 
-    /** Whether a member has a complete copy that a server keeps up to date. Both must say so. */
+    /** Whether a member has a complete replica that a server keeps up to date. Both must say so. */
     boolean follows(int index, int server, int slot) {
         Identity origin = holdings[index].origin(slot);
         return holdings[index].isInSync(slot)

@@ -17,15 +17,16 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The <em>real primary</em> of a slot is the member that serves it, or the member that takes over if nobody does.
  *       {@link Succession} decides who that is.
- *   <li>The <em>target</em> is what {@link HashRing} computes from the real primaries and the existing copies. Moves
+ *   <li>The <em>target</em> is what {@link HashRing} computes from the real primaries and the existing replicas. Moves
  *       that have started continue, unless they are {@linkplain MoveRules#isCalledOff called off}.
- *   <li>The <em>owners</em> are the real primary, the members with copies, and the members that must make one. They
+ *   <li>The <em>owners</em> are the real primary, the members with replicas, and the members that must make one. They
  *       become the target when all its members are in sync and its first one is the primary. Until then, no complete
- *       copy is given up. While there are too few copies, no copy in progress is given up either, because it may be
- *       complete when the table arrives. While the current primary is alive, no other member hands the slot over.
- *   <li>Missing copies are made at once, and all slots that a leaving member serves begin to move at once. So do slots
- *       that only trade places with their one missing replica. Apart from these, at most {@link Config#maxMovingSlots}
- *       slots move at a time. Other slots stay where they are until a later plan.
+ *       replica is given up. While there are too few replicas, no full sync in progress is given up either, because it
+ *       may be complete when the table arrives. While the current primary is alive, no other member hands the slot
+ *       over.
+ *   <li>Missing replicas are made at once, and all slots that a leaving member serves begin to move at once. So do
+ *       slots that only trade places with their one missing replica. Apart from these, at most {@link
+ *       Config#maxMovingSlots} slots move at a time. Other slots stay where they are until a later plan.
  * </ol>
  */
 public final class TablePlanner {
@@ -33,14 +34,14 @@ public final class TablePlanner {
     /**
      * The goals of the planner.
      *
-     * @param replicas number of copies besides the primary
+     * @param replicas number of replicas besides the primary
      * @param lostSlots what to do with slots that nobody holds
      * @param maxMovingSlots maximum number of slots that move for balance at a time
-     * @param isComplete whether all members have reported; until then a member may have an unknown copy, and nothing
+     * @param isComplete whether all members have reported; until then a member may have an unknown replica, and nothing
      *     weaker replaces it
      * @param isPatient whether a slot that nobody serves waits for its last owners that are away; they may have its
      *     newest data on disk
-     * @param withdrawn nodes that are stuck and still have their data; only a copy in sync replaces it
+     * @param withdrawn nodes that are stuck and still have their data; only a replica in sync replaces it
      */
     public record Config(
             int replicas,
@@ -126,7 +127,7 @@ public final class TablePlanner {
         }
         Assignment ideal = HashRing.assign(
                 Assignment.ofRuns(runs, this::ringInput),
-                Assignment.ofRuns(runs, this::staleCopies),
+                Assignment.ofRuns(runs, this::staleReplicas),
                 members,
                 config.replicas);
         ideal.split(runs);
@@ -165,7 +166,7 @@ public final class TablePlanner {
 
     /**
      * The former primary if it has restarted with its data, or the member that the slot is being handed over to, if it
-     * is among the freshest copies. The ring must know that it stays, or it would move the slot away and back.
+     * is among the freshest replicas. The ring must know that it stays, or it would move the slot away and back.
      */
     private int returnedPrimary(int slot, int[] freshest) {
         int former = succession.lastPrimary(slot);
@@ -189,7 +190,7 @@ public final class TablePlanner {
     }
 
     /**
-     * Chooses the real primary from the freshest copies: the ring's choice, or the least loaded member. A slot that
+     * Chooses the real primary from the freshest replicas: the ring's choice, or the least loaded member. A slot that
      * starts empty gets the ring's choice.
      */
     private int choose(int slot, int preferred) {
@@ -230,7 +231,7 @@ public final class TablePlanner {
             }
         }
         for (int i = 0; i < members.size(); i++) {
-            if (succession.holdings(i).isUnmerged(slot)) { // has most of the data for a copy
+            if (succession.holdings(i).isUnmerged(slot)) { // has most of the data for a replica
                 size = addOnce(i, size);
             }
         }
@@ -264,8 +265,8 @@ public final class TablePlanner {
         return lastIds;
     }
 
-    /** Members with entries of the slot that are not a complete copy, or do not count as one. */
-    private List<NodeId> staleCopies(int slot) {
+    /** Members with entries of the slot that are not a complete replica, or do not count as one. */
+    private List<NodeId> staleReplicas(int slot) {
         List<NodeId> stale = List.of();
         for (int i = 0; i < members.size(); i++) {
             if (succession.holdings(i).isStale(slot)
@@ -371,17 +372,17 @@ public final class TablePlanner {
     }
 
     /**
-     * Whether copies are missing, and the primary stays the same or trades places with its only replica. Such a trade
-     * needs no further copy. With two replicas it stays limited, because after a handover the second one misses writes
-     * until the next table.
+     * Whether replicas are missing, and the primary stays the same or trades places with its only replica. Such a trade
+     * needs no further replica. With two replicas it stays limited, because after a handover the second one misses
+     * writes until the next table.
      */
     private boolean isRefill(int slot, List<NodeId> target) {
         int place = target.indexOf(members.get(real[slot]).id());
-        return (place == 0 || place == 1 && target.size() == 2) && moves.lacksCopies(slot, real[slot], target.size());
+        return (place == 0 || place == 1 && target.size() == 2) && moves.lacksReplicas(slot, real[slot], target.size());
     }
 
-    private boolean hasCopy(int index, int slot) {
-        return moves.hasCopy(index, real[slot], slot);
+    private boolean hasReplica(int index, int slot) {
+        return moves.hasReplica(index, real[slot], slot);
     }
 
     private List<NodeId> moving(int slot, List<NodeId> target) {
@@ -389,19 +390,19 @@ public final class TablePlanner {
     }
 
     /**
-     * Owners with as few changes as possible: the primary and its copies, filled up from the target if there are too
+     * Owners with as few changes as possible: the primary and its replicas, filled up from the target if there are too
      * few.
      */
     private List<NodeId> present(int slot, List<NodeId> target) {
         List<NodeId> owners = new ArrayList<>();
         owners.add(members.get(real[slot]).id());
         for (NodeId id : target) {
-            if (owners.size() < target.size() && hasCopy(succession.indexOf(id), slot)) {
+            if (owners.size() < target.size() && hasReplica(succession.indexOf(id), slot)) {
                 MoveRules.addOnce(owners, id);
             }
         }
         for (int i = 0; i < members.size() && owners.size() < target.size(); i++) {
-            if (hasCopy(i, slot)) {
+            if (hasReplica(i, slot)) {
                 MoveRules.addOnce(owners, members.get(i).id());
             }
         }

@@ -356,7 +356,7 @@ final class Assembly {
             of.replication().publish(ClusterMessages.library(news));
             logLibrary(news, news.version());
         });
-        of.replication().limitCopies(() -> config.get(Config.COPY_RATE));
+        of.replication().limitFullSyncs(() -> config.get(Config.COPY_RATE));
         new ClusterInfo(
                         of,
                         node.get().databases().get(0),

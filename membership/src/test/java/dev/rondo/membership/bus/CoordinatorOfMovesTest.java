@@ -10,7 +10,6 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -60,23 +59,14 @@ class CoordinatorOfMovesTest extends CoordinatorFixture {
     }
 
     @Test
-    void whenOnlyReplicasOfHandedOverSlotsAreMissingTheTableFollowsAtOnce() {
-        Coordinator coordinator = coordinatorOfMoves(2);
-        SlotTable table = coordinator.newest();
-        List<Integer> handovers = handovers(table);
-        handedOver(coordinator, handovers, 1 * MS);
-        assertEquals(c, published(coordinator.step(21 * MS)).primary(handovers.get(0)));
-    }
-
-    @Test
     void whileSomeSlotsMoveTheProgressOfOthersWaitsForItsTime() {
         Coordinator coordinator = coordinatorOfMoves(0);
         List<Integer> moving = moving(coordinator.newest());
         handedOver(coordinator, moving.subList(0, 1), 1 * MS);
-        Coordinator.Step patient = coordinator.step(250 * MS);
+        Coordinator.Step patient = coordinator.step(150 * MS);
         assertNull(patient.publish());
         assertTrue(patient.waitNs() <= 50 * MS, "it looks again in time: " + patient.waitNs());
-        SlotTable next = published(coordinator.step(300 * MS));
+        SlotTable next = published(coordinator.step(200 * MS));
         assertEquals(c, next.primary(moving.get(0)));
         assertEquals(2, moving(next).size(), "another slot takes the place of the one that has moved");
     }
@@ -94,59 +84,34 @@ class CoordinatorOfMovesTest extends CoordinatorFixture {
     }
 
     @Test
-    void whileTheNodesHaveMuchToDoTablesAreRare() {
-        Coordinator coordinator = coordinatorOfManyMoves(0);
-        handedOver(coordinator, handovers(coordinator.newest()).subList(0, 100), 10_001 * MS);
-        assertNull(coordinator.step(13_999 * MS).publish());
-        published(coordinator.step(14_000 * MS));
-
-        handedOver(coordinator, handovers(coordinator.newest()).subList(0, 800), 14_001 * MS);
-        published(coordinator.step(14_300 * MS));
-    }
-
-    @Test
-    void afterNewsTheTimeBetweenTablesDoubles() {
-        Coordinator coordinator = coordinatorOfManyMoves(0);
-        coordinator.lead(10, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 20_000 * MS);
-        List<Long> tablesMs = new ArrayList<>();
-        for (long ms = 0; ms < 13_000; ms += 100) {
-            handedOver(coordinator, handovers(coordinator.newest()).subList(0, 1), (20_000 + ms) * MS);
-            if (coordinator.step((20_000 + ms) * MS).publish() != null) {
-                tablesMs.add(ms);
-            }
-        }
-        assertEquals(List.of(0L, 300L, 600L, 1200L, 2400L, 4800L, 8800L, 12_800L), tablesMs);
-    }
-
-    @Test
     void aMemberThatAnswersLateDoesNotWaitLongForATable() {
         Coordinator coordinator = coordinatorOfManyMoves(0);
         coordinator.lead(10, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 20_000 * MS);
         coordinator.step(25_000 * MS); // plans without answers
         handedOver(coordinator, handovers(coordinator.newest()).subList(0, 1), 25_001 * MS);
-        published(coordinator.step(25_300 * MS));
+        published(coordinator.step(25_021 * MS));
     }
 
     @Test
     void furtherReplicasDoNotWaitLongForTheirNewPrimary() {
         Coordinator coordinator = coordinatorOfManyMoves(2);
         handedOver(coordinator, handovers(coordinator.newest()).subList(0, 100), 10_001 * MS);
-        published(coordinator.step(10_300 * MS));
+        published(coordinator.step(10_200 * MS));
     }
 
     @Test
     void aNodeThatWantsToLeaveDoesNotWaitLongForATable() {
         Coordinator coordinator = coordinatorOfManyMoves(0);
         answer(coordinator, b.withWeight(0), coordinator.newest(), 10_001 * MS);
-        published(coordinator.step(10_300 * MS));
+        published(coordinator.step(10_200 * MS));
     }
 
     @Test
-    void whenAllSlotsHaveMovedTheNextOnesFollowAtOnce() {
+    void whenAllSlotsHaveMovedTheNextOnesFollowWithTheNextPlan() {
         Coordinator coordinator = coordinatorOfMoves(0);
         List<Integer> moving = moving(coordinator.newest());
         handedOver(coordinator, moving, 1 * MS);
-        SlotTable next = published(coordinator.step(21 * MS));
+        SlotTable next = published(coordinator.step(200 * MS));
         assertEquals(2, moving(next).size());
         assertFalse(moving(next).contains(moving.get(0)));
     }

@@ -61,7 +61,7 @@ final class AwayMembers {
      * The last table of this node's side, if a split ends with the next table: a member that was away is back.
      * Otherwise {@link SlotTable#NONE}. Call {@link #tableChanged} first.
      *
-     * <p>A node that the previous table lacks has no side. Its copies may be of any age.
+     * <p>A node that the previous table lacks has no side. Its replicas may be of any age.
      */
     synchronized SlotTable sideOf(NodeId self, SlotTable previous, SlotTable next) {
         boolean hasReturn = next.members().stream()

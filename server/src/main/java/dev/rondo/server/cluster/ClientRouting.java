@@ -179,12 +179,12 @@ final class ClientRouting {
         return last.layout;
     }
 
-    /** Copies in this node's zone come first, because clients often ask a near node. */
+    /** Replicas in this node's zone come first, because clients often ask a near node. */
     private Layout layout(SlotTable now, List<SlotTable.Range> ranges, boolean withTls) {
         List<Served> served = Served.of(
                 ranges,
-                copy -> copy.replicaPort(withTls) != 0 && isPresent(copy),
-                Comparator.comparing((Member copy) -> !copy.zone().equals(self.zone()))
+                replica -> replica.replicaPort(withTls) != 0 && isPresent(replica),
+                Comparator.comparing((Member replica) -> !replica.zone().equals(self.zone()))
                         .thenComparing(Served.BY_ID));
         List<Member> members = now.members().stream()
                 .filter(member -> isPresent(member)
@@ -199,7 +199,8 @@ final class ClientRouting {
     /** The primary of this node where it presents itself as a replica. See {@link ReplicaNodes#ownPrimary}. */
     Member ownPrimary() {
         List<Member> primaries = layout(self.port() == 0).served.stream()
-                .filter(run -> run.copies().stream().anyMatch(copy -> copy.id().equals(self.id())))
+                .filter(run ->
+                        run.replicas().stream().anyMatch(replica -> replica.id().equals(self.id())))
                 .map(Served::primary)
                 .toList();
         return ReplicaNodes.ownPrimary(self, primaries);

@@ -251,7 +251,7 @@ public final class ClusterCommands {
         call.reply().ok();
     }
 
-    // ---- keys of a slot: copies only at the replica port, because everywhere else this node is a primary ----
+    // ---- keys of a slot: replicas only at the replica port, because everywhere else this node is a primary ----
 
     private static Slot slotArgument(Call call) {
         long slot = call.longArgument(2);

@@ -62,8 +62,8 @@ public final class ClusterMetrics {
                         "rondo_slots_moving",
                         "Slots that this node copies or hands over at the moment",
                         replication.slotsMoving())
-                .counter("rondo_slots_copied", "Slots copied to other nodes", replication.slotsCopied())
-                .counter("rondo_slots_copied_bytes", "Bytes of these copies", replication.bytesCopied())
+                .counter("rondo_slots_copied", "Slots copied to other nodes", replication.slotsSynced())
+                .counter("rondo_slots_copied_bytes", "Bytes of these copies", replication.bytesSynced())
                 .counter("rondo_slots_handed_over", "Slots handed over to other nodes", replication.slotsHandedOver())
                 .counter(
                         "rondo_slots_taken_outdated",

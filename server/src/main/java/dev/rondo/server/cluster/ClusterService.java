@@ -310,7 +310,7 @@ public final class ClusterService implements AutoCloseable {
         return roles.isMerging();
     }
 
-    /** Slots that this node has served since its start from a copy that may lack the last writes. */
+    /** Slots that this node has served since its start from a replica that may lack the last writes. */
     long slotsTakenOutdated() {
         return roles.takenOutdated.sum();
     }
@@ -626,7 +626,7 @@ public final class ClusterService implements AutoCloseable {
         }
 
         @Override
-        public void copiesLost() {
+        public void replicasLost() {
             cluster.thenAccept(Cluster::reportSoon);
         }
 

@@ -70,7 +70,7 @@ final class ClusterTopology {
     void slots(ReplyWriter reply) {
         reply.array(served.size());
         for (Served run : served) {
-            reply.array(3 + run.copies().size());
+            reply.array(3 + run.replicas().size());
             reply.integer(run.first());
             reply.integer(run.last());
             node(
@@ -78,8 +78,8 @@ final class ClusterTopology {
                     run.primary(),
                     run.primary().port(withTls),
                     run.primary().id());
-            for (Member copy : run.copies()) {
-                node(reply, copy, copy.replicaPort(withTls), replicas.id(copy, run.primary()));
+            for (Member replica : run.replicas()) {
+                node(reply, replica, replica.replicaPort(withTls), replicas.id(replica, run.primary()));
             }
         }
     }
@@ -108,7 +108,7 @@ final class ClusterTopology {
         reply.array(members.size());
         for (Member member : members) {
             List<Served> runs = runs(member);
-            List<Replica> copies = replicas.of(member);
+            List<Replica> ofMember = replicas.of(member);
             reply.map(2);
             reply.bulk("slots");
             reply.array(2 * runs.size());
@@ -117,11 +117,11 @@ final class ClusterTopology {
                 reply.integer(run.last());
             }
             reply.bulk("nodes");
-            reply.array(1 + copies.size());
+            reply.array(1 + ofMember.size());
             shardNode(reply, member, member.id(), member.port(), member.tlsPort(), "master");
-            for (Replica copy : copies) {
-                Member holder = copy.member();
-                shardNode(reply, holder, copy.id(), holder.replicaPort(false), holder.replicaPort(true), "replica");
+            for (Replica replica : ofMember) {
+                Member holder = replica.member();
+                shardNode(reply, holder, replica.id(), holder.replicaPort(false), holder.replicaPort(true), "replica");
             }
         }
     }
@@ -172,8 +172,8 @@ final class ClusterTopology {
     }
 
     /**
-     * Lists the nodes with copies of slots that a node serves. Without a replica port, they are shown as the primaries
-     * that they are too.
+     * Lists the nodes with replicas of slots that a node serves. Without a replica port, they are shown as the
+     * primaries that they are too.
      */
     void replicas(String id, ReplyWriter reply) {
         Member wanted = table.members().stream()
@@ -182,7 +182,7 @@ final class ClusterTopology {
                 .orElseThrow(() -> new CommandException("ERR Unknown node " + id));
         List<String> lines = new ArrayList<>();
         replicas.of(wanted).forEach(replica -> lines.add(line(replica)));
-        Set<Member> holders = withCopiesOf(wanted);
+        Set<Member> holders = withReplicasOf(wanted);
         table.members().stream()
                 .filter(member -> member.replicaPort(withTls) == 0 && holders.contains(member))
                 .forEach(member -> lines.add(line(member)));
@@ -190,7 +190,7 @@ final class ClusterTopology {
         lines.forEach(reply::bulk);
     }
 
-    private Set<Member> withCopiesOf(Member primary) {
+    private Set<Member> withReplicasOf(Member primary) {
         return table.ranges().stream()
                 .map(SlotTable.Range::owners)
                 .filter(owners -> owners.indexOf(primary) == 0)

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>The node announces that it takes no more slots.
  *   <li>It hands its slots over, to their replicas if possible. It serves each slot until then.
- *   <li>It stays a replica until no slot depends on its copies.
+ *   <li>It keeps its replicas until no slot depends on them.
  *   <li>It continues to redirect clients until they know the new primaries. Clients take a closed connection for a
  *       failure, and wait before they try again.
  * </ol>
@@ -121,7 +121,7 @@ public final class Departure {
     /** What still depends on this node, for the log. */
     private String remainder() {
         int served = served();
-        return served + " slots are still served here, " + Math.max(0, held() - served) + " others rely on copies here"
+        return served + " slots are still served here, " + Math.max(0, held() - served) + " others have replicas here"
                 + (cluster.isMerging() ? ", and writes from a network split are not merged yet" : "");
     }
 
@@ -160,8 +160,8 @@ public final class Departure {
     }
 
     /**
-     * Whether no slot depends on this node: it serves none, has nothing to merge, and has no copy that the table counts
-     * on.
+     * Whether no slot depends on this node: it serves none, has nothing to merge, and has no replica that the table
+     * counts on.
      */
     private boolean isFree() {
         return held() == 0 && served() == 0 && !cluster.isMerging(); // the first is far cheaper than the second

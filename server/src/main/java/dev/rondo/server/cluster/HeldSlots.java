@@ -23,7 +23,7 @@ final class HeldSlots {
     private final Replication replication;
     private final SlotStates states;
     /**
-     * Whether the nodes keep their slots on disk. Then an outdated copy must not be served while the disk of another
+     * Whether the nodes keep their slots on disk. Then an outdated replica must not be served while the disk of another
      * node may have a newer one.
      */
     volatile BooleanSupplier areKept = () -> false;
@@ -79,9 +79,9 @@ final class HeldSlots {
                             restored.set(i, state.isOnlyFromDisk());
                         }
                     }
-                    case HANDING_OVER, IN_SYNC, ORPHANED -> holdCopy(inSync, state); // the new primary may serve it
+                    case HANDING_OVER, IN_SYNC, ORPHANED -> holdReplica(inSync, state); // the new primary may serve it
                     case LOST, MERGING -> hold(unmerged, state);
-                    case MISSING, COPYING -> addIncomplete(state);
+                    case MISSING, SYNCING -> addIncomplete(state);
                     case ABSENT -> {}
                 }
                 sequences[i] = onlyAcknowledged ? slot.acknowledgedSequence() : slot.sequence();
@@ -95,16 +95,16 @@ final class HeldSlots {
             if (!state.slot().wasComplete()) {
                 return;
             }
-            // Other disks may have newer copies. The planner compares those that are reported as restored.
+            // Other disks may have newer replicas. The planner compares those that are reported as restored.
             if (state.isRestored() || areKept.getAsBoolean() && state.hasTerm()) {
                 restored.set(state.slot().index());
             }
             if (!state.isRestored()) {
-                holdCopy(outdated, state);
+                holdReplica(outdated, state);
             }
         }
 
-        private void holdCopy(BitSet kind, SlotState state) {
+        private void holdReplica(BitSet kind, SlotState state) {
             hold(kind, state);
             origins.from(state.slot().index(), state.origin());
         }

@@ -5,7 +5,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node serves its slots, and whether these slots have enough copies to lose another node. Automatic
+ * Decides whether a node serves its slots, and whether these slots have enough replicas to lose another node. Automatic
  * upgrades wait until all nodes are ready before they stop the next one. Thread-safe.
  */
 public final class Readiness {
@@ -30,10 +30,10 @@ public final class Readiness {
         }
         int incomplete = SlotCounts.of(keyspace).incomplete();
         if (incomplete > 0) {
-            return "Copies of " + incomplete + " slots are not complete on this node yet.";
+            return "Replicas of " + incomplete + " slots are not complete on this node yet.";
         }
         if (cluster.replication().lacksReplicas()) {
-            return "The slots of this node do not have all their copies on other nodes yet.";
+            return "The slots of this node do not have all their replicas on other nodes yet.";
         }
         return isAnyoneLeaving(cluster.table()) ? "A node is leaving." : null;
     }

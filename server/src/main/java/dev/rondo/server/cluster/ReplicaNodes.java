@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The nodes as replicas, as clients see them. In Redis Cluster a replica has one primary, but a node keeps copies of
+ * The nodes as replicas, as clients see them. In Redis Cluster a replica has one primary, but a node keeps replicas of
  * slots of several ones. So it is shown as several replicas at the same address, one for each primary. One of them
  * has the id that the node gives itself at its replica port, and that never changes. Immutable.
  */
@@ -21,7 +21,7 @@ final class ReplicaNodes {
     /**
      * A node as the replica of one primary.
      *
-     * @param primary the node that serves the slots. A node without copies is shown as its own replica
+     * @param primary the node that serves the slots. A node without replicas is shown as its own replica
      */
     record Replica(NodeId id, Member member, Member primary) {}
 
@@ -30,14 +30,14 @@ final class ReplicaNodes {
 
     /**
      * @param members the nodes with a port for replicas
-     * @param served the slots, with the copies on these nodes
+     * @param served the slots, with the replicas on these nodes
      */
     ReplicaNodes(Collection<Member> members, List<Served> served) {
         Map<Member, NavigableSet<Member>> primaries = new TreeMap<>(Served.BY_ID);
         members.forEach(member -> primaries.put(member, new TreeSet<>(Served.BY_ID)));
         for (Served run : served) {
-            run.copies().forEach(copy -> primaries
-                    .computeIfAbsent(copy, member -> new TreeSet<>(Served.BY_ID))
+            run.replicas().forEach(replica -> primaries
+                    .computeIfAbsent(replica, member -> new TreeSet<>(Served.BY_ID))
                     .add(run.primary()));
         }
         primaries.forEach((member, all) -> byMember.put(member, replicas(member, all)));
@@ -48,7 +48,7 @@ final class ReplicaNodes {
         Map<NodeId, Replica> replicas = new LinkedHashMap<>();
         replicas.put(first.id(), new Replica(ownId(member), member, first));
         for (Member other : primaries) {
-            replicas.putIfAbsent(other.id(), new Replica(member.id().ofCopies(other.id()), member, other));
+            replicas.putIfAbsent(other.id(), new Replica(member.id().asReplicaOf(other.id()), member, other));
         }
         return replicas;
     }
@@ -56,7 +56,7 @@ final class ReplicaNodes {
     /**
      * The primary that a node names at its replica port: the next of its primaries after its own id, in a circle. So
      * the nodes name different ones, and a tool that asks each address sees a replica of every primary. A node without
-     * copies names itself.
+     * replicas names itself.
      */
     static Member ownPrimary(Member member, Collection<Member> primaries) {
         return primaries.stream()
@@ -67,7 +67,7 @@ final class ReplicaNodes {
 
     /** The id that a node gives itself at its replica port. */
     static NodeId ownId(Member member) {
-        return member.id().ofCopies(member.id());
+        return member.id().asReplicaOf(member.id());
     }
 
     /** The id of a member as the replica of one of its primaries. */

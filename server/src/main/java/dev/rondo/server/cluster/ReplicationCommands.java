@@ -52,12 +52,12 @@ public final class ReplicationCommands {
      * What a client waits for.
      *
      * @param progress of its writes to the replicas; null if that is not tracked
-     * @param copies the number of other nodes that have the writes, if there is no progress
+     * @param fixedCount the number of other nodes that have the writes, if there is no progress
      * @param position in the log of this node; 0 if it does not wait for the log
      */
-    private record Goal(@Nullable Progress progress, int copies, long replicas, long position) {
+    private record Goal(@Nullable Progress progress, int fixedCount, long replicas, long position) {
         int reached() {
-            return progress == null ? copies : progress.replicas();
+            return progress == null ? fixedCount : progress.replicas();
         }
     }
 
@@ -184,7 +184,7 @@ public final class ReplicationCommands {
         }
     }
 
-    /** The copies follow several primaries, whose offsets can't be compared. So the reply has none. */
+    /** The replicas follow several primaries, whose offsets can't be compared. So the reply has none. */
     private static void roleOfReplica(ReplyWriter reply, Member primary, List<Member> reachable) {
         reply.array(5);
         reply.bulk("slave");
@@ -206,11 +206,11 @@ public final class ReplicationCommands {
         long timeoutMs = timeoutMs(call.argument(2));
         BitSet written = Client.of(call).writtenSlots();
         boolean byQuorum = cluster != null && cluster.authority().commitsByQuorum();
-        int copies = cluster != null && byQuorum ? cluster.authority().replicaCount() : 0;
+        int fixedCount = cluster != null && byQuorum ? cluster.authority().replicaCount() : 0;
         Progress progress = cluster == null || byQuorum
                 ? null
                 : cluster.replication().progress(written == null ? new BitSet() : written);
-        Goal goal = new Goal(progress, copies, replicas, ANY_POSITION);
+        Goal goal = new Goal(progress, fixedCount, replicas, ANY_POSITION);
         await(call, goal, timeoutMs, reply -> reply.integer(goal.reached()));
     }
 

@@ -104,7 +104,7 @@ public final class RondoCommands {
             field(reply, "state", state(member));
             field(reply, "coordinator", member.id().equals(service().bus().coordinator()) ? 1 : 0);
             field(reply, "primary-slots", table.primarySlots(member.id()).cardinality());
-            field(reply, "replica-slots", copies(table, member));
+            field(reply, "replica-slots", replicas(table, member));
         }
     }
 
@@ -116,14 +116,14 @@ public final class RondoCommands {
         return !reachable ? "unreachable" : member.weight() == 0 ? "leaving" : myself ? "myself" : "reachable";
     }
 
-    private static int copies(SlotTable table, Member member) {
-        int copies = 0;
+    private static int replicas(SlotTable table, Member member) {
+        int replicas = 0;
         for (SlotTable.Range range : table.ranges()) {
             boolean holds =
                     range.owners().stream().skip(1).anyMatch(owner -> owner.id().equals(member.id()));
-            copies += holds ? range.last() - range.first() + 1 : 0;
+            replicas += holds ? range.last() - range.first() + 1 : 0;
         }
-        return copies;
+        return replicas;
     }
 
     /** Lists each range: first slot, last slot, owners (the primary first), planned owners. */
@@ -206,8 +206,8 @@ public final class RondoCommands {
      * <ul>
      *   <li>For a slot, the reply has its keys, each with version, expiry and digest.
      *   <li>Without a slot, the reply has the ids of all primaries: this node, the nodes that it follows, and an empty
-     *       name for copies that follow no node. Each id has a flat list with four numbers for each run of equal slots:
-     *       first slot, last slot, sequence, digest.
+     *       name for replicas that follow no node. Each id has a flat list with four numbers for each run of equal
+     *       slots: first slot, last slot, sequence, digest.
      * </ul>
      */
     private void digest(Call call) {
@@ -225,9 +225,9 @@ public final class RondoCommands {
         service()
                 .replication()
                 .takeInventory()
-                .whenComplete((copies, failure) -> connection.resume(reply -> {
+                .whenComplete((replicas, failure) -> connection.resume(reply -> {
                     if (failure == null) {
-                        write(copies, reply);
+                        write(replicas, reply);
                     } else {
                         reply.error("ERR The slots can't be summed up: " + failure);
                     }
@@ -235,16 +235,18 @@ public final class RondoCommands {
         connection.suspend();
     }
 
-    private static void write(List<CopyDigest> copies, ReplyWriter reply) {
+    private static void write(List<CopyDigest> replicas, ReplyWriter reply) {
         Map<String, List<Long>> runs = new TreeMap<>();
         CopyDigest first = null;
-        for (int i = 0; i < copies.size(); i++) {
-            CopyDigest copy = copies.get(i);
-            first = first == null ? copy : first;
-            if (i + 1 == copies.size() || !copy.isFollowedBy(copies.get(i + 1))) {
-                String primary = copy.primary() == null ? "" : copy.primary().hex();
+        for (int i = 0; i < replicas.size(); i++) {
+            CopyDigest replica = replicas.get(i);
+            first = first == null ? replica : first;
+            if (i + 1 == replicas.size() || !replica.isFollowedBy(replicas.get(i + 1))) {
+                String primary =
+                        replica.primary() == null ? "" : replica.primary().hex();
                 runs.computeIfAbsent(primary, id -> new ArrayList<>())
-                        .addAll(List.of((long) first.slot(), (long) copy.slot(), copy.sequence(), copy.digest()));
+                        .addAll(List.of(
+                                (long) first.slot(), (long) replica.slot(), replica.sequence(), replica.digest()));
                 first = null;
             }
         }

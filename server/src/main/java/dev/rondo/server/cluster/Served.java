@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A range of slots, the node that serves them, and the nodes whose copies clients can read. Every command that lists
+ * A range of slots, the node that serves them, and the nodes whose replicas clients can read. Every command that lists
  * slots for clients uses these ranges.
  *
- * <p>A copy is listed only if its node has a separate port for replicas. Every node serves some slots and keeps copies
+ * <p>A replica is listed only if its node has a replica port. Every node serves some slots and keeps replicas
  * of others, but clients expect one role for each address. With both roles at one address, redis-py and Valkey GLIDE
  * could take the primary for a replica, and ioredis and node-redis would read from it without READONLY.
  */
-record Served(int first, int last, Member primary, List<Member> copies) {
+record Served(int first, int last, Member primary, List<Member> replicas) {
     static final Comparator<Member> BY_ID = Comparator.comparing(Member::id);
 
     /**
      * Maximal runs, in slot order, without the slots that nobody serves.
      *
-     * @param isReadable whether clients can read the copies of a member
-     * @param nearFirst the order of the copies
+     * @param isReadable whether clients can read the replicas of a member
+     * @param nearFirst the order of the replicas
      */
     static List<Served> of(List<SlotTable.Range> ranges, Predicate<Member> isReadable, Comparator<Member> nearFirst) {
         List<Served> runs = new ArrayList<>();
@@ -31,24 +31,26 @@ record Served(int first, int last, Member primary, List<Member> copies) {
                 continue;
             }
             Member primary = range.owners().get(0);
-            add(runs, new Served(range.first(), range.last(), primary, copies(range.owners(), isReadable, nearFirst)));
+            add(
+                    runs,
+                    new Served(range.first(), range.last(), primary, replicas(range.owners(), isReadable, nearFirst)));
         }
         return runs;
     }
 
     /** Uses no stream, because a large cluster has thousands of ranges. */
-    private static List<Member> copies(List<Member> owners, Predicate<Member> isReadable, Comparator<Member> order) {
-        List<Member> copies = new ArrayList<>();
+    private static List<Member> replicas(List<Member> owners, Predicate<Member> isReadable, Comparator<Member> order) {
+        List<Member> replicas = new ArrayList<>();
         for (int i = 1; i < owners.size(); i++) {
             if (isReadable.test(owners.get(i))) {
-                copies.add(owners.get(i));
+                replicas.add(owners.get(i));
             }
         }
-        copies.sort(order);
-        return List.copyOf(copies);
+        replicas.sort(order);
+        return List.copyOf(replicas);
     }
 
-    /** The same slots in fewer runs, without their copies. */
+    /** The same slots in fewer runs, without their replicas. */
     static List<Served> byPrimary(List<Served> runs) {
         List<Served> merged = new ArrayList<>();
         runs.forEach(run -> add(merged, new Served(run.first, run.last, run.primary, List.of())));
@@ -61,8 +63,8 @@ record Served(int first, int last, Member primary, List<Member> copies) {
         if (before != null
                 && before.last + 1 == next.first
                 && before.primary.equals(next.primary)
-                && before.copies.equals(next.copies)) {
-            runs.set(runs.size() - 1, new Served(before.first, next.last, next.primary, next.copies));
+                && before.replicas.equals(next.replicas)) {
+            runs.set(runs.size() - 1, new Served(before.first, next.last, next.primary, next.replicas));
         } else {
             runs.add(next);
         }

@@ -8,14 +8,16 @@ import dev.rondo.server.keyspace.SlotTally.Holding;
  * The numbers of slots by this node's role.
  *
  * @param primary slots that this node serves
- * @param replica slots of which this node has a complete copy
- * @param incomplete slots of which this node does not have its complete copy yet
+ * @param replica slots of which this node has a complete replica
+ * @param incomplete slots of which this node does not have its complete replica yet
  */
 record SlotCounts(int primary, int replica, int incomplete) {
     /** Counts the slots. Takes no lock. */
     static SlotCounts of(Keyspace keyspace) {
         SlotTally tally = keyspace.tally();
         return new SlotCounts(
-                tally.slots(Holding.SERVED), tally.slots(Holding.COMPLETE_COPY), tally.slots(Holding.INCOMPLETE_COPY));
+                tally.slots(Holding.SERVED),
+                tally.slots(Holding.COMPLETE_REPLICA),
+                tally.slots(Holding.INCOMPLETE_REPLICA));
     }
 }

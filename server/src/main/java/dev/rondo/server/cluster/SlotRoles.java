@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>The table says that the slot begins empty.
- *   <li>This node's copy is complete.
- *   <li>The planner has no better copy. Then this node's copy may be outdated: it was complete once, and has lost
+ *   <li>This node's replica is complete.
+ *   <li>The planner has no better replica. Then this node's replica may be outdated: it was complete once, and has lost
  *       nothing since.
  * </ul>
  *
@@ -50,11 +50,11 @@ import org.slf4j.LoggerFactory;
  * membership thread. Everything else happens under the slot's lock.
  */
 final class SlotRoles {
-    /** A request for a copy is repeated after this time without a result. */
+    /** A request for a full sync is repeated after this time without a result. */
     private static final long REQUEST_TIMEOUT_NS = 3_000_000_000L;
 
-    /** A copy is requested again if no part of it arrives for this time. */
-    private static final long COPY_TIMEOUT_NS = 10_000_000_000L;
+    /** A full sync is requested again if no part of it arrives for this time. */
+    private static final long FULL_SYNC_TIMEOUT_NS = 10_000_000_000L;
 
     private static final Logger log = LoggerFactory.getLogger(SlotRoles.class);
 
@@ -70,8 +70,8 @@ final class SlotRoles {
      */
     private final @Nullable SlotTable[] sides = new SlotTable[SlotTable.SLOTS];
     /**
-     * Slots that this node has served from an outdated copy since the start. This node can't tell whether such a copy
-     * lacks writes, or whether another node has a complete one.
+     * Slots that this node has served from an outdated replica since the start. This node can't tell whether such a
+     * replica lacks writes, or whether another node has a complete one.
      */
     final LongAdder takenOutdated = new LongAdder();
 
@@ -138,9 +138,9 @@ final class SlotRoles {
                 failures.add(e);
             }
         });
-        if (pendingWork.promoted + pendingWork.born + pendingWork.demoted > 0) { // copies come and go silently
+        if (pendingWork.promoted + pendingWork.born + pendingWork.demoted > 0) { // replicas come and go silently
             log.info(
-                    "Slots of this node: {} taken over, {} new and empty, {} given up, {} copies dropped (table {})",
+                    "Slots of this node: {} taken over, {} new and empty, {} given up, {} replicas dropped (table {})",
                     pendingWork.promoted,
                     pendingWork.born,
                     pendingWork.demoted,
@@ -149,7 +149,7 @@ final class SlotRoles {
         }
         if (pendingWork.outdated > 0) {
             log.warn(
-                    "{} slots are served here from copies that were not in sync. If their last primary is alive, as in"
+                    "{} slots are served here from replicas that were not in sync. If their last primary is alive, as in"
                             + " a network split, its newer writes are merged later. If it has died, its last writes may"
                             + " be lost; in commit mode replica, confirmed writes only after a second failure",
                     pendingWork.outdated);
@@ -159,7 +159,7 @@ final class SlotRoles {
         }
         if (pendingWork.unserved > 0) {
             log.error(
-                    "{} slots are given to this node, which has no complete copy of them: they stay unserved",
+                    "{} slots are given to this node, which has no complete replica of them: they stay unserved",
                     pendingWork.unserved);
         }
         finish(pendingWork);
@@ -194,8 +194,9 @@ final class SlotRoles {
         }
         state.decidedBy(next);
         if (primary != null && state.isAnswerDue(primary, nanoTime) && next.member(self) != null) {
-            // The answer shows whether the new primary has taken the slot with all writes, or serves an older copy
-            // since a failure. This node must merge only in the second case. Until then, its copy counts as complete.
+            // The answer shows whether the new primary has taken the slot with all writes, or serves an older replica
+            // since a failure. This node must merge only in the second case. Until then, its replica counts as
+            // complete.
             state.isPostponed(true);
             return;
         }
@@ -210,12 +211,13 @@ final class SlotRoles {
             occupant.hurry();
         } else if (serving && primary != null) {
             giveUp(state, primary, pendingWork);
-        } else if (primary != null && ownSide != null && isCopyOfLoser(state, primary, ownSide)) {
-            mergeCopy(state, primary, pendingWork);
+        } else if (primary != null && ownSide != null && isReplicaOfLoser(state, primary, ownSide)) {
+            mergeReplica(state, primary, pendingWork);
         } else if (index > 0) {
             follow(state, primary, pendingWork);
-        } else if (state.phase().isCopy() && primary != null && next.member(self) != null) {
-            drop(state, pendingWork.isSettled); // a node that is not in the table keeps the copy and waits for its turn
+        } else if (state.phase().isReplica() && primary != null && next.member(self) != null) {
+            // a node that is not in the table keeps the replica and waits for its turn
+            drop(state, pendingWork.isSettled);
             pendingWork.dropped++;
         } else if (state.phase() == Phase.ABSENT && pendingWork.isSettled && hasRemains(state)) {
             replication.clear(slot);
@@ -252,7 +254,7 @@ final class SlotRoles {
             pendingWork.promoted++;
         } else if (next.isBorn(slot.index())) {
             state.forgetPosition();
-            replication.clear(slot); // at most the beginning of a copy from a lost source
+            replication.clear(slot); // at most the beginning of a full sync from a lost source
             replication.promote(slot, next.epoch());
             pendingWork.born++;
         } else {
@@ -261,7 +263,8 @@ final class SlotRoles {
     }
 
     private void request(Map<NodeId, BitSet> requests, Member primary, SlotState state) {
-        // The answer to a pending request could arrive before the new one is sent. The copy would then begin again.
+        // The answer to a pending request could arrive before the new one is sent. The full sync would then begin
+        // again.
         if (!replication.isRequested(state, primary.id())) {
             requests.computeIfAbsent(primary.id(), id -> new BitSet())
                     .set(state.slot().index());
@@ -272,7 +275,7 @@ final class SlotRoles {
     /**
      * Gives up a slot that another node has won in a merge. The winner gets this node's entries, and then this node
      * follows it. This is also done for a slot without entries: until the winner says that it serves the slot, this
-     * node may have the only copy.
+     * node may be the only one with the data.
      */
     private void giveUp(SlotState state, Member winner, PendingWork pendingWork) {
         replication.detach(state.slot(), Phase.MERGING);
@@ -283,13 +286,14 @@ final class SlotRoles {
     }
 
     /**
-     * Whether this node's copy is or was complete, and comes from the primary of its own side, which is not the winner.
-     * A copy from an earlier primary does not count: it may have keys whose deletion is forgotten. If the winner is on
-     * this node's side, the copy must still be complete. Otherwise a plain handover would cause a merge.
+     * Whether this node's replica is or was complete, and comes from the primary of its own side, which is not the
+     * winner. A replica from an earlier primary does not count: it may have keys whose deletion is forgotten. If the
+     * winner is on this node's side, the replica must still be complete. Otherwise a plain handover would cause a
+     * merge.
      */
-    private static boolean isCopyOfLoser(SlotState state, Member winner, SlotTable ownSide) {
+    private static boolean isReplicaOfLoser(SlotState state, Member winner, SlotTable ownSide) {
         Identity origin = state.origin();
-        return state.phase().isCopy()
+        return state.phase().isReplica()
                 && (ownSide.member(winner.id()) == null
                         ? state.slot().wasComplete()
                         : state.slot().isInSync())
@@ -299,10 +303,10 @@ final class SlotRoles {
     }
 
     /**
-     * Sends a copy to the winner before the winner's data replaces it. The primary of this node's side does the same,
-     * but it may die first, or be dead already. Then only its replicas have the writes that it has confirmed.
+     * Sends a replica to the winner before the winner's data replaces it. The primary of this node's side does the
+     * same, but it may die first, or be dead already. Then only its replicas have the writes that it has confirmed.
      */
-    private void mergeCopy(SlotState state, Member winner, PendingWork pendingWork) {
+    private void mergeReplica(SlotState state, Member winner, PendingWork pendingWork) {
         state.settle();
         state.hasOldEntries(true);
         merge(state, winner, pendingWork);
@@ -326,7 +330,8 @@ final class SlotRoles {
                 state.become(Phase.LOST); // it stays lost unless all of the following succeeds
                 boolean member = table.get().member(self) != null;
                 if (merged && (!member || table.get().isOwner(self, slot.index()))) {
-                    state.become(Phase.MISSING); // with its position, because the winner may die before it has a copy
+                    // with its position, because the winner may die before it has a replica
+                    state.become(Phase.MISSING);
                     requests.set(slot.index());
                 } else if (merged) {
                     drop(state, settled);
@@ -344,13 +349,13 @@ final class SlotRoles {
         if (state.phase() == Phase.ABSENT) {
             state.become(Phase.MISSING);
         }
-        if (state.phase().isCopy() && primary != null && !primary.id().equals(state.source())) {
+        if (state.phase().isReplica() && primary != null && !primary.id().equals(state.source())) {
             request(pendingWork.requests, primary, state);
         }
     }
 
     /**
-     * Gives up the copy. If {@code forGood} is false, its entries stay for a later comparison, because this node may
+     * Gives up the replica. If {@code forGood} is false, its entries stay for a later comparison, because this node may
      * get the slot back while slots are still moving. This is likely after the node has returned. Clients can't see
      * these entries, and the planner is notified of them.
      */
@@ -407,7 +412,7 @@ final class SlotRoles {
         }
     }
 
-    /** Repeats requests for copies that are neither complete nor under way, and repeats failed merges. */
+    /** Repeats requests for full syncs that are neither complete nor under way, and repeats failed merges. */
     void requestMissing() {
         BitSet unsettled = states.unsettled();
         long nowNs = nanoTime.getAsLong();
@@ -421,7 +426,7 @@ final class SlotRoles {
             if (state.hasOldChanges(nowNs)) {
                 state.endOldChanges();
             }
-            if (state.phase() != Phase.IN_SYNC && (state.phase().isCopy() || state.phase() == Phase.LOST)) {
+            if (state.phase() != Phase.IN_SYNC && (state.phase().isReplica() || state.phase() == Phase.LOST)) {
                 requestMissing(state, now.primary(slot), pendingWork);
             }
         }
@@ -444,12 +449,12 @@ final class SlotRoles {
         }
     }
 
-    /** Whether the (locked) slot should have a complete and current copy by now. */
+    /** Whether the (locked) slot should have a complete and current replica by now. */
     private boolean isOverdue(SlotState state) {
         long nowNs = nanoTime.getAsLong();
         return switch (state.phase()) {
             case MISSING, ORPHANED -> state.isRequestOverdue(nowNs, REQUEST_TIMEOUT_NS);
-            case COPYING -> nowNs - state.copiedAtNs() > COPY_TIMEOUT_NS;
+            case SYNCING -> nowNs - state.lastPartAtNs() > FULL_SYNC_TIMEOUT_NS;
             default -> false;
         };
     }

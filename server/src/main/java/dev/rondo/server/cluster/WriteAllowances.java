@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *       That memory is not free.
  *   <li>A grant is a limit for the primary's {@linkplain MemoryUse#growthBytes growth}: its reported growth plus a
  *       share. So a report may be lost or repeated.
- *   <li>A replica can't evict its copies. So it tells its primaries when it is overfull, and they evict keys.
+ *   <li>A replica can't evict the keys of its primaries. So it tells its primaries when it is overfull, and they evict
+ *       keys.
  *   <li>A node that is gone or silent holds nobody back.
  * </ul>
  *
@@ -59,7 +60,7 @@ final class WriteAllowances {
      * The memory of this node at one moment.
      *
      * @param replicated the slots that this node serves, by replica
-     * @param followed the slots that this node has complete copies of, by primary
+     * @param followed the slots that this node has complete replicas of, by primary
      */
     private record Measurement(
             SlotTable table,

@@ -26,22 +26,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies checkpoints from the leaders of groups, in parts. The receiver asks for one part after the other. If the
- * leader has a newer checkpoint meanwhile, the copy begins again.
+ * Fetches checkpoints from the leaders of groups, in parts. The receiver asks for one part after the other. If the
+ * leader has a newer checkpoint meanwhile, the transfer begins again.
  *
  * <p>Thread-safe. All work with files runs on one thread, so no other one waits for the disk. The same thread deletes
- * the files that are not needed any more. So a deletion never meets a copy that has begun later.
+ * the files that are not needed any more. So a deletion never meets a transfer that has begun later.
  */
 final class CheckpointCopies {
     private static final Logger log = LoggerFactory.getLogger(CheckpointCopies.class);
     private static final int PART_BYTES = 256 * 1024;
     /** A request is repeated after this time without an answer. */
     private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** A copy is given up after this time without progress. */
+    /** A transfer is given up after this time without progress. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A copy under way. Confined to the thread for files, except for the answer. */
-    private static final class Copy {
+    /** A transfer under way. Confined to the thread for files, except for the answer. */
+    private static final class Transfer {
         final MemberId leader;
         final Snapshot wanted;
         final CompletableFuture<Snapshot> answer = new CompletableFuture<>();
@@ -52,7 +52,7 @@ final class CheckpointCopies {
         long askedAtNs;
         long progressAtNs;
 
-        Copy(MemberId leader, Snapshot wanted) {
+        Transfer(MemberId leader, Snapshot wanted) {
             this.leader = leader;
             this.wanted = wanted;
         }
@@ -66,14 +66,14 @@ final class CheckpointCopies {
     private final Predicate<Path> isSound;
     private final Map<Integer, Snapshot> offered = new ConcurrentHashMap<>();
     private final Map<Integer, Long> requestedAtNs = new ConcurrentHashMap<>();
-    private final Map<Integer, Copy> copies = new ConcurrentHashMap<>(); // changed by the thread for files
+    private final Map<Integer, Transfer> transfers = new ConcurrentHashMap<>(); // changed by the thread for files
     private final Map<Integer, Snapshot> checked = new ConcurrentHashMap<>(); // the same
 
     /**
-     * Creates an object without copies.
+     * Creates an object without transfers.
      *
      * @param files runs tasks one after the other
-     * @param isSound checks a file before another node begins to copy it
+     * @param isSound checks a file before another node begins to fetch it
      */
     CheckpointCopies(
             CheckpointFolder folder,
@@ -102,13 +102,13 @@ final class CheckpointCopies {
         });
     }
 
-    /** This node has left a group. All its checkpoints are deleted, and the copy that is under way ends. */
+    /** This node has left a group. All its checkpoints are deleted, and the transfer that is under way ends. */
     void leave(int group) {
         offered.remove(group);
         files.execute(() -> {
-            Copy copy = copies.remove(group);
-            if (copy != null) {
-                copy.answer.completeExceptionally(new IOException("this node has left the group"));
+            Transfer transfer = transfers.remove(group);
+            if (transfer != null) {
+                transfer.answer.completeExceptionally(new IOException("this node has left the group"));
             }
             try {
                 folder.deleteAll(group);
@@ -119,55 +119,55 @@ final class CheckpointCopies {
         });
     }
 
-    /** Whether another node copies this group's checkpoint. A newer one would make it begin again. */
-    boolean isCopied(int group) {
+    /** Whether another node fetches this group's checkpoint. A newer one would make it begin again. */
+    boolean isBeingSent(int group) {
         Long atNs = requestedAtNs.get(group);
         return atNs != null && nanoTime.getAsLong() - atNs < TIMEOUT_NS;
     }
 
-    /** Begins to copy the newest checkpoint of a group, which must not be older than {@code wanted}. */
+    /** Begins to fetch the newest checkpoint of a group, which must not be older than {@code wanted}. */
     CompletableFuture<Snapshot> fetch(int group, MemberId leader, Snapshot wanted) {
-        Copy copy = new Copy(leader, wanted);
+        Transfer transfer = new Transfer(leader, wanted);
         files.execute(() -> {
-            Copy before = copies.put(group, copy);
+            Transfer before = transfers.put(group, transfer);
             if (before != null) {
-                before.answer.completeExceptionally(new IOException("another copy begins"));
+                before.answer.completeExceptionally(new IOException("another transfer begins"));
             }
-            copy.progressAtNs = nanoTime.getAsLong();
-            ask(group, copy);
+            transfer.progressAtNs = nanoTime.getAsLong();
+            ask(group, transfer);
         });
-        return copy.answer;
+        return transfer.answer;
     }
 
-    private void ask(int group, Copy copy) {
-        copy.askedAtNs = nanoTime.getAsLong();
-        NodeId node = nodes.apply(copy.leader);
+    private void ask(int group, Transfer transfer) {
+        transfer.askedAtNs = nanoTime.getAsLong();
+        NodeId node = nodes.apply(transfer.leader);
         if (node != null) {
             CheckpointRequest request = CheckpointRequest.newBuilder()
                     .setGroup(group)
-                    .setMinIndex(copy.wanted.index())
-                    .setOffset(copy.size)
+                    .setMinIndex(transfer.wanted.index())
+                    .setOffset(transfer.size)
                     .build();
             lane.send(node, Lane.Kind.CHECKPOINT_REQUEST, request.toByteArray());
         }
     }
 
-    /** Repeats lost requests, and gives up copies that do not go on. Must be called several times a second. */
+    /** Repeats lost requests, and gives up transfers that do not go on. Must be called several times a second. */
     void tick() {
-        if (copies.isEmpty() && checked.isEmpty()) {
+        if (transfers.isEmpty() && checked.isEmpty()) {
             return; // the thread for files may sleep
         }
         files.execute(() -> {
             long nowNs = nanoTime.getAsLong();
-            copies.forEach((group, copy) -> {
-                if (nowNs - copy.progressAtNs > TIMEOUT_NS) {
-                    copy.answer.completeExceptionally(new IOException("the leader does not answer"));
-                } else if (nowNs - copy.askedAtNs > REPEAT_NS) {
-                    ask(group, copy);
+            transfers.forEach((group, transfer) -> {
+                if (nowNs - transfer.progressAtNs > TIMEOUT_NS) {
+                    transfer.answer.completeExceptionally(new IOException("the leader does not answer"));
+                } else if (nowNs - transfer.askedAtNs > REPEAT_NS) {
+                    ask(group, transfer);
                 }
             });
-            copies.values().removeIf(copy -> copy.answer.isDone());
-            checked.keySet().removeIf(group -> !isCopied(group));
+            transfers.values().removeIf(transfer -> transfer.answer.isDone());
+            checked.keySet().removeIf(group -> !isBeingSent(group));
         });
     }
 
@@ -235,53 +235,54 @@ final class CheckpointCopies {
 
     private void take(NodeId from, CheckpointPart part) throws IOException {
         int group = part.getGroup();
-        Copy copy = copies.get(group);
-        if (copy == null || !from.equals(nodes.apply(copy.leader))) {
+        Transfer transfer = transfers.get(group);
+        if (transfer == null || !from.equals(nodes.apply(transfer.leader))) {
             return;
         }
         if (!part.hasData()) {
             throw new IOException("a part of a checkpoint is damaged");
         }
         Snapshot snapshot = RaftCodec.snapshot(part.getSnapshot().toByteArray());
-        if (snapshot.index() < copy.wanted.index()) {
+        if (snapshot.index() < transfer.wanted.index()) {
             return; // an answer to an earlier request
         }
         long size = part.getFileSize();
         long offset = part.getOffset();
-        if (!snapshot.equals(copy.snapshot)) {
-            copy.size = 0;
+        if (!snapshot.equals(transfer.snapshot)) {
+            transfer.size = 0;
             if (offset != 0) { // a newer checkpoint than that of the parts so far
-                copy.snapshot = null;
-                ask(group, copy);
+                transfer.snapshot = null;
+                ask(group, transfer);
                 return;
             }
-            copy.snapshot = snapshot;
+            transfer.snapshot = snapshot;
         }
-        if (offset == copy.size) {
-            append(group, copy, snapshot, part.getData().toByteArray(), size);
+        if (offset == transfer.size) {
+            append(group, transfer, snapshot, part.getData().toByteArray(), size);
         }
     }
 
-    private void append(int group, Copy copy, Snapshot snapshot, byte[] part, long size) {
+    private void append(int group, Transfer transfer, Snapshot snapshot, byte[] part, long size) {
         Path file = folder.temporary(group, "copy");
-        boolean isLast = copy.size + part.length >= size;
+        boolean isLast = transfer.size + part.length >= size;
         try {
-            write(file, copy.size, part, isLast);
+            write(file, transfer.size, part, isLast);
             if (isLast) {
                 folder.finish(file, group, snapshot);
             }
-        } catch (IOException e) { // earlier parts may be lost too, so this copy can't go on
-            copies.remove(group);
-            copy.answer.completeExceptionally(new IOException("the checkpoint can't be written: " + e.getMessage(), e));
+        } catch (IOException e) { // earlier parts may be lost too, so this transfer can't go on
+            transfers.remove(group);
+            transfer.answer.completeExceptionally(
+                    new IOException("the checkpoint can't be written: " + e.getMessage(), e));
             return;
         }
-        copy.size += part.length;
-        copy.progressAtNs = nanoTime.getAsLong();
+        transfer.size += part.length;
+        transfer.progressAtNs = nanoTime.getAsLong();
         if (isLast) {
-            copies.remove(group);
-            copy.answer.complete(snapshot);
+            transfers.remove(group);
+            transfer.answer.complete(snapshot);
         } else {
-            ask(group, copy);
+            ask(group, transfer);
         }
     }
 

@@ -55,7 +55,7 @@ final class Checkpointer {
     private final AtomicLongArray fileBytes = new AtomicLongArray(SlotGroups.GROUPS);
 
     private final CheckpointFolder folder;
-    private final CheckpointCopies copies;
+    private final CheckpointCopies transfers;
     private final Databases databases;
     private final Executor writer;
     private final BitSet busy = new BitSet(); // groups with a checkpoint under way; guarded by itself
@@ -64,7 +64,7 @@ final class Checkpointer {
 
     Checkpointer(
             CheckpointFolder folder,
-            CheckpointCopies copies,
+            CheckpointCopies transfers,
             Databases databases,
             Executor writer,
             LogBudget budget,
@@ -74,7 +74,7 @@ final class Checkpointer {
         this.nanoTime = nanoTime;
         this.budget = budget;
         this.deleted = new DeletedData(databases.get(0), budget.totalBytes() / 2);
-        this.copies = copies;
+        this.transfers = transfers;
         this.folder = folder;
         this.databases = databases;
         this.writer = writer;
@@ -90,7 +90,8 @@ final class Checkpointer {
                 IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
         databases.memory().logBytes(usedBytes);
         long[] maxBytes = new long[SlotGroups.GROUPS];
-        Arrays.setAll(maxBytes, group -> budget.maxGroupBytes(usedBytes, copies.isCopied(group), fileBytes.get(group)));
+        Arrays.setAll(
+                maxBytes, group -> budget.maxGroupBytes(usedBytes, transfers.isBeingSent(group), fileBytes.get(group)));
         BitSet shrunk = deleted.dueGroups();
         node.logBytes().thenAccept(sizes -> {
             for (int group = 0; group < sizes.length; group++) {

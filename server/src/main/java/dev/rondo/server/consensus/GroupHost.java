@@ -188,7 +188,7 @@ final class GroupHost implements AutoCloseable {
     }
 
     /** The number of other nodes that have every committed change: the least of all groups that this node serves. */
-    int copiesOfWrites() {
+    int replicasOfWrites() {
         int least = Integer.MAX_VALUE;
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             Members known = members.get(group);
@@ -226,7 +226,7 @@ final class GroupHost implements AutoCloseable {
     /** The number of other nodes that have a group's committed changes, or will get them. */
     int replicas(int group) {
         Members known = members.get(group);
-        return known == null ? Placement.COPIES - 1 : known.voters().size() - 1;
+        return known == null ? Placement.REPLICAS - 1 : known.voters().size() - 1;
     }
 
     // ---- regular work ----

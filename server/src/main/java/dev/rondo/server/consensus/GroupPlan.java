@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Where the groups belong: {@link Placement#COPIES} nodes for each, one of which leads. The numbers of copies on any
- * two nodes differ by at most one, and so do the numbers of groups that they lead. All nodes that know the same nodes
- * have the same plan. Immutable.
+ * Where the groups belong: {@link Placement#REPLICAS} nodes for each, one of which leads. The numbers of replicas on
+ * any two nodes differ by at most one, and so do the numbers of groups that they lead. All nodes that know the same
+ * nodes have the same plan. Immutable.
  *
  * <p>Each group first gets the nodes that suit it best (rendezvous hashing), so few groups move when a node comes or
- * goes. Then nodes with too many copies give some to nodes with too few.
+ * goes. Then nodes with too many replicas give some to nodes with too few.
  */
 final class GroupPlan {
     private static final int GROUPS = SlotGroups.GROUPS;
@@ -22,7 +22,7 @@ final class GroupPlan {
 
     private final long[] nodes;
     /** The nodes of each group as indexes, the one that suits best first. */
-    private final int[][] copies = new int[GROUPS][];
+    private final int[][] replicas = new int[GROUPS][];
 
     private final int[] leaders = new int[GROUPS];
 
@@ -30,14 +30,14 @@ final class GroupPlan {
         this.nodes = nodes;
         for (int group = 0; group < GROUPS; group++) {
             int of = group;
-            copies[group] = IntStream.range(0, nodes.length)
+            replicas[group] = IntStream.range(0, nodes.length)
                     .boxed()
                     .sorted(Comparator.comparingLong(node -> rank(of, node)))
-                    .limit(Placement.COPIES)
+                    .limit(Placement.REPLICAS)
                     .mapToInt(node -> node)
                     .toArray();
         }
-        while (movesOneCopy()) {
+        while (movesOneReplica()) {
             // until all nodes have about as many
         }
         spreadLeaders();
@@ -63,9 +63,9 @@ final class GroupPlan {
         return others.size() == nodes.length;
     }
 
-    /** The nodes that should have a copy of a group. */
-    List<Long> copies(int group) {
-        return Arrays.stream(copies[group]).mapToObj(node -> nodes[node]).toList();
+    /** The nodes that should have a replica of a group. */
+    List<Long> replicas(int group) {
+        return Arrays.stream(replicas[group]).mapToObj(node -> nodes[node]).toList();
     }
 
     /** The node that should lead a group. */
@@ -81,12 +81,12 @@ final class GroupPlan {
         return mixed ^ (mixed >>> 31);
     }
 
-    // ---- copies ----
+    // ---- replicas ----
 
-    /** Moves a copy from the fullest node to the emptiest one. Returns false if they have about as many. */
-    private boolean movesOneCopy() {
+    /** Moves a replica from the fullest node to the emptiest one. Returns false if they have about as many. */
+    private boolean movesOneReplica() {
         int[] counts = new int[nodes.length];
-        Arrays.stream(copies).flatMapToInt(Arrays::stream).forEach(node -> counts[node]++);
+        Arrays.stream(replicas).flatMapToInt(Arrays::stream).forEach(node -> counts[node]++);
         int fullest = 0;
         int emptiest = 0;
         for (int node = 1; node < nodes.length; node++) {
@@ -104,7 +104,7 @@ final class GroupPlan {
                 best = group;
             }
         }
-        int[] changed = copies[best];
+        int[] changed = replicas[best];
         for (int i = 0; i < changed.length; i++) {
             changed[i] = changed[i] == fullest ? emptiest : changed[i];
         }
@@ -112,7 +112,7 @@ final class GroupPlan {
     }
 
     private boolean has(int group, int node) {
-        return Arrays.stream(copies[group]).anyMatch(each -> each == node);
+        return Arrays.stream(replicas[group]).anyMatch(each -> each == node);
     }
 
     // ---- leaders ----
@@ -130,13 +130,13 @@ final class GroupPlan {
             }
         }
         for (int group = 0; group < GROUPS; group++) {
-            leaders[group] = leaders[group] == NOBODY ? copies[group][0] : leaders[group];
+            leaders[group] = leaders[group] == NOBODY ? replicas[group][0] : leaders[group];
         }
     }
 
     /** Gives a group a leader, if necessary by giving other groups other leaders. */
     private boolean findsLeader(int group, int max, int[] led, boolean[] tried) {
-        for (int node : copies[group]) {
+        for (int node : replicas[group]) {
             if (!tried[node]) {
                 tried[node] = true;
                 if (led[node] < max || hasRoom(node, max, led, tried)) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * leaders with the same plan decide the same.
  */
 final class Placement {
-    /** The number of copies, if there are as many nodes. */
-    static final int COPIES = 3;
+    /** The number of replicas, if there are as many nodes. */
+    static final int REPLICAS = 3;
 
     /** A change of one member. */
     sealed interface Change {
@@ -26,18 +26,18 @@ final class Placement {
 
     private Placement() {}
 
-    /** The nodes that should have copies of a group, as far as they are present. */
+    /** The nodes that should have replicas of a group, as far as they are present. */
     static List<MemberId> wanted(int group, GroupPlan plan, Collection<MemberId> present) {
-        List<Long> copies = plan.copies(group);
+        List<Long> replicas = plan.replicas(group);
         return present.stream()
-                .filter(member -> copies.contains(member.node()))
+                .filter(member -> replicas.contains(member.node()))
                 .sorted(Comparator.comparingLong(MemberId::node))
                 .toList();
     }
 
     /**
      * The next step towards the wanted members; null if there is none. A member leaves only after all wanted ones are
-     * there, so that the number of copies never falls below what it was.
+     * there, so that the number of replicas never falls below what it was.
      *
      * @param present the nodes that this one knows as members, or could add
      */
@@ -51,7 +51,7 @@ final class Placement {
                 return new Change.Add(each);
             }
         }
-        if (wanted.size() < Math.min(COPIES, members.voters().size())) {
+        if (wanted.size() < Math.min(REPLICAS, members.voters().size())) {
             return null; // the others may return
         }
         return members.all().stream()

@@ -98,7 +98,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final RaftCommits commits;
     private final ReplicatedSlots slots;
     private final CheckpointFolder checkpoints;
-    private final CheckpointCopies copies;
+    private final CheckpointCopies transfers;
     private final Databases databases;
     private final Consumer<String> stop;
     private final int seeds;
@@ -171,7 +171,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 service.self().id(), new LibraryFile(raft.resolve("libraries")), roster, this::send, libraryThread);
         this.clock = clock;
         databases.expireOnlyAt(clock::isAgreed);
-        this.copies =
+        this.transfers =
                 new CheckpointCopies(checkpoints, this::send, roster::node, System::nanoTime, files, this::isSound);
         EffectApplier effects = new NotedEffects(applier);
         SlotChanges changes = new SlotChanges(effects, databases.types());
@@ -193,7 +193,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 changes,
                 served,
                 checkpoints,
-                copies,
+                transfers,
                 roster::node,
                 slotLeft,
                 commits::progressed,
@@ -224,7 +224,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 budget.options(),
                 this::send,
                 slots,
-                new Checkpointer(checkpoints, copies, databases, loader, budget, served, System::nanoTime),
+                new Checkpointer(checkpoints, transfers, databases, loader, budget, served, System::nanoTime),
                 served,
                 System::nanoTime);
     }
@@ -359,7 +359,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 found(running, reachableOthers());
             }
             running.tick(roster);
-            copies.tick();
+            transfers.tick();
             transactions.tick();
         }
         publishTable();
@@ -572,8 +572,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                         running.receive(usable(PacketCodec.decode(buffer, offset + HEAD_BYTES, length - HEAD_BYTES)));
                     }
                 }
-                case CHECKPOINT_REQUEST -> copies.requested(from, body.get());
-                case CHECKPOINT_PART -> copies.received(from, body.get());
+                case CHECKPOINT_REQUEST -> transfers.requested(from, body.get());
+                case CHECKPOINT_PART -> transfers.received(from, body.get());
                 case TRANSACTION -> transactions.received(from, body.get());
                 case LIBRARIES -> libraries.received(from, body.get());
                 case LIBRARIES_KEPT -> libraries.kept(from, body.get());
@@ -660,7 +660,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     @Override
     public int replicaCount() {
         GroupHost running = host;
-        return running == null ? 0 : running.copiesOfWrites();
+        return running == null ? 0 : running.replicasOfWrites();
     }
 
     /**
@@ -743,7 +743,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         roster.retires(self);
         long endNs = System.nanoTime() + timeout.toNanos();
         while (roster.groups(SILENT_NS).stream().anyMatch(members -> members.isEmpty() || members.contains(self))) {
-            if (System.nanoTime() - endNs > 0 || roster.present(SILENT_NS).size() <= Placement.COPIES) {
+            if (System.nanoTime() - endNs > 0 || roster.present(SILENT_NS).size() <= Placement.REPLICAS) {
                 log.warn("This node stops while Raft groups still count on it. Until they have other members, the loss"
                         + " of one more node can stop them");
                 return;

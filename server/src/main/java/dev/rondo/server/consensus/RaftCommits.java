@@ -65,7 +65,7 @@ final class RaftCommits implements CommitMode {
     private volatile @Nullable LibraryCopies libraries; // the same
 
     /**
-     * @param replicas the number of other nodes that have a copy of a slot
+     * @param replicas the number of other nodes that have a replica of a slot
      */
     RaftCommits(
             ServedGroups served,
@@ -178,8 +178,8 @@ final class RaftCommits implements CommitMode {
     }
 
     /** Sets what brings function libraries to the other nodes. */
-    void libraries(LibraryCopies copies) {
-        libraries = copies;
+    void libraries(LibraryCopies replicator) {
+        libraries = replicator;
     }
 
     @Override

@@ -67,7 +67,7 @@ final class ReplicatedSlots implements Machine {
     private final SlotChanges changes;
     private final ServedGroups served;
     private final CheckpointFolder checkpoints;
-    private final CheckpointCopies copies;
+    private final CheckpointCopies transfers;
     private final Function<MemberId, @Nullable NodeId> nodes;
     private final Consumer<Slot> slotLeft;
     private final Runnable progress;
@@ -90,7 +90,7 @@ final class ReplicatedSlots implements Machine {
             SlotChanges changes,
             ServedGroups served,
             CheckpointFolder checkpoints,
-            CheckpointCopies copies,
+            CheckpointCopies transfers,
             Function<MemberId, @Nullable NodeId> nodes,
             Consumer<Slot> slotLeft,
             Runnable progress,
@@ -104,7 +104,7 @@ final class ReplicatedSlots implements Machine {
         this.changes = changes;
         this.served = served;
         this.checkpoints = checkpoints;
-        this.copies = copies;
+        this.transfers = transfers;
         this.nodes = nodes;
         this.slotLeft = slotLeft;
         this.progress = progress;
@@ -157,10 +157,10 @@ final class ReplicatedSlots implements Machine {
         }
     }
 
-    /** Drops the copy and its checkpoints in the background. */
+    /** Drops the replica and its checkpoints in the background. */
     @Override
     public void leave(int group) {
-        copies.leave(group);
+        transfers.leave(group);
         Runnable drop = () -> {
             synchronized (parts[group]) {
                 parts[group].isMember = false;
@@ -174,7 +174,7 @@ final class ReplicatedSlots implements Machine {
 
     private static void empty(Slot slot) {
         locked(slot, () -> {
-            slot.displace(); // a script that reads this copy must not see two states
+            slot.displace(); // a script that reads this replica must not see two states
             slot.clear();
             slot.reset(0, 0);
         });
@@ -190,7 +190,7 @@ final class ReplicatedSlots implements Machine {
         for (byte[] change : records) {
             Slot slot = keyspace.slot(SlotChanges.slotOf(change));
             locked(slot, () -> {
-                slot.displace(); // a script that reads this copy must not see two states
+                slot.displace(); // a script that reads this replica must not see two states
                 changes.apply(slot, change);
             });
         }
@@ -275,8 +275,8 @@ final class ReplicatedSlots implements Machine {
     }
 
     /**
-     * Notices slow changes, and lets clients read the copies again whose last changes are committed now. Must be called
-     * several times a second.
+     * Notices slow changes, and lets clients read the replicas again whose last changes are committed now. Must be
+     * called several times a second.
      */
     void tick() {
         for (int group = 0; group < parts.length; group++) {
@@ -305,12 +305,12 @@ final class ReplicatedSlots implements Machine {
 
     @Override
     public CompletableFuture<Snapshot> fetch(int group, MemberId leader, Snapshot wanted) {
-        return wanted.index() == 0 ? CompletableFuture.completedFuture(wanted) : copies.fetch(group, leader, wanted);
+        return wanted.index() == 0 ? CompletableFuture.completedFuture(wanted) : transfers.fetch(group, leader, wanted);
     }
 
     @Override
     public void keep(int group, Snapshot checkpoint) {
-        copies.offer(group, checkpoint);
+        transfers.offer(group, checkpoint);
     }
 
     /** The groups whose state is loaded and almost current, a bit for each. */

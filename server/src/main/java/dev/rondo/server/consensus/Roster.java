@@ -192,7 +192,7 @@ final class Roster {
         }
         Set<Long> staying = new HashSet<>(counted);
         staying.removeIf(this::isRetired);
-        return staying.size() >= Placement.COPIES ? staying : counted;
+        return staying.size() >= Placement.REPLICAS ? staying : counted;
     }
 
     /** Whether every group has a leader that was heard within the last {@code maxAgeNs} nanoseconds. */

@@ -17,8 +17,8 @@ public final class SlotTally {
         NOTHING,
         /** The node is the primary, or is just handing the slot over. */
         SERVED,
-        COMPLETE_COPY,
-        INCOMPLETE_COPY
+        COMPLETE_REPLICA,
+        INCOMPLETE_REPLICA
     }
 
     private static final byte SERVED = (byte) Holding.SERVED.ordinal();
@@ -38,7 +38,7 @@ public final class SlotTally {
         return switch (slot.role()) {
             case ABSENT -> Holding.NOTHING;
             case PRIMARY, PARKED -> Holding.SERVED;
-            case REPLICA -> slot.isInSync() ? Holding.COMPLETE_COPY : Holding.INCOMPLETE_COPY;
+            case REPLICA -> slot.isInSync() ? Holding.COMPLETE_REPLICA : Holding.INCOMPLETE_REPLICA;
         };
     }
 

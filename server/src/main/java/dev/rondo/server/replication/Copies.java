@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies slots to the peers that requested them, chunk by chunk, in the order that each peer's {@link CopyQueue} gives.
- * Confined to the sync thread, except where noted.
+ * Sends full syncs of slots to the peers that requested them, chunk by chunk, in the order that each peer's {@link
+ * CopyQueue} gives. Confined to the sync thread, except where noted.
  */
 final class Copies {
     private static final Logger log = LoggerFactory.getLogger(Copies.class);
-    /** Copies to a peer ignore the rate while the changes that wait for pieces take this share of its limit. */
+    /** Full syncs to a peer ignore the rate while the changes that wait for pieces take this share of its limit. */
     private static final int HURRY_SHARE = 16;
     /** The same in bytes, for a higher limit or none. */
     private static final long HURRY_BYTES = 16 << 20;
@@ -46,20 +46,20 @@ final class Copies {
     private final PieceSender pieces;
     private final RecordWriter record = new RecordWriter();
     private final Map<PeerStream, CopyQueue> byPeer = new LinkedHashMap<>();
-    /** The slots with writes that wait for a copy. Any thread may add to this set. */
+    /** The slots with writes that wait for a full sync. Any thread may add to this set. */
     private final Set<Slot> awaited = ConcurrentHashMap.newKeySet();
 
     private volatile int size;
 
     final FullSyncThrottle throttle;
-    final LongAdder slotsCopied = new LongAdder();
-    final LongAdder bytesCopied = new LongAdder();
+    final LongAdder slotsSynced = new LongAdder();
+    final LongAdder bytesSynced = new LongAdder();
     final SyncFigures figures = new SyncFigures();
 
     /**
      * Starts without requests.
      *
-     * @param followed called, under the slot's lock, when a peer has a complete copy and receives every effect from
+     * @param followed called, under the slot's lock, when a peer has a complete replica and receives every effect from
      *     then on
      * @param mustCatchUp whether a peer must apply what it was sent before it gets more
      */
@@ -75,11 +75,11 @@ final class Copies {
         this.states = states;
         this.followed = followed;
         this.pieces =
-                new PieceSender(settings.chunkBytes(), settings.largeValueBytes(), bytesCopied, figures.largeValues);
+                new PieceSender(settings.chunkBytes(), settings.largeValueBytes(), bytesSynced, figures.largeValues);
         this.throttle = new FullSyncThrottle(settings.nanoTime().getAsLong());
     }
 
-    /** Whether a slow copy of a large value could fail, because too many changes would wait for it. */
+    /** Whether a slow full sync of a large value could fail, because too many changes would wait for it. */
     private static boolean mustHurry(PeerStream stream) {
         return stream.heldBytes() > Math.min(HURRY_BYTES, stream.limitBytes() / HURRY_SHARE);
     }
@@ -91,19 +91,19 @@ final class Copies {
         if (old != null) {
             old.drop();
         }
-        Copy copy = new Copy(slot, stream, request, settings.nanoTime().getAsLong());
-        queue.add(copy, awaited.contains(slot));
+        Copy sync = new Copy(slot, stream, request, settings.nanoTime().getAsLong());
+        queue.add(sync, awaited.contains(slot));
         count();
     }
 
-    /** Gives up the copies that have not begun and that their peer no longer needs. */
+    /** Gives up the full syncs that have not begun and that their peer no longer needs. */
     void dropUnneeded(Predicate<Copy> isUnneeded) {
-        byPeer.values().forEach(queue -> queue.dropIf(copy -> copy.feed == null && isUnneeded.test(copy)));
+        byPeer.values().forEach(queue -> queue.dropIf(sync -> sync.feed == null && isUnneeded.test(sync)));
         count();
     }
 
     /**
-     * Notes that writes to the slot wait for a copy. Any thread.
+     * Notes that writes to the slot wait for a full sync. Any thread.
      *
      * @return whether this is new; if so, {@link #hurry} must be called
      */
@@ -126,7 +126,7 @@ final class Copies {
         size = sum;
     }
 
-    /** The number of copies that are queued or under way. */
+    /** The number of full syncs that are queued or under way. */
     int size() {
         return size;
     }
@@ -163,15 +163,15 @@ final class Copies {
         long nowNs = settings.nanoTime().getAsLong();
         long used = 0;
         while (used < roomBytes && (used == 0 || throttle.isOpen(nowNs))) {
-            Copy copy = queue.pollDue(nowNs);
-            if (copy == null) {
+            Copy sync = queue.pollDue(nowNs);
+            if (sync == null) {
                 stream.wantAnswerForAwaited();
                 break;
             }
             long beginNs = nowNs;
-            long bytesBefore = bytesCopied.sum();
-            used += sendPart(copy, queue);
-            long bytes = bytesCopied.sum() - bytesBefore;
+            long bytesBefore = bytesSynced.sum();
+            used += sendPart(sync, queue);
+            long bytes = bytesSynced.sum() - bytesBefore;
             nowNs = settings.nanoTime().getAsLong();
             figures.sentBytes.add(bytes);
             if (isCharged) {
@@ -182,88 +182,88 @@ final class Copies {
         return used > 0;
     }
 
-    /** Sends the next part of a copy, and returns its cost in bytes. A comparison costs as much as a chunk. */
-    private long sendPart(Copy copy, CopyQueue queue) {
-        long begin = copy.stream.end();
-        boolean isAwaited = awaited.contains(copy.slot);
-        if (isOver(copy)) {
-            copy.drop();
-            if (isAwaited || queue.size() == 0) { // other copies can wait for the next regular acknowledgement
-                copy.stream.wantAnswerForAwaited();
+    /** Sends the next part of a full sync, and returns its cost in bytes. A comparison costs as much as a chunk. */
+    private long sendPart(Copy sync, CopyQueue queue) {
+        long begin = sync.stream.end();
+        boolean isAwaited = awaited.contains(sync.slot);
+        if (isOver(sync)) {
+            sync.drop();
+            if (isAwaited || queue.size() == 0) { // other full syncs can wait for the next regular acknowledgement
+                sync.stream.wantAnswerForAwaited();
             }
         } else {
-            queue.addAgain(copy, isAwaited);
+            queue.addAgain(sync, isAwaited);
         }
         long minCost =
-                copy.comparison == null ? 1 + settings.chunkBytes() / SMALL_PARTS_OF_A_CHUNK : settings.chunkBytes();
-        return Math.max(copy.stream.end() - begin, minCost);
+                sync.comparison == null ? 1 + settings.chunkBytes() / SMALL_PARTS_OF_A_CHUNK : settings.chunkBytes();
+        return Math.max(sync.stream.end() - begin, minCost);
     }
 
-    /** Sends the next part of a slot. Returns whether the copy has ended, successfully or not. */
-    private boolean isOver(Copy copy) {
-        copy.slot.lock();
+    /** Sends the next part of a slot. Returns whether the full sync has ended, successfully or not. */
+    private boolean isOver(Copy sync) {
+        sync.slot.lock();
         try {
-            if (copy.slot.isOccupied()) {
+            if (sync.slot.isOccupied()) {
                 return false; // a script is halfway through its changes, and their effects are still to come
             }
-            boolean over = !copy.slot.isPrimary() || send(copy);
+            boolean over = !sync.slot.isPrimary() || send(sync);
             if (over) {
-                awaited.remove(copy.slot); // writes that still wait are reported again
+                awaited.remove(sync.slot); // writes that still wait are reported again
             }
-            if (over && copy.isComplete) {
-                figures.synced(copy);
+            if (over && sync.isComplete) {
+                figures.synced(sync);
             }
             return over;
         } catch (RuntimeException | Error e) { // a value that does not fit in the heap must not stop the other slots
             log.error(
-                    "Slot {} can't be copied to {}",
-                    copy.slot.index(),
-                    copy.stream.peer().hex(),
+                    "Slot {} can't be synced to {}",
+                    sync.slot.index(),
+                    sync.stream.peer().hex(),
                     e);
             figures.failedSlots.increment();
-            feeds.end(copy.slot.index(), peer -> peer.equals(copy.stream.peer()));
+            feeds.end(sync.slot.index(), peer -> peer.equals(sync.stream.peer()));
             return true;
         } finally {
-            copy.slot.unlock();
+            sync.slot.unlock();
         }
     }
 
-    private boolean send(Copy copy) {
-        Slot slot = copy.slot;
-        if (copy.feed == null && !hasBegun(copy)) {
+    private boolean send(Copy sync) {
+        Slot slot = sync.slot;
+        if (sync.feed == null && !hasBegun(sync)) {
             return false;
         }
-        if (copy.feed == null || feeds.find(slot.index(), copy.stream) != copy.feed) {
-            return true; // nothing to copy, or the feed or the stream has ended meanwhile
+        if (sync.feed == null || feeds.find(slot.index(), sync.stream) != sync.feed) {
+            return true; // nothing to send, or the feed or the stream has ended meanwhile
         }
-        if (copy.tombstone < copy.lastTombstone) {
-            copy.tombstone = sendDeletions(slot, copy.stream, copy.tombstone, copy.lastTombstone, Copies::beginEntries);
+        if (sync.tombstone < sync.lastTombstone) {
+            sync.tombstone = sendDeletions(slot, sync.stream, sync.tombstone, sync.lastTombstone, Copies::beginEntries);
             return false;
         }
-        LargeValues large = Objects.requireNonNull(copy.feed.large);
-        if (!copy.isScanned) {
-            copy.cursor = sendChunk(copy, large);
-            copy.isScanned = copy.cursor == 0;
+        LargeValues large = Objects.requireNonNull(sync.feed.large);
+        if (!sync.isScanned) {
+            sync.cursor = sendChunk(sync, large);
+            sync.isScanned = sync.cursor == 0;
         }
-        if (!copy.isScanned || large.sendNext()) {
+        if (!sync.isScanned || large.sendNext()) {
             return false;
         }
-        long end = append(copy.stream, record.begin(RecordKind.SYNC_END).number(slot.index()));
-        slotsCopied.increment();
-        copy.isComplete = true;
-        feeds.start(slot.index(), copy.stream, end);
-        followed.accept(slot, copy.stream);
+        long end = append(sync.stream, record.begin(RecordKind.SYNC_END).number(slot.index()));
+        slotsSynced.increment();
+        sync.isComplete = true;
+        feeds.start(slot.index(), sync.stream, end);
+        followed.accept(slot, sync.stream);
         return true;
     }
 
     /**
-     * Begins the copy once the differences are known. Returns false until then. The comparison ends and the feed begins
-     * under one hold of the lock. So the entries that are not copied are equal on both sides at that moment. If all
-     * entries are equal, there is nothing to copy, and {@link Copy#feed} stays null.
+     * Begins the full sync once the differences are known. Returns false until then. The comparison ends and the feed
+     * begins under one hold of the lock. So the entries that are not sent are equal on both sides at that moment. If
+     * all entries are equal, there is nothing to send, and {@link Copy#feed} stays null.
      */
-    private boolean hasBegun(Copy copy) {
-        Slot slot = copy.slot;
-        SyncRequest request = copy.request;
+    private boolean hasBegun(Copy sync) {
+        Slot slot = sync.slot;
+        SyncRequest request = sync.request;
         boolean numbersEqual = request.sequence() == slot.sequence() && request.version() == slot.lastVersion();
         boolean areBothEmpty = request.form() == SyncRequest.Form.EMPTY && slot.size() == 0;
         boolean equal = numbersEqual && areBothEmpty && !slot.hasDeletions(); // else send the deletions
@@ -271,58 +271,59 @@ final class Copies {
         if (request.term() != null) {
             equal = request.term().equals(state.term()) && request.sequence() == slot.sequence();
             if (!equal) {
-                sendChangesOrRefuse(copy, state);
+                sendChangesOrRefuse(sync, state);
                 return true;
             }
         }
         Digest digest = request.digest();
-        if (digest != null && (copy.comparison != null || slot.size() > 0)) {
-            Comparison comparison = copy.comparison;
+        if (digest != null && (sync.comparison != null || slot.size() > 0)) {
+            Comparison comparison = sync.comparison;
             if (comparison == null) {
                 comparison = new Comparison(slot, digest);
-                copy.comparison = comparison;
+                sync.comparison = comparison;
             }
             if (!comparison.step(settings.chunkBytes())) {
                 return false;
             }
             BitSet differing = comparison.differences();
-            copy.buckets = differing;
+            sync.buckets = differing;
             equal = differing.isEmpty() && !slot.hasDeletions();
             comparison.close();
         }
         if (equal) {
             record.begin(RecordKind.CONTINUE).number(slot.index()).number(request.number());
-        } else if (copy.buckets == null) {
+        } else if (sync.buckets == null) {
             record.begin(RecordKind.SYNC_BEGIN).number(slot.index());
         } else {
             record.begin(RecordKind.SYNC_DIFFERENCES).number(slot.index()).number(request.number());
         }
         writePosition(state);
-        if (!equal && copy.buckets != null) {
-            record.bytes(copy.buckets.toByteArray());
+        if (!equal && sync.buckets != null) {
+            record.bytes(sync.buckets.toByteArray());
         } else if (!equal) {
             record.number(slot.size());
         }
-        long begin = append(copy.stream, record);
+        long begin = append(sync.stream, record);
         if (equal) {
-            feeds.start(slot.index(), copy.stream, begin);
-            copy.isComplete = true;
-            followed.accept(slot, copy.stream);
+            feeds.start(slot.index(), sync.stream, begin);
+            sync.isComplete = true;
+            followed.accept(slot, sync.stream);
         } else {
-            copy.feed = feeds.startCopy(slot.index(), copy.stream, begin, new LargeValues(slot, copy.stream, pieces));
-            copy.lastTombstone = deletions(slot); // later ones are sent as effects
+            sync.feed =
+                    feeds.startFullSync(slot.index(), sync.stream, begin, new LargeValues(slot, sync.stream, pieces));
+            sync.lastTombstone = deletions(slot); // later ones are sent as effects
         }
         return true;
     }
 
     /**
-     * Answers a replica that has a copy from another position. If this is the position at which this node became the
+     * Answers a replica that is at another position. If this is the position at which this node became the
      * primary, the replica gets the keys that have changed since then, if they fit in one chunk. Otherwise it must ask
      * again with a digest.
      */
-    private void sendChangesOrRefuse(Copy copy, SlotState state) {
-        Slot slot = copy.slot;
-        SyncRequest request = copy.request;
+    private void sendChangesOrRefuse(Copy sync, SlotState state) {
+        Slot slot = sync.slot;
+        SyncRequest request = sync.request;
         RecentChanges changes = state.changes();
         if (changes != null
                 && changes.beganAt(Objects.requireNonNull(request.term()), request.sequence())
@@ -336,16 +337,16 @@ final class Copies {
                 }
             }
             if (record.size() <= settings.chunkBytes()) {
-                long begin = append(copy.stream, record);
-                bytesCopied.add(record.size());
-                feeds.start(slot.index(), copy.stream, begin);
-                copy.isComplete = true;
-                followed.accept(slot, copy.stream);
+                long begin = append(sync.stream, record);
+                bytesSynced.add(record.size());
+                feeds.start(slot.index(), sync.stream, begin);
+                sync.isComplete = true;
+                followed.accept(slot, sync.stream);
                 return;
             }
         }
         append(
-                copy.stream,
+                sync.stream,
                 record.begin(RecordKind.SYNC_COMPARE).number(slot.index()).number(request.number()));
     }
 
@@ -360,21 +361,21 @@ final class Copies {
     }
 
     /** Sends the next entries that the peer lacks, but no large ones. Returns the next cursor, 0 at the end. */
-    private long sendChunk(Copy copy, LargeValues large) {
-        BitSet buckets = copy.buckets;
+    private long sendChunk(Copy sync, LargeValues large) {
+        BitSet buckets = sync.buckets;
         if (buckets == null) {
-            return sendChunk(copy.slot, copy.stream, copy.cursor, Copies::beginEntries, large::postponeFound);
+            return sendChunk(sync.slot, sync.stream, sync.cursor, Copies::beginEntries, large::postponeFound);
         }
-        return buckets.isEmpty() ? 0 : sendDifferences(copy, buckets, large);
+        return buckets.isEmpty() ? 0 : sendDifferences(sync, buckets, large);
     }
 
     /** Sends the next entries of the buckets that differ. Returns the next cursor, 0 at the end. */
-    private long sendDifferences(Copy copy, BitSet buckets, LargeValues large) {
-        Comparison comparison = Objects.requireNonNull(copy.comparison);
-        beginEntries(record, copy.slot);
+    private long sendDifferences(Copy sync, BitSet buckets, LargeValues large) {
+        Comparison comparison = Objects.requireNonNull(sync.comparison);
+        beginEntries(record, sync.slot);
         int empty = record.size();
         Chunk chunk = new Chunk(settings.chunkBytes());
-        long cursor = chunk.scan(copy.slot, copy.cursor, entry -> {
+        long cursor = chunk.scan(sync.slot, sync.cursor, entry -> {
             int before = record.size();
             if (buckets.get(comparison.bucketOf(entry.key())) && !large.postponeFound(entry)) {
                 KeyState.write(record, entry);
@@ -382,8 +383,8 @@ final class Copies {
             return record.size() - before;
         });
         if (record.size() > empty) {
-            append(copy.stream, record);
-            bytesCopied.add(record.size());
+            append(sync.stream, record);
+            bytesSynced.add(record.size());
         }
         return cursor;
     }
@@ -420,7 +421,7 @@ final class Copies {
             return record.size() < settings.chunkBytes();
         });
         append(stream, record);
-        bytesCopied.add(record.size());
+        bytesSynced.add(record.size());
         return next;
     }
 
@@ -442,7 +443,7 @@ final class Copies {
             cursor = slot.scan(cursor, write);
         } while (cursor != 0 && record.size() < settings.chunkBytes());
         append(stream, record);
-        bytesCopied.add(record.size());
+        bytesSynced.add(record.size());
         return cursor;
     }
 }

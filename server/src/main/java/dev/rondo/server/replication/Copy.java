@@ -6,7 +6,7 @@ import dev.rondo.server.replication.stream.PeerStream;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/** The progress of one slot's copy to one peer. Confined to the sync thread. */
+/** The progress of one slot's full sync to one peer. Confined to the sync thread. */
 final class Copy {
     /** How long a request waits for the slot table that makes this node the primary. The request may arrive first. */
     private static final long WAIT_FOR_TABLE_NS = 1_000_000_000;
@@ -24,9 +24,9 @@ final class Copy {
 
     @Nullable Comparison comparison;
 
-    @Nullable BitSet buckets; // the ones to copy; null = all
+    @Nullable BitSet buckets; // the ones to send; null = all
 
-    Feeds.@Nullable Feed feed; // null until the copy has begun
+    Feeds.@Nullable Feed feed; // null until the full sync has begun
 
     Copy(Slot slot, PeerStream stream, SyncRequest request, long askedAtNs) {
         this.slot = slot;
@@ -35,13 +35,13 @@ final class Copy {
         this.askedAtNs = askedAtNs;
     }
 
-    /** Whether the copy can continue, because it waits neither for the slot table nor for the end of a script. */
+    /** Whether the full sync can continue, because it waits neither for the slot table nor for the end of a script. */
     boolean isDue(long nowNs) {
         boolean isKnown = slot.isPrimary() || feed != null || nowNs - askedAtNs > WAIT_FOR_TABLE_NS;
         return isKnown && !slot.isOccupied();
     }
 
-    /** Gives up the copy, and releases what it keeps in memory. */
+    /** Gives up the full sync, and releases what it keeps in memory. */
     void drop() {
         LargeValues large = feed == null || isComplete ? null : feed.large;
         if (comparison != null || large != null) {

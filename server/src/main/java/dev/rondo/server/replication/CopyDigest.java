@@ -5,12 +5,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digest of one node's copy of a slot. Two copies with the same primary and the same sequence must have the same
- * digest.
+ * The digest of one node's replica of a slot. Two replicas with the same primary and the same sequence must have the
+ * same digest.
  *
- * @param primary the node itself if it serves the slot, or the node that it follows; null if the copy is incomplete or
- *     follows no node
- * @param sequence the number of the last effect in the copy; {@link #UNSETTLED} if the slot changed meanwhile
+ * @param primary the node itself if it serves the slot, or the node that it follows; null if the replica is incomplete
+ *     or follows no node
+ * @param sequence the number of the last effect in the replica; {@link #UNSETTLED} if the slot changed meanwhile
  */
 public record CopyDigest(int slot, @Nullable NodeId primary, long sequence, long digest) {
     public static final long UNSETTLED = -1;

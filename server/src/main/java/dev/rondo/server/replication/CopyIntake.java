@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's copies equal to their primaries'. It applies the copies and effects that the primaries send.
+ * Keeps this node's replicas equal to their primaries'. It applies the full syncs and effects that the primaries send.
  *
  * <ul>
  *   <li>A slot follows one source at a time: the node that was asked last, or the new primary after a handover.
- *   <li>Each effect must have the next sequence number. A gap makes the copy invalid.
- *   <li>An invalid copy keeps its entries. If it was complete, its sequence number is still correct for them.
+ *   <li>Each effect must have the next sequence number. A gap makes the replica invalid.
+ *   <li>An invalid replica keeps its entries. If it was complete, its sequence number is still correct for them.
  * </ul>
  *
  * <p>Every method needs the slot's lock, and may be called on any thread.
@@ -58,7 +58,7 @@ final class CopyIntake {
      * Starts without requests.
      *
      * @param keysOf returns the keys among a command's arguments
-     * @param requestSync asks a primary again for copies of slots
+     * @param requestSync asks a primary again for full syncs of slots
      */
     CopyIntake(
             DataTypes types,
@@ -84,8 +84,8 @@ final class CopyIntake {
     }
 
     /**
-     * Makes a request to {@code primary} for a copy of the slot, or for its continuation. From then on, no
-     * other node may send a copy. See {@link Requests#ask}.
+     * Makes a request to {@code primary} for a full sync of the slot, or for its continuation. From then on, no
+     * other node may send a full sync. See {@link Requests#ask}.
      */
     @Nullable SyncRequest ask(SlotState state, NodeId primary) {
         state.settle();
@@ -104,26 +104,28 @@ final class CopyIntake {
     }
 
     /**
-     * Stops following a node that is gone or has restarted. A complete copy stays as it is and follows nobody, because
-     * it may become the slot's next primary. An incomplete copy becomes invalid.
+     * Stops following a node that is gone or has restarted. A complete replica stays as it is and follows nobody,
+     * because it may become the slot's next primary. An incomplete replica becomes invalid.
      */
     void sourceGone(SlotState state, NodeId gone) {
         state.settle();
         if (requests.isAsked(state, gone)) {
             state.forgetRequest();
         }
-        if (state.isFrom(gone) && state.phase() == Phase.COPYING) {
-            voidCopy(state);
+        if (state.isFrom(gone) && state.phase() == Phase.SYNCING) {
+            invalidate(state);
         } else if (state.isFrom(gone) && state.phase() == Phase.IN_SYNC) {
             state.become(Phase.ORPHANED);
         }
     }
 
-    /** Makes a copy from a node invalid, because the node's stream was interrupted and the copy may lack effects. */
+    /**
+     * Makes a replica from a node invalid, because the node's stream was interrupted and the replica may lack effects.
+     */
     void sourceInterrupted(SlotState state, NodeId source) {
         state.settle();
         if (state.isFrom(source)) {
-            voidCopy(state);
+            invalidate(state);
         }
     }
 
@@ -139,7 +141,7 @@ final class CopyIntake {
             applied = apply(kind, record.from(), state, record.fields());
         } catch (RuntimeException | Error e) {
             state.slot().memory().applyFailed(e);
-            log.error("Slot {}: {} can't be applied; the slot will be copied anew", slot, kind, e);
+            log.error("Slot {}: {} can't be applied; the slot will be synced anew", slot, kind, e);
             dropBroken(state);
             record.reader().drop(slot, record.end());
             return;
@@ -148,18 +150,18 @@ final class CopyIntake {
             record.reader().undrop(slot);
         } else if (!applied) {
             record.reader().drop(slot, record.end());
-        } else if (kind.beginsCopy()) {
+        } else if (kind.beginsFullSync()) {
             record.reader().undrop(slot);
         }
     }
 
     /**
-     * Notes the progress of a copy while a record of it is incomplete. A large value may take longer to arrive than a
-     * copy may pause.
+     * Notes the progress of a full sync while a record of it is incomplete. A large value may take longer to arrive
+     * than a full sync may pause.
      */
     void arriving(SlotState state, NodeId from) {
-        if (state.phase() == Phase.COPYING && state.isFrom(from)) {
-            copied(from, state);
+        if (state.phase() == Phase.SYNCING && state.isFrom(from)) {
+            partArrived(from, state);
         }
     }
 
@@ -167,14 +169,14 @@ final class CopyIntake {
     private boolean apply(RecordKind kind, NodeId from, SlotState state, RecordReader record) {
         Slot slot = state.slot();
         takeovers.noteNewOwner(from, state);
-        if (!state.phase().isCopy()) {
+        if (!state.phase().isReplica()) {
             return false; // the slot table has changed since this was sent
         }
         if (kind == RecordKind.SYNC_COMPARE) {
             askAgain(from, state, record.number());
             return true;
         }
-        boolean begins = kind.beginsCopy();
+        boolean begins = kind.beginsFullSync();
         if (begins ? !requests.isAsked(state, from) : !state.isFrom(from)) {
             return false;
         }
@@ -187,7 +189,7 @@ final class CopyIntake {
             }
             case SYNC_BEGIN -> {
                 slot.clear();
-                beginCopy(from, state, position(from, record));
+                beginFullSync(from, state, position(from, record));
                 journal.cleared(slot);
                 slot.expect(record.number());
             }
@@ -198,10 +200,10 @@ final class CopyIntake {
                 return differences(from, state, record);
             }
             case SYNC_ENTRIES -> {
-                if (slot.isInSync()) { // the copy is complete, and this node has not asked for another one
+                if (slot.isInSync()) { // the replica is complete, and this node has not asked for a full sync
                     return true;
                 }
-                copied(from, state);
+                partArrived(from, state);
                 takeStates(record, key -> {
                             key.copyTo(slot);
                             doubtful.came(slot, key.key());
@@ -214,7 +216,7 @@ final class CopyIntake {
             }
             case SYNC_END -> {
                 if (!doubtful.clear(slot)) {
-                    voidWrongCopy(state);
+                    invalidateDiverged(state);
                     return false;
                 }
                 synced(from, state);
@@ -222,7 +224,7 @@ final class CopyIntake {
             case CONFIRM -> {
                 return slot.isInSync() && slot.sequence() >= record.number();
             }
-            case UNFOLLOW -> voidCopy(state);
+            case UNFOLLOW -> invalidate(state);
             default -> throw new IllegalArgumentException("unexpected record " + kind);
         }
         return true;
@@ -230,10 +232,10 @@ final class CopyIntake {
 
     private void piece(NodeId from, SlotState state, RecordReader record) {
         Slot slot = state.slot();
-        if (slot.isInSync()) { // as for other parts of a copy
+        if (slot.isInSync()) { // as for other parts of a full sync
             return;
         }
-        copied(from, state);
+        partArrived(from, state);
         state.arriving = state.arriving == null ? new ArrivingValue(types) : state.arriving;
         ArrivingValue.Whole whole = state.arriving.add(record);
         if (whole != null) {
@@ -244,7 +246,7 @@ final class CopyIntake {
         }
     }
 
-    /** Asks again with a digest, because the primary can't continue from the position of this node's copy. */
+    /** Asks again with a digest, because the primary can't continue from the position of this node's replica. */
     private void askAgain(NodeId from, SlotState state, long number) {
         if (requests.isNewest(state, number)) {
             requests.end(state);
@@ -252,8 +254,8 @@ final class CopyIntake {
             BitSet one = new BitSet();
             one.set(state.slot().index());
             requestSync.accept(from, one);
-        } else if (state.phase() == Phase.COPYING && state.isFrom(from)) {
-            voidCopy(state); // the request has replaced the one that this copy belongs to
+        } else if (state.phase() == Phase.SYNCING && state.isFrom(from)) {
+            invalidate(state); // the request has replaced the one that this full sync belongs to
         }
     }
 
@@ -282,16 +284,16 @@ final class CopyIntake {
         return replaced;
     }
 
-    private void beginCopy(NodeId from, SlotState state, Position position) {
+    private void beginFullSync(NodeId from, SlotState state, Position position) {
         requests.end(state);
         doubtful.clear(state.slot());
         position.applyTo(state);
-        state.follow(Phase.COPYING, from, streams.life(from));
-        copied(from, state);
+        state.follow(Phase.SYNCING, from, streams.life(from));
+        partArrived(from, state);
     }
 
-    private void copied(NodeId from, SlotState state) {
-        state.copiedAtNs = nanoTime.getAsLong();
+    private void partArrived(NodeId from, SlotState state) {
+        state.lastPartAtNs = nanoTime.getAsLong();
         requests.heard(from);
     }
 
@@ -309,12 +311,12 @@ final class CopyIntake {
         }
         List<byte[]> discarded = SelectiveRemoval.discard(slot, key -> buckets.get(requests.bucketOf(state, key)));
         slot.forgetAllDeletions(); // the primary's deletions follow
-        beginCopy(from, state, position);
+        beginFullSync(from, state, position);
         journal.replaced(slot, 0, discarded);
         return true;
     }
 
-    /** Applies new states of a few keys, which make the copy equal to the primary's. */
+    /** Applies new states of a few keys, which make the replica equal to the primary's. */
     private boolean changes(NodeId from, SlotState state, RecordReader record) {
         long number = record.number();
         Position position = position(from, record);
@@ -330,18 +332,18 @@ final class CopyIntake {
         return true;
     }
 
-    /** Follows the primary without a copy, because this node's copy is equal to the primary's. */
+    /** Follows the primary without a full sync, because this node's replica is equal to the primary's. */
     private boolean goesOn(NodeId from, SlotState state, RecordReader record) {
         Slot slot = state.slot();
         long number = record.number();
         Position position = position(from, record);
         if (number == 0) {
-            boolean isPart = state.phase() == Phase.COPYING;
+            boolean isPart = state.phase() == Phase.SYNCING;
             if (isPart
                     || slot.size() > 0
                     || slot.sequence() != position.sequence
                     || slot.lastVersion() != position.version) {
-                voidCopy(state); // the copy has changed since the request
+                invalidate(state); // the replica has changed since the request
                 return false;
             }
         } else if (!isAnswer(from, state, number)) {
@@ -356,12 +358,12 @@ final class CopyIntake {
 
     /**
      * Whether to accept an answer that relies on the slot's contents at the time of the request. If not, and if no
-     * other answer will come, the copy becomes invalid.
+     * other answer will come, the replica becomes invalid.
      */
     private boolean isAnswer(NodeId from, SlotState state, long number) {
         if (!requests.isNewest(state, number)) { // another answer will come
-            if (state.phase() == Phase.COPYING && state.isFrom(from)) {
-                voidCopy(state); // the next records belong to this answer, and not to the copy that has begun
+            if (state.phase() == Phase.SYNCING && state.isFrom(from)) {
+                invalidate(state); // the next records belong to this answer, and not to the full sync that has begun
             }
             return false;
         }
@@ -371,7 +373,7 @@ final class CopyIntake {
         log.debug("Slot {} has changed since {} was asked for it", state.slot().index(), from.hex());
         requests.end(state);
         state.nextForm = SyncRequest.Form.WHOLE;
-        voidCopy(state);
+        invalidate(state);
         return false;
     }
 
@@ -381,7 +383,7 @@ final class CopyIntake {
         listener.holdingsChanged();
     }
 
-    /** Whether the record is the next one. If there is a gap, the copy becomes invalid. */
+    /** Whether the record is the next one. If there is a gap, the replica becomes invalid. */
     private boolean isNext(SlotState state, long sequence) {
         Slot slot = state.slot();
         if (sequence == slot.sequence() + 1) {
@@ -389,7 +391,7 @@ final class CopyIntake {
         }
         gaps.increment();
         log.warn("Slot {}: effect {} came after {}", slot.index(), sequence, slot.sequence());
-        voidCopy(state);
+        invalidate(state);
         return false;
     }
 
@@ -416,7 +418,7 @@ final class CopyIntake {
         return true;
     }
 
-    /** Runs the commands of a record and collects them. Returns false if one failed, so that the copy is void. */
+    /** Runs the commands of a record and collects them. Returns false if one failed, so that the replica is void. */
     private boolean apply(SlotState state, long version, long nowMs, RecordReader record, Effects applied) {
         Slot slot = state.slot();
         for (long commands = record.number(); commands > 0; commands--) {
@@ -425,7 +427,7 @@ final class CopyIntake {
             if (!applier.apply(slot, version - age, nowMs, command) && !isStateToCome(slot, command)) {
                 log.error("Slot {}: {} of its primary fails here", slot.index(), Ascii.string(command[0]));
                 journal.becameUncertain(slot);
-                voidWrongCopy(state);
+                invalidateDiverged(state);
                 return false;
             }
             applied.add(version - age, command, slot.database());
@@ -463,26 +465,26 @@ final class CopyIntake {
         return true;
     }
 
-    private void voidCopy(SlotState state) {
-        state.voidCopy();
+    private void invalidate(SlotState state) {
+        state.invalidate();
         listener.holdingsChanged();
     }
 
     /**
-     * Makes a copy invalid that differs from its primary's. Its entries are only useful for a comparison.
+     * Makes a replica invalid that differs from its primary's. Its entries are only useful for a comparison.
      */
-    private void voidWrongCopy(SlotState state) {
+    private void invalidateDiverged(SlotState state) {
         Slot slot = state.slot();
-        log.warn("Slot {}: the copy differs from its primary's, and will be compared", slot.index());
+        log.warn("Slot {}: the replica differs from its primary, and will be compared", slot.index());
         doubtful.clear(slot);
-        voidCopy(state);
+        invalidate(state);
         state.forgetPosition();
         slot.markInconsistent();
     }
 
     /**
-     * Whether a command may have failed because the state of its key is still to come. This is possible while the copy
-     * is incomplete. Such a copy receives only commands with one key.
+     * Whether a command may have failed because the state of its key is still to come. This is possible while the
+     * replica is incomplete. Such a replica receives only commands with one key.
      */
     private boolean isStateToCome(Slot slot, byte[][] command) {
         if (slot.isInSync()) {
@@ -492,10 +494,10 @@ final class CopyIntake {
         return keys.length == 1 && (slot.find(keys[0]) == null || doubtful.add(slot, keys[0]));
     }
 
-    /** Clears a copy after a fault, because its contents are useless. */
+    /** Clears a replica after a fault, because its contents are useless. */
     private void dropBroken(SlotState state) {
-        if (state.phase().isCopy()) {
-            voidCopy(state);
+        if (state.phase().isReplica()) {
+            invalidate(state);
             requests.end(state);
             state.slot().clear();
             state.forgetPosition();

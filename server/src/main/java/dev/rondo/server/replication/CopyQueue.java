@@ -10,64 +10,64 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies that one peer has requested. Slots with writes that wait for a copy come first. Of the others, a few take
- * turns, so that a large slot does not hold up the rest. If all took turns, none would be complete before the end, and
- * the peer would give up copies that seem to have stopped. Confined to the sync thread.
+ * The full syncs that one peer has requested. Slots with writes that wait for a full sync come first. Of the others, a
+ * few take turns, so that a large slot does not hold up the rest. If all took turns, none would be complete before the
+ * end, and the peer would give up full syncs that seem to have stopped. Confined to the sync thread.
  */
 final class CopyQueue {
-    /** Maximum number of copies that take turns. */
+    /** Maximum number of full syncs that take turns. */
     static final int MAX_ACTIVE = 16;
 
     /** A line of up to this length is searched at every call. */
     private static final int SHORT = 256;
-    /** A search that finds nothing in a longer line causes a pause of this time for each of its copies. */
-    private static final long PAUSE_PER_COPY_NS = 2_000;
+    /** A search that finds nothing in a longer line causes a pause of this time for each of its full syncs. */
+    private static final long PAUSE_PER_SYNC_NS = 2_000;
 
     private final Line awaited = new Line();
     private final Line active = new Line();
     private final Line waiting = new Line();
 
-    /** Adds a new copy behind the awaited ones, or behind all. */
-    void add(Copy copy, boolean isAwaited) {
-        (isAwaited ? awaited : waiting).add(copy);
+    /** Adds a new full sync behind the awaited ones, or behind all. */
+    void add(Copy sync, boolean isAwaited) {
+        (isAwaited ? awaited : waiting).add(sync);
     }
 
-    /** Adds a copy that has had its turn. */
-    void addAgain(Copy copy, boolean isAwaited) {
-        (isAwaited ? awaited : active).add(copy);
+    /** Adds a full sync that has had its turn. */
+    void addAgain(Copy sync, boolean isAwaited) {
+        (isAwaited ? awaited : active).add(sync);
     }
 
     @Nullable Copy remove(Slot slot) {
-        Copy copy = active.remove(slot);
-        copy = copy == null ? awaited.remove(slot) : copy;
-        return copy == null ? waiting.remove(slot) : copy;
+        Copy sync = active.remove(slot);
+        sync = sync == null ? awaited.remove(slot) : sync;
+        return sync == null ? waiting.remove(slot) : sync;
     }
 
-    /** Moves the slot's copy behind the awaited ones, if there is such a copy. */
+    /** Moves the slot's full sync behind the awaited ones, if there is such a full sync. */
     void hurry(Slot slot) {
-        Copy copy = remove(slot);
-        if (copy != null) {
-            awaited.add(copy);
+        Copy sync = remove(slot);
+        if (sync != null) {
+            awaited.add(sync);
         }
     }
 
     int size() {
-        return awaited.copies.size() + active.copies.size() + waiting.copies.size();
+        return awaited.syncs.size() + active.syncs.size() + waiting.syncs.size();
     }
 
     /**
-     * Removes and returns the next copy that {@linkplain Copy#isDue is due}; null if there is none. Thousands of
+     * Removes and returns the next full sync that {@linkplain Copy#isDue is due}; null if there is none. Thousands of
      * requests can wait for a slot table. So a long search that finds nothing starts a pause of some milliseconds.
-     * Until the pause ends or a copy is added, those requests count as not due.
+     * Until the pause ends or a full sync is added, those requests count as not due.
      */
     @Nullable Copy pollDue(long nowNs) {
         Copy first = awaited.pollDue(nowNs);
         if (first != null) {
             return first;
         }
-        boolean isFull = active.copies.size() >= MAX_ACTIVE;
+        boolean isFull = active.syncs.size() >= MAX_ACTIVE;
         Copy admitted = isFull ? null : waiting.pollDue(nowNs);
-        if (admitted != null && active.copies.isEmpty()) {
+        if (admitted != null && active.syncs.isEmpty()) {
             return admitted;
         } else if (admitted != null) {
             active.add(admitted);
@@ -76,65 +76,65 @@ final class CopyQueue {
         return next == null && isFull ? waiting.pollDue(nowNs) : next; // scripts may occupy all active slots
     }
 
-    /** Gives up all copies. */
+    /** Gives up all full syncs. */
     void dropAll() {
         forEach(Copy::drop);
     }
 
-    /** Gives up and removes the copies that meet a condition. */
+    /** Gives up and removes the full syncs that meet a condition. */
     void dropIf(Predicate<Copy> condition) {
         List<Copy> all = new ArrayList<>();
         forEach(all::add);
-        for (Copy copy : all) {
-            if (condition.test(copy)) {
-                remove(copy.slot);
-                copy.drop();
+        for (Copy sync : all) {
+            if (condition.test(sync)) {
+                remove(sync.slot);
+                sync.drop();
             }
         }
     }
 
     private void forEach(Consumer<Copy> action) {
-        awaited.copies.values().forEach(action);
-        active.copies.values().forEach(action);
-        waiting.copies.values().forEach(action);
+        awaited.syncs.values().forEach(action);
+        active.syncs.values().forEach(action);
+        waiting.syncs.values().forEach(action);
     }
 
-    /** Copies in the order of their arrival. */
+    /** Full syncs in the order of their arrival. */
     private static final class Line {
-        private final Map<Slot, Copy> copies = new LinkedHashMap<>();
+        private final Map<Slot, Copy> syncs = new LinkedHashMap<>();
         private boolean isPaused;
         private long pausedUntilNs;
 
-        void add(Copy copy) {
+        void add(Copy sync) {
             isPaused = false;
-            copies.put(copy.slot, copy);
+            syncs.put(sync.slot, sync);
         }
 
         @Nullable Copy remove(Slot slot) {
-            return copies.remove(slot);
+            return syncs.remove(slot);
         }
 
-        /** Changes nothing in the line if no copy is due, which is the usual case after handovers. */
+        /** Changes nothing in the line if no full sync is due, which is the usual case after handovers. */
         @Nullable Copy pollDue(long nowNs) {
             if (isPaused && nowNs - pausedUntilNs < 0) {
                 return null;
             }
             int passed = 0;
-            for (Copy copy : copies.values()) {
-                if (copy.isDue(nowNs)) {
+            for (Copy sync : syncs.values()) {
+                if (sync.isDue(nowNs)) {
                     moveToEnd(passed); // otherwise each call would pass over them again
-                    return remove(copy.slot);
+                    return remove(sync.slot);
                 }
                 passed++;
             }
-            isPaused = copies.size() > SHORT;
-            pausedUntilNs = nowNs + copies.size() * PAUSE_PER_COPY_NS;
+            isPaused = syncs.size() > SHORT;
+            pausedUntilNs = nowNs + syncs.size() * PAUSE_PER_SYNC_NS;
             return null;
         }
 
         private void moveToEnd(int count) {
             for (int i = 0; i < count; i++) {
-                Copy first = copies.values().iterator().next();
+                Copy first = syncs.values().iterator().next();
                 remove(first.slot);
                 add(first);
             }

@@ -12,8 +12,8 @@ import java.util.BitSet;
 import java.util.stream.LongStream;
 
 /**
- * Summarizes the entries of a slot, so that two nodes can compare their copies. The keys are divided into buckets by a
- * hash that is the same on every node. Each bucket has the sum of the hashes of its entries.
+ * Summarizes the entries of a slot, so that two nodes can compare their replicas. The keys are divided into buckets by
+ * a hash that is the same on every node. Each bucket has the sum of the hashes of its entries.
  *
  * <ul>
  *   <li>The hash of an entry covers its key, version, expiry, type and value. The value is included because two sides

@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keys for which an effect failed while their slot was being copied. This is normal if the state of the key has not
- * arrived yet, because the state will include the effect. If the copy ends and the state has still not arrived, it had
- * arrived before the effect, and the copy is wrong. Every method needs the slot's lock.
+ * Keys for which an effect failed while their slot was being synced. This is normal if the state of the key has not
+ * arrived yet, because the state will include the effect. If the full sync ends and the state has still not arrived, it
+ * had arrived before the effect, and the replica is wrong. Every method needs the slot's lock.
  */
 final class DoubtfulKeys {
-    /** Maximum number of such keys in one slot. With more, the copy counts as wrong at once. */
+    /** Maximum number of such keys in one slot. With more, the replica counts as wrong at once. */
     private static final int MAX_IN_SLOT = 1024;
 
     private final Map<Slot, Set<Key>> bySlot = new ConcurrentHashMap<>();
@@ -35,7 +35,7 @@ final class DoubtfulKeys {
         }
     }
 
-    /** Forgets the keys of a slot when its copy ends or begins again. Returns true if there were none left. */
+    /** Forgets the keys of a slot when its full sync ends or begins again. Returns true if there were none left. */
     boolean clear(Slot slot) {
         Set<Key> keys = bySlot.remove(slot);
         return keys == null || keys.isEmpty();

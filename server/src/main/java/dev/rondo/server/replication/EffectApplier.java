@@ -2,7 +2,7 @@ package dev.rondo.server.replication;
 
 import dev.rondo.server.keyspace.Slot;
 
-/** Applies a primary's effects to this node's copy of a slot. Thread-safe. */
+/** Applies a primary's effects to this node's replica of a slot. Thread-safe. */
 @FunctionalInterface
 public interface EffectApplier {
     /**

@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The peers that receive the effects of each slot. The slot's lock guards its feeds. If a feed ends while its stream
- * stays open, the peer is notified, and its copy is invalid from that point on.
+ * stays open, the peer is notified, and its replica is invalid from that point on.
  *
  * <p>The planner works from reports that may be old. It may drop one replica because a report names another one whose
- * feed has ended since. So a peer is a <em>required replica</em> from the moment when it has a complete copy, and the
- * end of its feed does not change this. It stays required until the slot table drops it or it leaves the view.
+ * feed has ended since. So a peer is a <em>required replica</em> from the moment when it is in sync, and
+ * the end of its feed does not change this. It stays required until the slot table drops it or it leaves the view.
  */
 final class Feeds {
     /** One peer's subscription to one slot. */
     static final class Feed {
         final PeerStream stream;
-        /** Whether the peer is still receiving its copy, chunk by chunk. */
-        final boolean copying;
-        /** The values of the copy that go in pieces; null unless the peer is still receiving its copy. */
+        /** Whether the peer is still receiving its full sync, chunk by chunk. */
+        final boolean isSyncing;
+        /** The values of the full sync that go in pieces; null unless the peer is still receiving its full sync. */
         final @Nullable LargeValues large;
         /**
          * The stream offset after the record with which this feed began. All records before that one belong to an older
@@ -52,7 +52,7 @@ final class Feeds {
 
         Feed(PeerStream stream, @Nullable LargeValues large, long startedAt) {
             this.stream = stream;
-            this.copying = large != null;
+            this.isSyncing = large != null;
             this.large = large;
             this.startedAt = startedAt;
         }
@@ -76,9 +76,9 @@ final class Feeds {
             return ended || stream.isClosed();
         }
 
-        /** Whether the peer has confirmed a complete copy, and has not withdrawn that since. Any thread. */
+        /** Whether the peer has confirmed a complete replica, and has not withdrawn that since. Any thread. */
         boolean isComplete() {
-            return !copying && !ended && hasReached(startedAt);
+            return !isSyncing && !ended && hasReached(startedAt);
         }
 
         /** Whether the peer has applied the slot's effects up to a stream offset. Any thread. */
@@ -116,8 +116,8 @@ final class Feeds {
      *
      * @param table supplies the newest slot table
      * @param lives returns the current incarnation of a peer; null if the peer is not in the view
-     * @param completed called, under the slot's lock, when a feed starts to a peer that has a complete copy already.
-     *     For copies that become complete later, see {@link PeerStream#hasReachedAwaited}.
+     * @param completed called, under the slot's lock, when a feed starts to a peer that has a complete replica already.
+     *     For replicas that become complete later, see {@link PeerStream#hasReachedAwaited}.
      */
     Feeds(
             SlotStates states,
@@ -141,16 +141,16 @@ final class Feeds {
         requireNobody(slot);
     }
 
-    /** The number of peers that have a complete copy of the (locked) slot and receive its effects. */
+    /** The number of peers that have a complete replica of the (locked) slot and receive its effects. */
     int followers(int slot) {
         int count = 0;
         for (Feed feed : of(slot)) {
-            count += feed.copying || feed.isOver() ? 0 : 1;
+            count += feed.isSyncing || feed.isOver() ? 0 : 1;
         }
         return count;
     }
 
-    /** The number of peers that have confirmed a complete copy of the slot. Any thread. */
+    /** The number of peers that have confirmed a complete replica of the slot. Any thread. */
     int complete(int slot) {
         int count = 0;
         for (Feed feed : of(slot)) {
@@ -174,13 +174,13 @@ final class Feeds {
         return slotsWithFeeds.get() == 0;
     }
 
-    /** The stream of a (locked) slot that has exactly one feed, which is not copying; otherwise null. */
+    /** The stream of a (locked) slot that has exactly one feed, which is in sync; otherwise null. */
     @Nullable PeerStream onlyStream(int slot) {
         return onlyStreams[slot];
     }
 
     private void set(int slot, Feed[] feeds) {
-        onlyStreams[slot] = feeds.length == 1 && !feeds[0].copying ? feeds[0].stream : null;
+        onlyStreams[slot] = feeds.length == 1 && !feeds[0].isSyncing ? feeds[0].stream : null;
         Feed[] before = bySlot.getAndSet(slot, feeds);
         slotsWithFeeds.addAndGet(Integer.signum(feeds.length) - Integer.signum(before.length));
         lacksRequired[slot] = !includesRequired(slot, feeds);
@@ -191,7 +191,7 @@ final class Feeds {
         return lacksRequired[slot] ? NONE : of(slot);
     }
 
-    /** Whether each required replica of the (locked) slot has a complete copy over one of these feeds. */
+    /** Whether each required replica of the (locked) slot is in sync over one of these feeds. */
     boolean includesRequired(int slot, Feed[] feeds) {
         for (Identity replica : required[slot]) {
             if (!follows(replica, feeds)) {
@@ -203,7 +203,7 @@ final class Feeds {
 
     private static boolean follows(Identity replica, Feed[] feeds) {
         for (Feed feed : feeds) {
-            if (!feed.copying && feed.stream.peer().equals(replica.id())) {
+            if (!feed.isSyncing && feed.stream.peer().equals(replica.id())) {
                 return true;
             }
         }
@@ -258,8 +258,8 @@ final class Feeds {
     }
 
     /**
-     * Starts a feed to a peer that has a complete copy. It replaces an existing one over the same stream. A feed over a
-     * closed stream ends at once. If its confirmation is urgent, call {@link PeerStream#wantAnswerForAwaited}.
+     * Starts a feed to a peer that has a complete replica. It replaces an existing one over the same stream. A feed
+     * over a closed stream ends at once. If its confirmation is urgent, call {@link PeerStream#wantAnswerForAwaited}.
      *
      * @param startedAt the stream offset after the record that tells the peer of the feed
      */
@@ -267,8 +267,8 @@ final class Feeds {
         start(slot, new Feed(stream, null, startedAt));
     }
 
-    /** As {@link #start(int, PeerStream, long)}, for a peer that is about to get a copy. */
-    Feed startCopy(int slot, PeerStream stream, long startedAt, LargeValues large) {
+    /** As {@link #start(int, PeerStream, long)}, for a peer that is about to get a full sync. */
+    Feed startFullSync(int slot, PeerStream stream, long startedAt, LargeValues large) {
         Feed feed = new Feed(stream, large, startedAt);
         start(slot, feed);
         return feed;
@@ -282,7 +282,7 @@ final class Feeds {
         System.arraycopy(old, 0, grown, 0, old.length);
         grown[old.length] = feed;
         set(slot, grown);
-        if (!feed.copying) {
+        if (!feed.isSyncing) {
             require(slot, stream.peer());
             stream.await(feed.startedAt);
             if (feed.isComplete()) {
@@ -334,7 +334,7 @@ final class Feeds {
 
     /**
      * Ends all feeds, because the (locked) slot has changes that the peers did not receive. The peers will compare
-     * their copies. A peer that is being compared with the slot at this moment gets the whole slot. This method does
+     * their data. A peer that is being compared with the slot at this moment gets the whole slot. This method does
      * not fail: if there is not enough memory to notify a peer, the peer's whole stream ends.
      */
     void endAll(Slot slot) {

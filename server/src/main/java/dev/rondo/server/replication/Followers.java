@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects which owners have confirmed a complete copy of which slots. The planner must not rely on other peers,
+ * Collects which owners have confirmed a complete replica of which slots. The planner must not rely on other peers,
  * because they do not stay required (see {@link Feeds}). Confined to the thread that applies the slot tables.
  */
 public final class Followers {

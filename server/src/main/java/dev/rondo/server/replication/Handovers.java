@@ -154,7 +154,7 @@ final class Handovers {
 
     private boolean follows(Slot slot, PeerStream stream) {
         Feeds.Feed feed = feeds.find(slot.index(), stream);
-        return feed != null && !feed.copying;
+        return feed != null && !feed.isSyncing;
     }
 
     /** Does what is possible now, and returns whether a slot was parked. */

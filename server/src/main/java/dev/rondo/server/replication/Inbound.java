@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the streams from the other nodes, passes each record on to the class that handles it, and acknowledges what was
- * read. A stream that lacks a message or can't be applied is refused. Then it must start again, and the copies that
+ * read. A stream that lacks a message or can't be applied is refused. Then it must start again, and the replicas that
  * follow it become invalid.
  *
  * <p>Called on the transport's threads, one message at a time for each sender, except where noted.
@@ -35,7 +35,7 @@ final class Inbound implements AutoCloseable {
 
     private final SlotStates states;
     private final Bus bus;
-    private final CopyIntake copies;
+    private final CopyIntake replicaApplier;
     private final WaitingRecords waiting;
     private final ApplyThreads threads;
     private final MergeIntake merges;
@@ -52,7 +52,7 @@ final class Inbound implements AutoCloseable {
             ReplicationSettings settings,
             SlotStates states,
             Bus bus,
-            CopyIntake copies,
+            CopyIntake replicaApplier,
             MergeIntake merges,
             Takeovers takeovers,
             SlotSync sync,
@@ -60,8 +60,8 @@ final class Inbound implements AutoCloseable {
             Replication.MessageSink messages) {
         this.states = states;
         this.bus = bus;
-        this.copies = copies;
-        this.waiting = new WaitingRecords(settings, states, copies, this::acknowledgeSoon);
+        this.replicaApplier = replicaApplier;
+        this.waiting = new WaitingRecords(settings, states, replicaApplier, this::acknowledgeSoon);
         this.threads = new ApplyThreads(settings.applyThreads(), this::apply);
         this.merges = merges;
         this.takeovers = takeovers;
@@ -101,7 +101,7 @@ final class Inbound implements AutoCloseable {
             noteHalf(from, reader.begun());
         } catch (RuntimeException | Error e) {
             states.keyspace().memory().applyFailed(e);
-            log.error("The stream from {} can't be applied; its slots will be copied anew", from.hex(), e);
+            log.error("The stream from {} can't be applied; its slots will be synced anew", from.hex(), e);
             refuse(from, reader, streamId);
             return;
         } finally {
@@ -112,7 +112,7 @@ final class Inbound implements AutoCloseable {
         }
     }
 
-    /** Notes that a part of a copy is arriving, if that is the kind of the incomplete record. */
+    /** Notes that a part of a full sync is arriving, if that is the kind of the incomplete record. */
     private void noteHalf(NodeId from, @Nullable RecordReader begun) {
         if (begun == null || begun.remaining() < HEAD_BYTES) {
             return;
@@ -120,7 +120,7 @@ final class Inbound implements AutoCloseable {
         RecordKind kind = begun.kind();
         if (kind == RecordKind.SYNC_ENTRIES || kind == RecordKind.SYNC_PIECE) {
             SlotState state = states.of(begun.slot());
-            locked(state, () -> copies.arriving(state, from));
+            locked(state, () -> replicaApplier.arriving(state, from));
         }
     }
 
@@ -131,14 +131,14 @@ final class Inbound implements AutoCloseable {
     }
 
     /**
-     * Stops applying records from nodes that are gone or have restarted. Complete copies from such a node stay as they
-     * are and follow nobody, because one of them may become the slot's next primary. Incomplete copies become invalid.
-     * Must be called before streams from a new incarnation of such a node are accepted.
+     * Stops applying records from nodes that are gone or have restarted. Complete replicas from such a node stay as
+     * they are and follow nobody, because one of them may become the slot's next primary. Incomplete replicas become
+     * invalid. Must be called before streams from a new incarnation of such a node are accepted.
      */
     void reachable(Map<NodeId, Long> peers) {
         reachable.forEach((peer, incarnation) -> {
             if (!incarnation.equals(peers.get(peer))) {
-                states.forEachLocked(state -> copies.sourceGone(state, peer));
+                states.forEachLocked(state -> replicaApplier.sourceGone(state, peer));
                 merges.forget(peer);
             }
         });
@@ -154,10 +154,10 @@ final class Inbound implements AutoCloseable {
         bus.sendControl(from, Messages.streamRefused(streamId));
     }
 
-    /** Makes all copies from a node invalid, because its stream was interrupted and they may have missed effects. */
+    /** Makes all replicas from a node invalid, because its stream was interrupted and they may have missed effects. */
     private void forgetSource(NodeId from) {
-        states.forEachLocked(state -> copies.sourceInterrupted(state, from));
-        listener.copiesLost();
+        states.forEachLocked(state -> replicaApplier.sourceInterrupted(state, from));
+        listener.replicasLost();
     }
 
     private static void locked(SlotState state, Runnable action) {
@@ -193,7 +193,7 @@ final class Inbound implements AutoCloseable {
         slot.lock();
         try {
             if (!waiting.keeps(state, record)) {
-                copies.apply(state, record);
+                replicaApplier.apply(state, record);
             }
         } finally {
             slot.unlock();
@@ -206,7 +206,7 @@ final class Inbound implements AutoCloseable {
     }
 
     /**
-     * Handles the records of one message. Those for this node's copies are collected, and applied together. Any other
+     * Handles the records of one message. Those for this node's replicas are collected, and applied together. Any other
      * record takes effect after all that came before it.
      */
     private final class Delivery implements StreamReader.Receiver {
@@ -224,7 +224,7 @@ final class Inbound implements AutoCloseable {
         @Override
         public void accept(RecordReader record) {
             RecordKind kind = record.kind();
-            if (kind.isForCopy()) {
+            if (kind.isForReplica()) {
                 collectedBytes += record.remaining();
                 collected.add(new SlotRecord(from, reader, reader.recordEnd(), kind, record.slot(), record));
             } else {

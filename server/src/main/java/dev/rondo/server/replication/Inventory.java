@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the digests of all slots that this node holds, so that its copies can be compared with those of other nodes.
- * It holds a slot's lock for one chunk of entries at a time. A slot is {@link CopyDigest#UNSETTLED} if it changes
- * between two chunks, if a script occupies it, or if it is being handed over. Confined to the sync thread.
+ * Computes the digests of all slots that this node holds, so that its replicas can be compared with those of other
+ * nodes. It holds a slot's lock for one chunk of entries at a time. A slot is {@link CopyDigest#UNSETTLED} if it
+ * changes between two chunks, if a script occupies it, or if it is being handed over. Confined to the sync thread.
  */
 final class Inventory {
     /** Must be the same on every node. */
@@ -25,7 +25,7 @@ final class Inventory {
     private final NodeId self;
     private final SlotStates states;
     private final int chunkBytes;
-    private final List<CopyDigest> copies = new ArrayList<>();
+    private final List<CopyDigest> digests = new ArrayList<>();
     private final CompletableFuture<List<CopyDigest>> result = new CompletableFuture<>();
     private int next;
     /** The digest of the next slot; null if it has not begun. */
@@ -51,7 +51,7 @@ final class Inventory {
         try {
             boolean done = sumUpSome();
             if (done) {
-                result.complete(copies);
+                result.complete(digests);
             }
             return done;
         } catch (RuntimeException | Error e) {
@@ -82,14 +82,14 @@ final class Inventory {
             return true;
         }
         SlotState state = states.of(slot);
-        NodeId primary = !state.phase().isCopy() ? self : state.phase() == Phase.IN_SYNC ? state.primary() : null;
+        NodeId primary = !state.phase().isReplica() ? self : state.phase() == Phase.IN_SYNC ? state.primary() : null;
         boolean settled = primary != null && slot.role() != Slot.Role.PARKED && !slot.isOccupied();
         if (!settled || digest != null && sequence != slot.sequence()) {
-            copies.add(new CopyDigest(slot.index(), primary, CopyDigest.UNSETTLED, 0));
+            digests.add(new CopyDigest(slot.index(), primary, CopyDigest.UNSETTLED, 0));
             return true;
         }
         if (slot.size() == 0) {
-            copies.add(new CopyDigest(slot.index(), primary, slot.sequence(), 0));
+            digests.add(new CopyDigest(slot.index(), primary, slot.sequence(), 0));
             return true;
         }
         if (digest == null) {
@@ -100,7 +100,7 @@ final class Inventory {
         Digest sums = digest;
         cursor = new Chunk(chunkBytes).scan(slot, cursor, entry -> sums.add(entry));
         if (cursor == 0) {
-            copies.add(new CopyDigest(slot.index(), primary, sequence, sums.total()));
+            digests.add(new CopyDigest(slot.index(), primary, sequence, sums.total()));
         }
         return cursor == 0;
     }

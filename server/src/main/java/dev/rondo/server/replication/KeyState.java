@@ -88,8 +88,8 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
     }
 
     /**
-     * Applies this state as a part of a copy. A deletion is only remembered and removes nothing: the key may have been
-     * written again since, and its old value is already gone.
+     * Applies this state as a part of a full sync. A deletion is only remembered and removes nothing: the key may have
+     * been written again since, and its old value is already gone.
      */
     void copyTo(Slot slot) {
         if (value == null && !isFlush) {

@@ -6,9 +6,10 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * The branches of a slot's history that a copy descends from, like the timeline history of PostgreSQL. A branch begins
- * with each failover, because the old primary may still be writing. A handover continues the branch. So if two copies
- * have a change with the same sequence number from the same branch, they share all changes up to it. Immutable.
+ * The branches of a slot's history that a replica descends from, like the timeline history of PostgreSQL. A branch
+ * begins with each failover, because the old primary may still be writing. A handover continues the branch. So if two
+ * replicas have a change with the same sequence number from the same branch, they share all changes up to it.
+ * Immutable.
  */
 final class Lineage {
     /** Knows no branch. */

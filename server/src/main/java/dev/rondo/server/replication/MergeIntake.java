@@ -59,7 +59,7 @@ final class MergeIntake {
     }
 
     /**
-     * Takes the entries. If a fault interrupts this, the replicas must compare their copies, because nobody knows what
+     * Takes the entries. If a fault interrupts this, the replicas must compare their data, because nobody knows what
      * has changed.
      */
     private void takeOrCompare(Slot slot, RecordReader record) {

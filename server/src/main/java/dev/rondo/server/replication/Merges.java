@@ -56,7 +56,7 @@ final class Merges {
 
     private final ReplicationSettings settings;
     private final Streams streams;
-    private final Copies copies;
+    private final Copies fullSyncs;
     private final SlotStates states;
     private final BooleanSupplier requiresConfirmation;
     private final RecordWriter end = new RecordWriter();
@@ -66,12 +66,12 @@ final class Merges {
     Merges(
             ReplicationSettings settings,
             Streams streams,
-            Copies copies,
+            Copies fullSyncs,
             SlotStates states,
             BooleanSupplier requiresConfirmation) {
         this.settings = settings;
         this.streams = streams;
-        this.copies = copies;
+        this.fullSyncs = fullSyncs;
         this.states = states;
         this.requiresConfirmation = requiresConfirmation;
     }
@@ -167,9 +167,9 @@ final class Merges {
             long lastTombstone = Copies.deletions(slot); // nothing is deleted here any more
             if (merge.tombstone < lastTombstone) {
                 merge.tombstone =
-                        copies.sendDeletions(slot, stream, merge.tombstone, lastTombstone, this::beginEntries);
+                        fullSyncs.sendDeletions(slot, stream, merge.tombstone, lastTombstone, this::beginEntries);
             } else {
-                merge.cursor = copies.sendChunk(slot, stream, merge.cursor, this::beginEntries, entry -> false);
+                merge.cursor = fullSyncs.sendChunk(slot, stream, merge.cursor, this::beginEntries, entry -> false);
                 if (merge.cursor == 0) {
                     end.begin(RecordKind.MERGE_END).number(slot.index()).number(merge.number);
                     end.end();

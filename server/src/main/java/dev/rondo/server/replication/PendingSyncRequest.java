@@ -16,7 +16,7 @@ final class PendingSyncRequest {
 
     @Nullable Term term;
 
-    boolean hasCopy; // the answer relies on the slot's entries
+    boolean hasReplica; // the answer relies on the slot's entries
     boolean isSent;
     long sentAtNs;
     long patienceNs;

@@ -109,7 +109,7 @@ public final class Progress {
         int reached = 0;
         for (Feeds.Feed feed : each) {
             boolean has =
-                    !feed.copying && feed.hasReached(Math.max(feed.startedAt, ends.getOrDefault(feed.stream, 0L)));
+                    !feed.isSyncing && feed.hasReached(Math.max(feed.startedAt, ends.getOrDefault(feed.stream, 0L)));
             reached += has ? 1 : 0;
         }
         return reached;

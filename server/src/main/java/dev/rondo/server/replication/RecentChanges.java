@@ -35,7 +35,8 @@ final class RecentChanges implements SlotObserver {
     }
 
     /**
-     * Whether the changed keys are known, and a copy at this position was equal to the slot when the observation began.
+     * Whether the changed keys are known, and a replica at this position was equal to the slot when the observation
+     * began.
      */
     boolean beganAt(Term term, long atSequence) {
         return !isOver && sequence == atSequence && before.equals(term);

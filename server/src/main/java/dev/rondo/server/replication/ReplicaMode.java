@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  *
  * <ul>
  *   <li>In mode {@code replica}, a write is committed when all replicas that follow its slot, and at least one, have
- *       applied it. If a required replica (see {@link Feeds}) has lost its copy, the write waits for the new copy.
+ *       applied it. If a required replica (see {@link Feeds}) is out of sync, the write waits for its full sync.
  *   <li>In mode {@code async}, a write is committed as soon as its effects are queued for the replicas.
  * </ul>
  *
@@ -31,20 +31,20 @@ final class ReplicaMode implements CommitMode {
     private final CommitPath async;
     private final Feeds feeds;
     private final CommitRules rules;
-    private final Consumer<Slot> copyAwaited;
+    private final Consumer<Slot> syncAwaited;
     private final CommitFigures figures = new CommitFigures();
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
 
     /**
      * Passes all effects to {@code async}.
      *
-     * @param copyAwaited called, under the slot's lock, when writes to the slot wait until another node has a copy
+     * @param syncAwaited called, under the slot's lock, when writes to the slot wait until another node has a replica
      */
-    ReplicaMode(CommitPath async, Feeds feeds, CommitRules rules, Consumer<Slot> copyAwaited) {
+    ReplicaMode(CommitPath async, Feeds feeds, CommitRules rules, Consumer<Slot> syncAwaited) {
         this.async = async;
         this.feeds = feeds;
         this.rules = rules;
-        this.copyAwaited = copyAwaited;
+        this.syncAwaited = syncAwaited;
     }
 
     @Override
@@ -205,7 +205,7 @@ final class ReplicaMode implements CommitMode {
         /** Adds the streams of the feeds to those that must be acknowledged. */
         private void awaitAll(Feeds.Feed[] each) {
             for (Feeds.Feed feed : each) {
-                if (!feed.copying) {
+                if (!feed.isSyncing) {
                     indexOf(feed.stream);
                 }
             }
@@ -280,7 +280,7 @@ final class ReplicaMode implements CommitMode {
             boolean waits = false;
             boolean over = false;
             for (Feeds.Feed feed : followers[commit]) {
-                if (!feed.copying) {
+                if (!feed.isSyncing) {
                     some = true;
                     waits |= feed.stream.acknowledged() < ends[indexOf(feed.stream)];
                     over |= feed.isOver();
@@ -299,7 +299,7 @@ final class ReplicaMode implements CommitMode {
         private State confirm(int commit) {
             slots[commit].acknowledge(commits.sequences[commit], commits.versions[commit]);
             for (Feeds.Feed feed : followers[commit]) {
-                if (!feed.copying && feed.isOver()) {
+                if (!feed.isSyncing && feed.isOver()) {
                     return State.WAITING;
                 }
             }
@@ -309,7 +309,7 @@ final class ReplicaMode implements CommitMode {
         /**
          * Decides about a commit by the present replicas of its slot. They have the commit when they have applied
          * everything that was sent to them until now. An acknowledgement alone does not prove this, because a replica
-         * may have received a newer slot table and discarded its copy. So each replica must confirm its copy.
+         * may have received a newer slot table and discarded its data. So each replica must confirm that it is in sync.
          */
         private State decideAnew(int i) {
             Slot slot = slots[i];
@@ -327,10 +327,10 @@ final class ReplicaMode implements CommitMode {
                 }
                 feeds.forgetFormerReplicas(slot.index());
                 Feeds.Feed[] present = Arrays.stream(feeds.of(slot.index()))
-                        .filter(feed -> !feed.copying && !feed.isOver())
+                        .filter(feed -> !feed.isSyncing && !feed.isOver())
                         .toArray(Feeds.Feed[]::new);
-                boolean awaitsCopies = rules.withoutReplicas() != CommitRules.WithoutReplicas.CONTINUE;
-                if (present.length > 0 && (!awaitsCopies || feeds.includesRequired(slot.index(), present))) {
+                boolean awaitsReplicas = rules.withoutReplicas() != CommitRules.WithoutReplicas.CONTINUE;
+                if (present.length > 0 && (!awaitsReplicas || feeds.includesRequired(slot.index(), present))) {
                     followers[i] = present;
                     for (Feeds.Feed feed : present) {
                         int index = indexOf(feed.stream); // called first, because it may replace the arrays
@@ -340,11 +340,11 @@ final class ReplicaMode implements CommitMode {
                     }
                     return State.WAITING;
                 }
-                if (!awaitsCopies) {
+                if (!awaitsReplicas) {
                     slot.acknowledgeAll();
                     return State.UNREPLICATED;
                 }
-                copyAwaited.accept(slot);
+                syncAwaited.accept(slot);
                 return State.WAITING;
             } finally {
                 slot.unlock();

@@ -34,7 +34,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges effects, copies of slots, handovers and published messages with the other nodes, over streams. Thread-safe.
+ * Exchanges effects, full syncs of slots, handovers and published messages with the other nodes, over streams.
+ * Thread-safe.
  *
  * <p>The class is long because it connects the parts of this package, and is the only one that other packages call.
  */
@@ -65,7 +66,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     private final ReplicationListener listener;
     private final Streams streams;
     private final Requests requests;
-    private final CopyIntake copies;
+    private final CopyIntake replicaApplier;
     private final Inbound inbound;
     private final SlotSync sync;
     private final Journal journal;
@@ -80,7 +81,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
      * Starts without peers.
      *
      * @param firstStreamId this node's incarnation, which is larger than all stream ids of its earlier incarnations
-     * @param limitBytes maximum number of bytes that may wait for one peer; above it, the peer's slots are copied again
+     * @param limitBytes maximum number of bytes that may wait for one peer; above it, the peer's slots are synced again
      * @param table supplies the newest slot table
      * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
      */
@@ -159,7 +160,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 listener,
                 table,
                 this::requiresConfirmation);
-        this.copies = new CopyIntake(
+        this.replicaApplier = new CopyIntake(
                 states.keyspace().types(),
                 settings.nanoTime(),
                 keysOf,
@@ -174,7 +175,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 settings,
                 states,
                 bus,
-                copies,
+                replicaApplier,
                 new MergeIntake(states, bus, journal),
                 takeovers,
                 sync,
@@ -195,7 +196,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
      */
     public CommitMode replicaMode(CommitRules rules) {
         commitRules = rules;
-        ReplicaMode mode = new ReplicaMode(commitPath, feeds, rules, sync::copyAwaited);
+        ReplicaMode mode = new ReplicaMode(commitPath, feeds, rules, sync::syncAwaited);
         whenAcknowledged(mode::progress);
         return mode;
     }
@@ -279,7 +280,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     /**
      * Called when the reachable nodes change. After this returns, no more records from nodes that are gone are applied.
-     * So this node's reports about its copies stay true.
+     * So this node's reports about its replicas stay true.
      *
      * @param peers the incarnation of each other node that is reachable
      */
@@ -292,9 +293,9 @@ public final class Replication implements SlotHistory, AutoCloseable {
     private void broken(PeerStream stream) {
         states.forEachLocked(state -> {
             feeds.stop(state.slot().index(), stream);
-            copies.streamBroken(state, stream.peer());
+            replicaApplier.streamBroken(state, stream.peer());
         });
-        listener.copiesLost();
+        listener.replicasLost();
     }
 
     // ---- slots ----
@@ -315,8 +316,8 @@ public final class Replication implements SlotHistory, AutoCloseable {
             Slot slot = state.slot();
             slot.lock();
             try {
-                if (state.phase().isCopy() && !requests.isPending(state, primary)) {
-                    SyncRequest request = copies.ask(state, primary);
+                if (state.phase().isReplica() && !requests.isPending(state, primary)) {
+                    SyncRequest request = replicaApplier.ask(state, primary);
                     if (request == null) {
                         filled.add(slot);
                     } else {
@@ -351,7 +352,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     }
 
     /**
-     * Computes the digests of all slots that this node holds, in ascending order, for a comparison with other copies.
+     * Computes the digests of all slots that this node holds, in ascending order, for a comparison with other replicas.
      */
     public CompletableFuture<List<CopyDigest>> takeInventory() {
         return sync.takeInventory();
@@ -372,7 +373,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return states;
     }
 
-    /** Begins to collect which owners have confirmed complete copies of the slots that this node serves. */
+    /** Begins to collect which owners have confirmed complete replicas of the slots that this node serves. */
     public Followers followers() {
         return feeds.followers();
     }
@@ -420,8 +421,8 @@ public final class Replication implements SlotHistory, AutoCloseable {
     }
 
     /** Sets the source of {@code copy-rate}. See {@link FullSyncThrottle}. */
-    public void limitCopies(LongSupplier bytesPerSecond) {
-        sync.copies.throttle.limit(bytesPerSecond);
+    public void limitFullSyncs(LongSupplier bytesPerSecond) {
+        sync.fullSyncs.throttle.limit(bytesPerSecond);
     }
 
     /** Whether this node serves a slot with fewer in-sync replicas than the slot table plans. Takes no locks. */
@@ -500,24 +501,24 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return streams.broken();
     }
 
-    /** Slots that are now being copied or handed over to other nodes. */
+    /** Slots that are now being synced or handed over to other nodes. */
     public int slotsMoving() {
         return sync.slotsMoving();
     }
 
-    /** Slots copied from this node to others since the start. */
-    public long slotsCopied() {
-        return sync.copies.slotsCopied.sum();
+    /** Slots sent from this node to others since the start. */
+    public long slotsSynced() {
+        return sync.fullSyncs.slotsSynced.sum();
     }
 
-    /** Bytes of copies sent since the start. */
-    public long bytesCopied() {
-        return sync.copies.bytesCopied.sum();
+    /** Bytes of full syncs sent since the start. */
+    public long bytesSynced() {
+        return sync.fullSyncs.bytesSynced.sum();
     }
 
-    /** Statistics about the copies that this node made for other nodes. */
+    /** Statistics about the syncs that this node has sent to other nodes. */
     public SyncFigures syncFigures() {
-        return sync.copies.figures;
+        return sync.fullSyncs.figures;
     }
 
     /** Slots handed over to other nodes since the start. */
@@ -527,12 +528,12 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     /** Effects of other nodes applied since the start. */
     public long effectsApplied() {
-        return copies.recordsApplied.sum();
+        return replicaApplier.recordsApplied.sum();
     }
 
-    /** Copies that became invalid since the start because of a gap in the sequence numbers. */
+    /** Replicas that became invalid since the start because of a gap in the sequence numbers. */
     public long gaps() {
-        return copies.gaps.sum();
+        return replicaApplier.gaps.sum();
     }
 
     /** Streams from other nodes that had to start again because a message was lost. */

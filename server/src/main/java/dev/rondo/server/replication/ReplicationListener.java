@@ -7,18 +7,18 @@ import java.util.Map;
 /** Receives the changes that streams cause on this node, and supplies what they need to know. Must not block. */
 public interface ReplicationListener {
     /**
-     * Called when this node serves other slots than before, when its set of complete copies changes, or when another
-     * node has a complete copy of a slot that this node serves. The caller may hold a slot's lock.
+     * Called when this node serves other slots than before, when its set of complete replicas changes, or when another
+     * node has a complete replica of a slot that this node serves. The caller may hold a slot's lock.
      */
     void holdingsChanged();
 
     /**
-     * Called when a stream from or to this node has ended, so that the copies that followed it are invalid. This must
-     * be reported soon: until then, the planner may give up other copies in their favor. No slot is locked.
+     * Called when a stream from or to this node has ended, so that the replicas that followed it are invalid. This must
+     * be reported soon: until then, the planner may give up other replicas in their favor. No slot is locked.
      */
-    void copiesLost();
+    void replicasLost();
 
-    /** Called when another node has taken the (locked) slot over. This node has a copy of it, or will get one. */
+    /** Called when another node has taken the (locked) slot over. This node has a replica of it, or will get one. */
     void handedOver(Slot slot);
 
     /** Called when the new primary has not taken the (locked) slot, so that this node continues to serve it. */

@@ -8,11 +8,11 @@ import java.util.function.LongSupplier;
  * The limits and delays of replication.
  *
  * @param journal receives every change of a slot, as the replicas do
- * @param chunkBytes approximate number of bytes that are copied under one hold of a slot's lock
+ * @param chunkBytes approximate number of bytes that are sent under one hold of a slot's lock
  * @param backlogBytes a peer with this many bytes to apply gets no more chunks until it has caught up
  * @param handoverBacklogBytes a peer with more bytes to apply gets no slots handed over until it has caught up
  * @param bucketEntries approximate number of entries in each bucket of a {@link Digest}. Fewer entries make digests
- *     longer. With more entries, more equal ones are copied along with one that differs.
+ *     longer. With more entries, more equal ones are sent along with one that differs.
  * @param maxParked maximum number of slots that wait for an answer from their new primaries. This limits the number of
  *     requests that wait with them.
  * @param applyThreads maximum number of threads that apply the records of one message
@@ -36,7 +36,7 @@ public record ReplicationSettings(
                 streams, other, chunkBytes, backlogBytes, handoverBacklogBytes, bucketEntries, maxParked, threads);
     }
 
-    /** A key's value above this size is copied in pieces, because it alone would fill the backlog. */
+    /** A key's value above this size is sent in pieces, because it alone would fill the backlog. */
     public long largeValueBytes() {
         return backlogBytes;
     }

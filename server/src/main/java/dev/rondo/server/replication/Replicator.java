@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Appends every change of a slot to the streams of the replicas that follow it. If a change can't be sent completely,
- * the replicas' copies become invalid and are compared again. The calling thread must hold the slot's lock.
+ * the replicas become invalid and are compared again. The calling thread must hold the slot's lock.
  */
 final class Replicator implements Journal {
     private static final Logger log = LoggerFactory.getLogger(Replicator.class);
@@ -76,7 +76,7 @@ final class Replicator implements Journal {
         }
     }
 
-    /** Does nothing: only copies are cleared as a whole, and a copy has no followers. */
+    /** Does nothing: only replicas are cleared as a whole, and a replica has no followers. */
     @Override
     public void cleared(Slot slot) {
         assert feeds.of(slot.index()).length == 0;
@@ -119,16 +119,16 @@ final class Replicator implements Journal {
     }
 
     /**
-     * Writes a record of states if an incomplete copy can't use the effects, or returns false. These are the cases:
+     * Writes a record of states if an incomplete replica can't use the effects, or returns false. These are the cases:
      *
      * <ul>
-     *   <li>A transaction, a script or a command with several keys may have read a key that is not copied yet.
-     *   <li>A command has removed its key, for example with the last member. The copy may have other members.
+     *   <li>A transaction, a script or a command with several keys may have read a key that is not sent yet.
+     *   <li>A command has removed its key, for example with the last member. The replica may have other members.
      *   <li>The command's key is postponed. Then the record has only the position of the slot.
      * </ul>
      *
-     * <p>Any other command may also fail or go wrong on an incomplete copy, but then the state of its key is still to
-     * come.
+     * <p>Any other command may also fail or go wrong on an incomplete replica, but then the state of its key is still
+     * to come.
      */
     private boolean isReplaced(RecordWriter record, Effects effects, LargeValues large) {
         byte[][] keys = keysOf.apply(effects.command(0));

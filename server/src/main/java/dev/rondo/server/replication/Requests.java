@@ -38,15 +38,15 @@ final class Requests {
     /** Maximum size of the digests that a primary has not answered. */
     static final long UNANSWERED_BYTES = 1 << 20;
 
-    /** If a primary has sent no part of any copy for this time, the request counts as lost and may be repeated. */
+    /** If a primary has sent no part of any full sync for this time, the request counts as lost and may be repeated. */
     private static final long QUIET_NS = 3_000_000_000L;
-    /** A primary that has sent a part of any copy within this time is still working through its requests. */
+    /** A primary that has sent a part of any full sync within this time is still working through its requests. */
     private static final long BUSY_NS = 500_000_000;
     /** Even a busy primary may have dropped a request. So it is repeated after this time. */
     private static final long MAX_TURN_NS = 10_000_000_000L;
     /** Additional time for each bucket, because the primary must compute its own digest. */
     private static final long BUCKET_NS = 1_000_000;
-    /** If the entries change during this many attempts to compute a digest, they are copied as a whole. */
+    /** If the entries change during this many attempts to compute a digest, they are sent as a whole. */
     private static final int MAX_ATTEMPTS = 3;
 
     private static final int RECORD_BYTES = 16 * 1024;
@@ -95,7 +95,7 @@ final class Requests {
         long lastNs = Math.max(request.sentAtNs, heardAtNs.getOrDefault(primary, request.sentAtNs));
         long nowNs = settings.nanoTime().getAsLong();
         long quietNs = nowNs - lastNs;
-        if (!request.hasCopy) { // a repetition is cheap, unless thousands of requests wait for their turn
+        if (!request.hasReplica) { // a repetition is cheap, unless thousands of requests wait for their turn
             boolean hasHeardSince = lastNs != request.sentAtNs;
             return hasHeardSince && quietNs < BUSY_NS && nowNs - request.sentAtNs < MAX_TURN_NS;
         }
@@ -122,7 +122,7 @@ final class Requests {
         } else if (form == SyncRequest.Form.WHOLE) {
             return request.as(form);
         }
-        request.hasCopy = true;
+        request.hasReplica = true;
         if (form == SyncRequest.Form.DIGEST || request.term == null) {
             return null;
         }
@@ -131,7 +131,7 @@ final class Requests {
     }
 
     /**
-     * Ends the request, because it was answered or no longer describes the copy. From now on, only a whole copy can
+     * Ends the request, because it was answered or no longer describes the replica. From now on, only a full sync can
      * answer it.
      */
     void end(SlotState state) {
@@ -141,7 +141,7 @@ final class Requests {
         }
     }
 
-    /** Whether the node was asked last, so that it may begin a copy. */
+    /** Whether the node was asked last, so that it may begin a full sync. */
     boolean isAsked(SlotState state, NodeId node) {
         PendingSyncRequest request = state.request;
         return request != null && request.primary.equals(node);
@@ -151,7 +151,7 @@ final class Requests {
     boolean isLost(SlotState state, NodeId node) {
         PendingSyncRequest request = state.request;
         boolean open = request != null && !request.isOver && request.primary.equals(node);
-        return open && (request.isSent || !request.hasCopy);
+        return open && (request.isSent || !request.hasReplica);
     }
 
     /** Whether this is the number of the newest request, and the request is still open. */
@@ -173,7 +173,7 @@ final class Requests {
         return Digest.bucketOf(request.number, key, request.buckets);
     }
 
-    /** Notes that the primary has sent a part of a copy. */
+    /** Notes that the primary has sent a part of a full sync. */
     void heard(NodeId primary) {
         heardAtNs.put(primary, settings.nanoTime().getAsLong());
     }

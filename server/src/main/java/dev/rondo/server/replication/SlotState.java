@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of one slot on this node: its phase, the node that it copies from, the nodes that copy from it, and the
+ * The state of one slot on this node: its phase, the node that it follows, the nodes that follow it, and the
  * last handover. Every change of the {@link Phase} goes through one method, which rejects invalid transitions.
  *
  * <p>Needs the slot's lock, except where noted.
@@ -26,13 +26,13 @@ public final class SlotState {
     public enum Phase {
         /** Other nodes have the slot. Old entries may be kept for a later comparison. */
         ABSENT(Slot.Role.ABSENT, false),
-        /** This node should have a copy, but has none, or one that has missed effects. */
+        /** This node should have a replica, but has none, or one that has missed effects. */
         MISSING(Slot.Role.REPLICA, false),
-        /** The source is sending a copy. */
-        COPYING(Slot.Role.REPLICA, false),
-        /** The copy is complete, and receives every effect of its source. */
+        /** The source is sending a full sync. */
+        SYNCING(Slot.Role.REPLICA, false),
+        /** The replica is complete, and receives every effect of its source. */
         IN_SYNC(Slot.Role.REPLICA, true),
-        /** The copy is complete, but its source is gone. */
+        /** The replica is complete, but its source is gone. */
         ORPHANED(Slot.Role.REPLICA, true),
         /** This node serves the slot. */
         PRIMARY(Slot.Role.PRIMARY, true),
@@ -51,9 +51,9 @@ public final class SlotState {
             this.isComplete = isComplete;
         }
 
-        /** Whether this node has a copy, or should get one. */
-        public boolean isCopy() {
-            return this == MISSING || this == COPYING || this == IN_SYNC || this == ORPHANED;
+        /** Whether this node has a replica, or should get one. */
+        public boolean isReplica() {
+            return this == MISSING || this == SYNCING || this == IN_SYNC || this == ORPHANED;
         }
 
         /** Whether another primary has won the slot, but does not have all of this node's entries yet. */
@@ -62,7 +62,7 @@ public final class SlotState {
         }
 
         private boolean hasSource() {
-            return this == COPYING || this == IN_SYNC || this == HANDING_OVER;
+            return this == SYNCING || this == IN_SYNC || this == HANDING_OVER;
         }
 
         private boolean isSettled() {
@@ -73,8 +73,8 @@ public final class SlotState {
         boolean leadsTo(Phase next) {
             return switch (this) {
                 case ABSENT -> next == MISSING || next == PRIMARY;
-                case MISSING, COPYING, IN_SYNC, ORPHANED ->
-                    next.isCopy() || next == PRIMARY || next == ABSENT || next == MERGING;
+                case MISSING, SYNCING, IN_SYNC, ORPHANED ->
+                    next.isReplica() || next == PRIMARY || next == ABSENT || next == MERGING;
                 case PRIMARY -> next == HANDING_OVER || next == MERGING;
                 case HANDING_OVER -> next == PRIMARY || next == IN_SYNC || next == MISSING || next == MERGING;
                 case LOST -> next == MERGING || next == MISSING || next == ABSENT || next == PRIMARY;
@@ -97,34 +97,34 @@ public final class SlotState {
     private final @Nullable String[] termTexts;
     private volatile Phase phase;
 
-    // This node's copy.
+    // This node's replica.
     private @Nullable NodeId source;
     private @Nullable NodeId leader; // only in commit mode raft
     private @Nullable Identity origin;
     private volatile boolean hasOldEntries;
-    long copiedAtNs; // when the last part of a copy arrived
+    long lastPartAtNs; // when the last part of a full sync arrived
 
     @Nullable ArrivingValue arriving; // null unless some pieces of a large value have arrived
 
-    @Nullable PendingSyncRequest request; // the newest request for a copy
+    @Nullable PendingSyncRequest request; // the newest request for a full sync
 
     SyncRequest.@Nullable Form nextForm; // the form of the next request; null for the cheapest
     private long requestedAtNs;
     private boolean isRequestLost = true;
-    /** Records for the copy that wait until no script reads the slot; null if there are none. */
+    /** Records for the replica that wait until no script reads the slot; null if there are none. */
     @Nullable List<SlotRecord> waiting;
 
     // The position of the slot's contents in its history: the term, and the slot's sequence number.
     private @Nullable Term term;
     private Lineage lineage = Lineage.NONE;
     private long inheritedSequence; // where the slot stood when this node became its primary
-    private boolean isRestored; // the copy is from the disk, and was not compared with any other
-    private boolean isServedFromDisk; // this node began to serve such a copy, and has been alone since
+    private boolean isRestored; // the replica is from the disk, and was not compared with any other
+    private boolean isServedFromDisk; // this node began to serve such a replica, and has been alone since
     private @Nullable Term nextTerm; // the new primary's term, during a handover
     private volatile @Nullable RecentChanges changes; // null unless this node serves the slot
     private volatile long servedSinceNs;
 
-    // The nodes that copy from this node.
+    // The nodes that follow this node.
     int writeGeneration; // grows whenever this node's writes as the primary may be lost
 
     // Handovers.
@@ -185,7 +185,7 @@ public final class SlotState {
     }
 
     /**
-     * Changes to a phase in which the slot copies from {@code newSource}. {@code newOrigin} is its current incarnation.
+     * Changes to a phase in which the slot follows {@code newSource}. {@code newOrigin} is its current incarnation.
      */
     void follow(Phase next, NodeId newSource, @Nullable Identity newOrigin) {
         become(next, newSource);
@@ -215,7 +215,7 @@ public final class SlotState {
         source = newSource;
         arriving = null;
         isRestored &= next == Phase.MISSING;
-        if (!next.isCopy()) {
+        if (!next.isReplica()) {
             forgetRequest();
         }
         slot.become(next.role, next.isComplete);
@@ -233,7 +233,7 @@ public final class SlotState {
      * and phases can follow each other in any order.
      *
      * @param newLeader the node that serves the slot, for {@link Phase#IN_SYNC}; otherwise null. It is no source,
-     *     because the copy does not come from its stream
+     *     because the replica does not come from its stream
      */
     public void replicate(Phase next, @Nullable NodeId newLeader) {
         phase(next);
@@ -253,7 +253,7 @@ public final class SlotState {
         termTexts[slot.index()] = null;
     }
 
-    /** Takes over a copy from disk, which was complete at its present sequence number in this term. */
+    /** Takes over a replica from disk, which was complete at its present sequence number in this term. */
     void restore(Term of, Lineage descent) {
         lineage = descent;
         become(Phase.MISSING);
@@ -262,12 +262,12 @@ public final class SlotState {
         isRestored = true;
     }
 
-    /** Whether this node has loaded the copy from disk, and has not compared it with any other copy yet. */
+    /** Whether this node has loaded the replica from disk, and has not compared it with any other replica yet. */
     public boolean isRestored() {
         return isRestored;
     }
 
-    /** The epoch of the copy's term; 0 if it is unknown. During a handover, the term of the new primary counts. */
+    /** The epoch of the replica's term; 0 if it is unknown. During a handover, the term of the new primary counts. */
     public long termEpoch() {
         Term of = phase == Phase.HANDING_OVER ? nextTerm : term;
         return of == null ? 0 : of.epoch();
@@ -279,8 +279,8 @@ public final class SlotState {
     }
 
     /**
-     * Sets the position of the contents in the slot's history. During a copy, this is the position that the complete
-     * copy will have.
+     * Sets the position of the contents in the slot's history. During a full sync, this is the position that the
+     * complete replica will have.
      */
     void position(@Nullable Term of, Lineage descent, long sequence, long version) {
         lineage = descent;
@@ -311,8 +311,9 @@ public final class SlotState {
     }
 
     /**
-     * Whether this node has served a copy from its disk only alone, and has acknowledged no write to it. Such a copy
-     * still counts as {@linkplain #isRestored restored}: the log can't tell which of its last writes were acknowledged.
+     * Whether this node has served a replica from its disk only alone, and has acknowledged no write to it. Such a
+     * replica still counts as {@linkplain #isRestored restored}: the log can't tell which of its last writes were
+     * acknowledged.
      */
     public boolean isOnlyFromDisk() {
         return isServedFromDisk && !hasAcknowledgedOwnWrite();
@@ -386,7 +387,7 @@ public final class SlotState {
         nextTerm = null;
     }
 
-    // ---- the copy ----
+    // ---- the replica ----
 
     /**
      * Applies the records that wait until no script reads the slot. Must be called before anything that does not come
@@ -398,12 +399,12 @@ public final class SlotState {
         }
     }
 
-    /** The node that serves the slot, for a complete copy that follows one; null if it is unknown. */
+    /** The node that serves the slot, for a complete replica that follows one; null if it is unknown. */
     public @Nullable NodeId primary() {
         return leader == null ? source : leader;
     }
 
-    /** The node that the slot copies from; null if there is none. */
+    /** The node that the slot follows; null if there is none. */
     public @Nullable NodeId source() {
         return source;
     }
@@ -412,19 +413,19 @@ public final class SlotState {
         return node.equals(source);
     }
 
-    /** The primary that this copy came from, even if it is gone. */
+    /** The primary that this replica came from, even if it is gone. */
     public @Nullable Identity origin() {
         return origin;
     }
 
     /**
-     * Makes the copy invalid, so that it must be requested again. An incomplete copy loses its sequence number, but its
-     * entries may help the next copy.
+     * Makes the replica invalid, so that it must be requested again. An incomplete replica loses its sequence number,
+     * but its entries may help the next full sync.
      */
-    void voidCopy() {
+    void invalidate() {
         if (phase == Phase.HANDING_OVER) {
             source = null; // the new primary may have taken the slot anyway
-        } else if (phase.isCopy()) {
+        } else if (phase.isReplica()) {
             dropPart();
             become(Phase.MISSING);
             hasOldEntries = true;
@@ -432,15 +433,15 @@ public final class SlotState {
         }
     }
 
-    /** Gives up an incomplete copy. */
+    /** Gives up an incomplete full sync. */
     void dropPart() {
-        if (phase == Phase.COPYING) {
+        if (phase == Phase.SYNCING) {
             become(Phase.MISSING);
             forgetPosition();
         }
     }
 
-    /** Whether there are entries from a copy that has missed effects or was given up. Needs no lock. */
+    /** Whether there are entries from a replica that has missed effects or was given up. Needs no lock. */
     public boolean hasOldEntries() {
         return hasOldEntries;
     }
@@ -449,12 +450,12 @@ public final class SlotState {
         hasOldEntries = yes;
     }
 
-    /** The time at which the last part of the copy arrived, by the clock of replication. */
-    public long copiedAtNs() {
-        return copiedAtNs;
+    /** The time at which the last part of the full sync arrived, by the clock of replication. */
+    public long lastPartAtNs() {
+        return lastPartAtNs;
     }
 
-    /** Notes that a copy was requested. */
+    /** Notes that a full sync was requested. */
     public void requested(long nowNs) {
         requestedAtNs = nowNs;
         isRequestLost = false;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>{@link Requests} asks primaries for slots.
- *   <li>{@link Copies} copies slots to the nodes that ask for them.
+ *   <li>{@link Copies} sends slots to the nodes that ask for them.
  *   <li>{@link Handovers} hands slots over to the new primaries that the slot table names.
  *   <li>{@link Merges} sends the entries of lost slots to the winner.
  *   <li>{@link Inventory} computes the digests of all slots.
@@ -57,7 +57,7 @@ final class SlotSync implements AutoCloseable {
     private final SlotStates states;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Deque<Inventory> inventories = new ArrayDeque<>(); // sync thread only
-    final Copies copies;
+    final Copies fullSyncs;
     final Handovers handovers;
     final Merges merges;
     private long reopenedAtNs;
@@ -84,8 +84,8 @@ final class SlotSync implements AutoCloseable {
         this.table = table;
         this.states = states;
         this.handovers = new Handovers(settings, feeds, streams, states, takeovers, listener, self, table);
-        this.copies = new Copies(settings, feeds, states, this::followed, handovers::isWaitedFor);
-        this.merges = new Merges(settings, streams, copies, states, requiresConfirmation);
+        this.fullSyncs = new Copies(settings, feeds, states, this::followed, handovers::isWaitedFor);
+        this.merges = new Merges(settings, streams, fullSyncs, states, requiresConfirmation);
         this.reopenedAtNs = settings.nanoTime().getAsLong();
     }
 
@@ -118,26 +118,26 @@ final class SlotSync implements AutoCloseable {
             if (stream != null) {
                 log.debug("{} asks for {} slots", from.hex(), requests.size());
                 for (SyncRequest request : requests) {
-                    copies.add(keyspace.slot(request.slot()), stream, request);
+                    fullSyncs.add(keyspace.slot(request.slot()), stream, request);
                 }
             }
         });
     }
 
     /**
-     * Whether the peer is leaving and does not own the slot of a copy. Any other peer may have asked because of a table
-     * that this node does not know yet.
+     * Whether the peer is leaving and does not own the slot of a full sync. Any other peer may have asked because of a
+     * table that this node does not know yet.
      */
-    private boolean isUnneeded(Copy copy) {
+    private boolean isUnneeded(Copy sync) {
         SlotTable now = table.get();
-        Member peer = now.member(copy.stream.peer());
-        return peer != null && peer.weight() == 0 && !now.isOwner(peer.id(), copy.slot.index());
+        Member peer = now.member(sync.stream.peer());
+        return peer != null && peer.weight() == 0 && !now.isOwner(peer.id(), sync.slot.index());
     }
 
-    /** Copies the (locked) slot before the others, because writes to it wait for a copy. */
-    void copyAwaited(Slot slot) {
-        if (copies.isNewlyAwaited(slot)) {
-            submit(() -> copies.hurry(slot));
+    /** Syncs the (locked) slot before the others, because writes to it wait for a replica. */
+    void syncAwaited(Slot slot) {
+        if (fullSyncs.isNewlyAwaited(slot)) {
+            submit(() -> fullSyncs.hurry(slot));
         }
     }
 
@@ -169,7 +169,7 @@ final class SlotSync implements AutoCloseable {
      */
     void tableChanged() {
         submit(() -> {
-            copies.dropUnneeded(this::isUnneeded);
+            fullSyncs.dropUnneeded(this::isUnneeded);
             SlotTable now = table.get();
             for (int first = 0; first < SlotTable.SLOTS; first = now.runEnd(first)) {
                 Member newOwner = newOwner(now, first);
@@ -188,7 +188,7 @@ final class SlotSync implements AutoCloseable {
         return moves ? target.get(0) : null;
     }
 
-    /** Called when the peer has a complete copy of the (locked) slot. */
+    /** Called when the peer has a complete replica of the (locked) slot. */
     private void followed(Slot slot, PeerStream stream) {
         if (table.get().isHandover(self, stream.peer(), slot.index())) {
             handovers.prepare(slot, stream);
@@ -211,7 +211,7 @@ final class SlotSync implements AutoCloseable {
             SlotSync.this::reopenStreams,
             SlotSync.this::runTasks,
             requests::step,
-            copies::step,
+            fullSyncs::step,
             merges::step,
             handovers::step,
             SlotSync.this::goOnWithInventory
@@ -285,9 +285,9 @@ final class SlotSync implements AutoCloseable {
         return true;
     }
 
-    /** The number of slots that are being copied, about to be handed over, or parked. */
+    /** The number of slots that are being synced, about to be handed over, or parked. */
     int slotsMoving() {
-        return copies.size() + handovers.size();
+        return fullSyncs.size() + handovers.size();
     }
 
     @Override

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's request to follow a slot, with a description of its present copy.
+ * A replica's request to follow a slot, with a description of its present data.
  *
- * @param number a unique number of the sender if the answer relies on the sender's copy; otherwise 0
- * @param sequence the number of the last effect in the copy; 0 for an incomplete copy
- * @param version the version of the last write in the copy; 0 for an incomplete copy
- * @param form how the copy is described
- * @param term the term of the sender's copy; null unless the form is {@link Form#POSITION}
+ * @param number a unique number of the sender if the answer relies on the sender's replica; otherwise 0
+ * @param sequence the number of the last effect in the replica; 0 for an incomplete replica
+ * @param version the version of the last write in the replica; 0 for an incomplete replica
+ * @param form how the replica is described
+ * @param term the term of the sender's replica; null unless the form is {@link Form#POSITION}
  * @param digest the digest of the sender's entries; null unless the form is {@link Form#DIGEST}
  */
 record SyncRequest(
@@ -22,11 +22,11 @@ record SyncRequest(
     enum Form {
         /** It has no entries. */
         EMPTY,
-        /** No description: the replica needs a whole copy. */
+        /** No description: the replica needs a full sync. */
         WHOLE,
         /** A digest of the entries. */
         DIGEST,
-        /** The position in the slot's history at which the copy was complete. */
+        /** The position in the slot's history at which the replica was complete. */
         POSITION
     }
 

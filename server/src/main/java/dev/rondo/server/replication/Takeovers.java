@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * everything that concerns a slot.
  *
  * <ul>
- *   <li>A takeover requires a complete copy that ends at the old primary's last effect.
+ *   <li>A takeover requires a complete replica that ends at the old primary's last effect.
  *   <li>A primary that a newer table has replaced can't hand the slot over. Otherwise its successor and this node would
  *       both serve the slot.
  *   <li>A repeated question gets the same answer as the first time, because this node may have handed the slot on by
@@ -85,7 +85,7 @@ final class Takeovers {
             state.followNext(newOwner, streams.life(newOwner));
         } else {
             state.become(Phase.MISSING);
-            state.voidCopy();
+            state.invalidate();
         }
         listener.handedOver(state.slot());
         listener.holdingsChanged();
@@ -109,7 +109,7 @@ final class Takeovers {
         long epoch = record.number();
         Identity oldOwner = streams.life(from);
         if (oldOwner == null) {
-            return slot.index(); // it is gone, and its copies here become orphans
+            return slot.index(); // it is gone, and its replicas here become orphans
         }
         boolean wasTaken;
         boolean isNews = false;
@@ -157,14 +157,14 @@ final class Takeovers {
         }
     }
 
-    /** Makes this node the primary, if its copy is complete and ends where the old primary says. */
+    /** Makes this node the primary, if its replica is complete and ends where the old primary says. */
     private boolean takeOver(NodeId from, SlotState state, long sequence, long epoch) {
         Slot slot = state.slot();
-        String flaw = flawOfCopy(from, state, sequence, epoch);
+        String flaw = flawOfReplica(from, state, sequence, epoch);
         if (flaw != null) {
             log.info("Slot {}: handover from {} refused, {}", slot.index(), from.hex(), flaw);
             if (state.isFrom(from)) {
-                state.voidCopy();
+                state.invalidate();
                 listener.holdingsChanged();
             }
             return false;
@@ -180,14 +180,14 @@ final class Takeovers {
         return true;
     }
 
-    /** The reason why this node can't serve the slot from its copy; null if it can. */
-    private @Nullable String flawOfCopy(NodeId from, SlotState state, long sequence, long epoch) {
+    /** The reason why this node can't serve the slot from its replica; null if it can. */
+    private @Nullable String flawOfReplica(NodeId from, SlotState state, long sequence, long epoch) {
         if (state.phase() != Phase.IN_SYNC) {
-            return "the copy here is " + state.phase();
+            return "the replica here is " + state.phase();
         } else if (!state.isFrom(from)) {
-            return "the copy follows " + state.source();
+            return "the replica follows " + state.source();
         } else if (state.slot().sequence() != sequence) {
-            return "the copy ends at " + state.slot().sequence() + " instead of " + sequence;
+            return "the replica ends at " + state.slot().sequence() + " instead of " + sequence;
         }
         SlotTable now = table.get();
         int slot = state.slot().index();

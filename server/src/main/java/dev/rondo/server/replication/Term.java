@@ -7,7 +7,7 @@ import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
 
 /**
- * The time for which one node is the primary of a slot. Sequence numbers count the writes of a term, so two copies at
+ * The time for which one node is the primary of a slot. Sequence numbers count the writes of a term, so two replicas at
  * the same number of the same term are equal. The number alone does not prove that, because both sides of a split
  * continue to count.
  *

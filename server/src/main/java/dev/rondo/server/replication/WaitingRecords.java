@@ -34,21 +34,24 @@ final class WaitingRecords {
 
     private final LongSupplier nanoTime;
     private final SlotStates states;
-    private final CopyIntake copies;
+    private final CopyIntake replicaApplier;
     private final Consumer<Set<NodeId>> whenApplied;
 
     /**
      * Starts without records.
      *
-     * @param copies applies the records
+     * @param replicaApplier applies the records
      * @param whenApplied is told whose records have waited and are applied now. Called under the lock of the slot.
      */
     WaitingRecords(
-            ReplicationSettings settings, SlotStates states, CopyIntake copies, Consumer<Set<NodeId>> whenApplied) {
-        this.maxBytes = settings.backlogBytes() / 2; // above the backlog, the peer sends no copies
+            ReplicationSettings settings,
+            SlotStates states,
+            CopyIntake replicaApplier,
+            Consumer<Set<NodeId>> whenApplied) {
+        this.maxBytes = settings.backlogBytes() / 2; // above the backlog, the peer sends no full syncs
         this.nanoTime = settings.nanoTime();
         this.states = states;
-        this.copies = copies;
+        this.replicaApplier = replicaApplier;
         this.whenApplied = whenApplied;
     }
 
@@ -58,7 +61,7 @@ final class WaitingRecords {
      */
     boolean keeps(SlotState state, SlotRecord record) {
         Slot slot = state.slot();
-        if (!slot.isOccupied() || !state.phase().isCopy()) {
+        if (!slot.isOccupied() || !state.phase().isReplica()) {
             return false;
         }
         if (record.fields().remaining() > maxBytes) {
@@ -82,7 +85,7 @@ final class WaitingRecords {
         state.waiting = null;
         Set<NodeId> senders = new HashSet<>();
         for (SlotRecord each : records) {
-            copies.apply(state, each);
+            replicaApplier.apply(state, each);
             each.reader().applied(each.end());
             senders.add(each.from());
         }

@@ -159,7 +159,7 @@ class ClientRoutingTest {
     private List<Member> copiesToldBy(Member asked) {
         ClientRouting routing =
                 new ClientRouting(asked, () -> node.table, node.replication.states(), this::wasHeardAfter, () -> nowNs);
-        return routing.layout(false).served().get(0).copies();
+        return routing.layout(false).served().get(0).replicas();
     }
 
     @Test

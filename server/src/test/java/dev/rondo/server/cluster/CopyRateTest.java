@@ -83,7 +83,7 @@ class CopyRateTest {
      * Gives {@code taker} copies of all slots. Returns the milliseconds until those from {@code first} on are there.
      */
     private int msUntilCopiedFrom(int first) {
-        oldOwner.replication.limitCopies(() -> BYTES_PER_SECOND);
+        oldOwner.replication.limitFullSyncs(() -> BYTES_PER_SECOND);
         publish(2, List.of(oldOwner.id(), taker.id()));
         int ms = 0;
         while (!areCopiedFrom(first)) {
@@ -136,7 +136,7 @@ class CopyRateTest {
         oldOwner.streamLimitBytes = 500;
         begin();
         IntStream.range(0, SLOTS).forEach(slot -> write(slot, "key", 10));
-        oldOwner.replication.limitCopies(() -> 0);
+        oldOwner.replication.limitFullSyncs(() -> 0);
         requestCopiesAndHang();
         assertEquals(0, oldOwner.replication.brokenStreams());
 
@@ -148,7 +148,7 @@ class CopyRateTest {
     @Test
     void theLastCopyIsConfirmedWithoutWaitingForTheRegularAcknowledgement() {
         begin();
-        oldOwner.replication.limitCopies(() -> 0);
+        oldOwner.replication.limitFullSyncs(() -> 0);
         publish(2, List.of(oldOwner.id(), taker.id()));
         settle(); // no time passes
         Holdings served = oldOwner.holdings();
@@ -201,7 +201,7 @@ class CopyRateTest {
             write(slot, "k", 2000);
         }
         assertFalse(oldOwner.replication.lacksReplicas());
-        oldOwner.replication.limitCopies(() -> BYTES_PER_SECOND);
+        oldOwner.replication.limitFullSyncs(() -> BYTES_PER_SECOND);
         publish(2, List.of(oldOwner.id(), taker.id()));
         settle();
         assertTrue(oldOwner.replication.lacksReplicas());
@@ -221,7 +221,7 @@ class CopyRateTest {
                 write(slot, "k" + key, 500);
             }
         }
-        oldOwner.replication.limitCopies(() -> BYTES_PER_SECOND);
+        oldOwner.replication.limitFullSyncs(() -> BYTES_PER_SECOND);
         publish(2, List.of(oldOwner.id(), taker.id()));
         for (int ms = 0; ms < SLOTS * 5 / 2; ms++) { // half of the time
             settle();

@@ -62,7 +62,7 @@ class SecondNodeTest {
         for (int steps = 0; steps < MAX_STEPS / 2; steps++) {
             step();
         }
-        assertTrue(first.replication.slotsCopied() < SLOTS / 4, first.replication.slotsCopied() + " slots were copied");
+        assertTrue(first.replication.slotsSynced() < SLOTS / 4, first.replication.slotsSynced() + " slots were copied");
     }
 
     private SimulatedNode node(int i) {
@@ -82,7 +82,7 @@ class SecondNodeTest {
         for (int slot = 0; slot < SLOTS; slot++) {
             write(first.keyspace.slot(slot));
         }
-        first.replication.limitCopies(() -> BYTES_PER_SECOND);
+        first.replication.limitFullSyncs(() -> BYTES_PER_SECOND);
         publish(shared(2));
     }
 
@@ -113,7 +113,7 @@ class SecondNodeTest {
     }
 
     private void runUntilCopied(int slots) {
-        for (int steps = 0; first.replication.slotsCopied() < slots; steps++) {
+        for (int steps = 0; first.replication.slotsSynced() < slots; steps++) {
             assertTrue(steps < MAX_STEPS, "the copies do not end");
             step();
         }

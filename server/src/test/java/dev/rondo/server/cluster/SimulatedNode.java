@@ -123,7 +123,7 @@ final class SimulatedNode {
                 new SlotEvents(),
                 new NoMessages());
         long bytesPerSecond = random.nextInt(3) == 0 ? 50_000 : 0;
-        replication.limitCopies(() -> bytesPerSecond);
+        replication.limitFullSyncs(() -> bytesPerSecond);
         roles = new SlotRoles(member.id(), replication, () -> table, nanoTime, slot -> {});
         heldSlots = new HeldSlots(replication);
         disk.load(keyspace, replication);
@@ -284,7 +284,7 @@ final class SimulatedNode {
         }
 
         @Override
-        public void copiesLost() {
+        public void replicasLost() {
             hasNews = true;
             urgentReports++;
         }

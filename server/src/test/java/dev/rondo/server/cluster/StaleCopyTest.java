@@ -188,7 +188,7 @@ class StaleCopyTest {
         }
         pass(200);
         assertEquals(0, first.replication.brokenStreams());
-        assertTrue(first.replication.bytesCopied() < 2L * large.length());
+        assertTrue(first.replication.bytesSynced() < 2L * large.length());
         assertTrue(second.holdings().isInSync(SLOT));
         assertEquals(2, entries(second));
     }

@@ -42,7 +42,7 @@ class WritesDuringCopyTest {
     @BeforeEach
     void onlyTheOtherSlotHasAReplica() {
         both.forEach(node -> node.nextView = Set.of(primary.member, replica.member));
-        primary.replication.limitCopies(() -> 0);
+        primary.replication.limitFullSyncs(() -> 0);
         publish(1, List.of(primary.id()));
         for (int i = 0; i < 10; i++) {
             step();
@@ -63,7 +63,7 @@ class WritesDuringCopyTest {
         }
     }
 
-    private void beginCopy() {
+    private void beginFullSync() {
         publish(2, List.of(primary.id(), replica.id()));
     }
 
@@ -79,16 +79,16 @@ class WritesDuringCopyTest {
             assertTrue(steps < 10_000, "the copy has stopped");
             step();
         }
-        assertFalse(isCopied());
+        assertFalse(isBeingSent());
     }
 
-    private boolean isCopied() {
+    private boolean isBeingSent() {
         return replica.keyspace.slot(SLOT).isInSync();
     }
 
     /** Runs the action before each step, until the copy is complete. Then compares the copies. */
     private void finishCopy(IntConsumer beforeStep) {
-        for (int steps = 0; !isCopied(); steps++) {
+        for (int steps = 0; !isBeingSent(); steps++) {
             assertTrue(steps < 10_000, "the copy does not end");
             beforeStep.accept(steps);
             step();
@@ -135,7 +135,7 @@ class WritesDuringCopyTest {
         for (int i = 0; i < keys; i++) {
             write("SET k" + i + " a");
         }
-        beginCopy();
+        beginFullSync();
         stepUntilSent(1);
         for (int i = 0; i < 10; i++) {
             write("APPEND k" + i + " b");
@@ -148,7 +148,7 @@ class WritesDuringCopyTest {
     @Test
     void writesToOtherSlotsDoNotWaitForALargeValue() {
         write("SET large " + LARGE);
-        beginCopy();
+        beginFullSync();
         stepUntilSent(1000);
         write(OTHER_SLOT, "SET k v");
         stepUntilSent(4000);
@@ -160,7 +160,7 @@ class WritesDuringCopyTest {
     @Test
     void aLargeValueThatKeepsChangingIsSentOnce() {
         write("SET large " + LARGE);
-        beginCopy();
+        beginFullSync();
         finishCopy(steps -> {
             if (steps % 20 == 0) {
                 write("APPEND large ," + steps);
@@ -174,7 +174,7 @@ class WritesDuringCopyTest {
     void transactionsOnLargeValuesDoNotSendThemAgainAndAgain() {
         write("SET a " + LARGE.substring(15_000));
         write("SET b " + LARGE.substring(15_000));
-        beginCopy();
+        beginFullSync();
         finishCopy(steps -> {
             if (steps % 20 == 0) {
                 write("APPEND a ," + steps, "APPEND b ," + steps, "SET small " + steps);
@@ -191,7 +191,7 @@ class WritesDuringCopyTest {
         write("SET a " + LARGE);
         write("SET b " + LARGE);
         write("SET almost " + "x".repeat(Packing.MAX_BYTES + 1));
-        beginCopy();
+        beginFullSync();
         stepUntilSent(2000);
         for (int i = 0; i < 10; i++) {
             write("APPEND almost ,", "APPEND almost " + i);
@@ -204,7 +204,7 @@ class WritesDuringCopyTest {
     void commandsOnAPostponedKeyDoNotRunOnTheCopy() {
         write("SET a " + LARGE);
         write("SET b " + LARGE);
-        beginCopy();
+        beginFullSync();
         stepUntilSent(1000);
         write("APPEND a ,");
         write("APPEND b ,");
@@ -216,7 +216,7 @@ class WritesDuringCopyTest {
     @Test
     void largeValuesThatATransactionAddsAreSentLater() {
         write("SET large " + LARGE);
-        beginCopy();
+        beginFullSync();
         stepUntilSent(1000);
 
         write("SET a " + LARGE, "SET b " + LARGE);
@@ -228,7 +228,7 @@ class WritesDuringCopyTest {
     @Test
     void oneChangeMayBeLargerThanTheLimit() {
         write("SET large " + LARGE);
-        beginCopy();
+        beginFullSync();
         stepUntilSent(1000);
         write("SET other " + LARGE);
         write("SET small x");
@@ -242,7 +242,7 @@ class WritesDuringCopyTest {
         for (String key : keys) {
             write("SET " + key + " " + LARGE);
         }
-        beginCopy();
+        beginFullSync();
         stepUntilSent(2000);
         write("RENAME a d");
         write("SET b small");
@@ -254,9 +254,9 @@ class WritesDuringCopyTest {
     @Test
     void aLargeValueKeepsToTheRate() {
         write("SET large " + LARGE);
-        primary.replication.limitCopies(() -> 10_000);
+        primary.replication.limitFullSyncs(() -> 10_000);
         long beginNs = nowNs;
-        beginCopy();
+        beginFullSync();
         finishCopy(steps -> {});
         assertTrue(nowNs - beginNs > 1900 * MS);
     }
@@ -264,8 +264,8 @@ class WritesDuringCopyTest {
     @Test
     void aSlowCopyHurriesBeforeTooManyChangesWait() {
         write("SET large " + LARGE);
-        primary.replication.limitCopies(() -> 1000);
-        beginCopy();
+        primary.replication.limitFullSyncs(() -> 1000);
+        beginFullSync();
         finishCopy(steps -> {
             if (steps % 20 == 0) {
                 write("SET small " + steps);
@@ -277,7 +277,7 @@ class WritesDuringCopyTest {
     @Test
     void aCopyForWhichTooManyChangesWaitBeginsAgain() {
         write("SET large " + LARGE);
-        beginCopy();
+        beginFullSync();
         stepUntilSent(1000);
         for (int written = 0; written < 2 * SimulatedNode.STREAM_LIMIT_BYTES; written += 100) {
             write("SET small " + "y".repeat(100));

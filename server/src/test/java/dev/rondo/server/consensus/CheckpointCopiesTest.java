@@ -213,7 +213,7 @@ class CheckpointCopiesTest {
         byte[] content = offer(OTHER, 12, SMALL);
         CompletableFuture<Snapshot> first = fetch(LEADER, 10);
         CompletableFuture<Snapshot> second = fetch(OTHER, 12);
-        assertFails("another copy begins", first);
+        assertFails("another transfer begins", first);
         deliverAll();
         assertArrived(second, 12, content);
     }
@@ -310,14 +310,14 @@ class CheckpointCopiesTest {
         CheckpointCopies leader = nodes.get(id(LEADER));
         fetch(LEADER, 10);
         deliverAll();
-        assertFalse(leader.isCopied(GROUP), "it has none yet");
+        assertFalse(leader.isBeingSent(GROUP), "it has none yet");
         offer(LEADER, 10, SMALL);
         fetch(LEADER, 10);
         deliverAll();
-        assertTrue(leader.isCopied(GROUP));
-        assertFalse(leader.isCopied(GROUP + 1));
+        assertTrue(leader.isBeingSent(GROUP));
+        assertFalse(leader.isBeingSent(GROUP + 1));
         nowNs += TimeUnit.SECONDS.toNanos(10);
-        assertFalse(leader.isCopied(GROUP));
+        assertFalse(leader.isBeingSent(GROUP));
     }
 
     @Test

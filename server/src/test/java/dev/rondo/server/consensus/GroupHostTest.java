@@ -112,7 +112,7 @@ class GroupHostTest {
         }
 
         /** The number of groups whose state the node has. */
-        int copies() {
+        int replicas() {
             return Long.bitCount(host.news(List.of(), List.of(), List.of()).loaded());
         }
 
@@ -282,16 +282,16 @@ class GroupHostTest {
         await().atMost(Duration.ofSeconds(30)).until(this::isSettled);
         Node fourth = new Node(4);
         nodes.add(fourth);
-        int copies = Placement.COPIES * SlotGroups.GROUPS;
+        int copies = Placement.REPLICAS * SlotGroups.GROUPS;
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> fourth.copies() > 0
-                        && nodes.stream().mapToInt(Node::copies).sum() == copies);
+                .until(() -> fourth.replicas() > 0
+                        && nodes.stream().mapToInt(Node::replicas).sum() == copies);
         timer.submit(() -> nodes.remove(fourth)).get(); // so that nobody hears it after the jump in time
         fourth.close();
         skippedNs = TimeUnit.MINUTES.toNanos(6);
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertTrue(
-                        nodes.stream().mapToInt(Node::copies).sum() == copies && isSettled(), this::describe));
+                        nodes.stream().mapToInt(Node::replicas).sum() == copies && isSettled(), this::describe));
     }
 
     private String describe() {
@@ -310,7 +310,7 @@ class GroupHostTest {
         start(1);
         Node only = nodes.get(0);
         await().until(() -> only.led().size() == SlotGroups.GROUPS - 1);
-        assertEquals(SlotGroups.GROUPS - 1, only.copies());
+        assertEquals(SlotGroups.GROUPS - 1, only.replicas());
         await().until(() -> !Files.exists(checkpoint));
     }
 

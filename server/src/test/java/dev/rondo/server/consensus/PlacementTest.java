@@ -87,7 +87,7 @@ class PlacementTest {
 
         /** Makes all changes. The number of voters must never fall below what the group had or needs. */
         void settle(List<MemberId> present) {
-            int least = Math.min(Placement.COPIES, members.voters().size());
+            int least = Math.min(Placement.REPLICAS, members.voters().size());
             int steps = 0;
             GroupPlan plan = GroupPlan.ofMembers(present);
             while (step(plan, present)) {
@@ -124,10 +124,10 @@ class PlacementTest {
         Group group = new Group(number, new Members(voters, learners), leader);
         group.settle(present);
         List<MemberId> wanted = wanted(number, present);
-        assertEquals(Math.min(Placement.COPIES, present.size()), wanted.size());
+        assertEquals(Math.min(Placement.REPLICAS, present.size()), wanted.size());
         assertTrue(group.members.voters().containsAll(wanted));
         assertTrue(wanted.contains(group.leader));
-        if (wanted.size() == Placement.COPIES) {
+        if (wanted.size() == Placement.REPLICAS) {
             assertEquals(Set.copyOf(wanted), Set.copyOf(group.members.all()));
         } else {
             assertTrue(group.members.voters().containsAll(voters), "who is away may return");
@@ -179,7 +179,7 @@ class PlacementTest {
                 next.removeAll(wanted(group, nodes(size)));
                 moved += next.size();
             }
-            int fairShare = SlotGroups.GROUPS * Placement.COPIES / (size + 1);
+            int fairShare = SlotGroups.GROUPS * Placement.REPLICAS / (size + 1);
             assertTrue(moved <= 2 * fairShare, moved + " copies instead of " + fairShare);
         }
     }

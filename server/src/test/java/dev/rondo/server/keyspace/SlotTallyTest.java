@@ -33,12 +33,12 @@ class SlotTallyTest {
         add(first, "b", Entry.NO_EXPIRY);
         add(second, "c", 1000);
         assertKeys(2, 1, 3);
-        assertEquals(1, tally.slots(Holding.INCOMPLETE_COPY));
+        assertEquals(1, tally.slots(Holding.INCOMPLETE_REPLICA));
 
         first.become(Slot.Role.REPLICA, true);
         second.become(Slot.Role.PARKED, true);
         assertKeys(1, 1, 3);
-        assertEquals(1, tally.slots(Holding.COMPLETE_COPY));
+        assertEquals(1, tally.slots(Holding.COMPLETE_REPLICA));
         assertEquals(1, tally.slots(Holding.SERVED));
         assertSame(second, keyspace.randomSlot(new Random(1)));
     }

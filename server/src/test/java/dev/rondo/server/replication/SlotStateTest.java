@@ -26,7 +26,7 @@ class SlotStateTest {
     private final SlotState state = new SlotState(slot, new SlotSet(), new SlotSet(), new String[KeySlot.SLOTS]);
 
     private void go(Phase next) {
-        if (next == Phase.COPYING || next == Phase.IN_SYNC || next == Phase.HANDING_OVER) {
+        if (next == Phase.SYNCING || next == Phase.IN_SYNC || next == Phase.HANDING_OVER) {
             state.follow(next, PEER, null);
         } else {
             state.become(next);
@@ -40,10 +40,10 @@ class SlotStateTest {
             textBlock =
                     """
             ABSENT                             | MISSING PRIMARY
-            MISSING                            | COPYING IN_SYNC ORPHANED PRIMARY ABSENT MERGING
-            MISSING COPYING                    | MISSING IN_SYNC ORPHANED PRIMARY ABSENT MERGING
-            MISSING COPYING IN_SYNC            | MISSING COPYING ORPHANED PRIMARY ABSENT MERGING
-            MISSING COPYING IN_SYNC ORPHANED   | MISSING COPYING IN_SYNC PRIMARY ABSENT MERGING
+            MISSING                            | SYNCING IN_SYNC ORPHANED PRIMARY ABSENT MERGING
+            MISSING SYNCING                    | MISSING IN_SYNC ORPHANED PRIMARY ABSENT MERGING
+            MISSING SYNCING IN_SYNC            | MISSING SYNCING ORPHANED PRIMARY ABSENT MERGING
+            MISSING SYNCING IN_SYNC ORPHANED   | MISSING SYNCING IN_SYNC PRIMARY ABSENT MERGING
             PRIMARY                            | HANDING_OVER MERGING
             PRIMARY HANDING_OVER               | PRIMARY IN_SYNC MISSING MERGING
             PRIMARY MERGING                    | LOST PRIMARY
@@ -74,7 +74,7 @@ class SlotStateTest {
     @ParameterizedTest
     @EnumSource(
             value = Phase.class,
-            names = {"COPYING", "IN_SYNC"})
+            names = {"SYNCING", "IN_SYNC"})
     void aCopyNeedsASource(Phase phase) {
         state.become(Phase.MISSING);
         assertThrows(IllegalStateException.class, () -> state.become(phase));
@@ -83,9 +83,9 @@ class SlotStateTest {
     @Test
     void aPartOfACopyIsNoState() {
         state.become(Phase.MISSING);
-        state.follow(Phase.COPYING, PEER, null);
+        state.follow(Phase.SYNCING, PEER, null);
         slot.sequence(5, 5);
-        state.voidCopy();
+        state.invalidate();
         assertEquals(Phase.MISSING, state.phase());
         assertNull(state.source());
         assertEquals(0, slot.sequence());
@@ -97,7 +97,7 @@ class SlotStateTest {
         state.become(Phase.MISSING);
         state.follow(Phase.IN_SYNC, PEER, null);
         slot.sequence(5, 5);
-        state.voidCopy();
+        state.invalidate();
         assertEquals(Phase.MISSING, state.phase());
         assertEquals(5, slot.sequence());
         assertTrue(slot.wasComplete());

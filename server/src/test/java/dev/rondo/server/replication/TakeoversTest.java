@@ -36,7 +36,7 @@ class TakeoversTest {
         public void holdingsChanged() {}
 
         @Override
-        public void copiesLost() {}
+        public void replicasLost() {}
 
         @Override
         public void handedOver(Slot slot) {}

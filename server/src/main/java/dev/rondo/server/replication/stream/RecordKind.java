@@ -94,7 +94,7 @@ public enum RecordKind {
     }
 
     /** Whether the record begins with a slot, and concerns nothing but the receiver's copy of it. */
-    public boolean isForCopy() {
+    public boolean isForReplica() {
         return switch (this) {
             case EFFECTS,
                     STATES,
@@ -114,7 +114,7 @@ public enum RecordKind {
     }
 
     /** Whether the receiver follows the sender's effects of the slot from this record on. */
-    public boolean beginsCopy() {
+    public boolean beginsFullSync() {
         return this == SYNC_BEGIN || this == SYNC_DIFFERENCES || this == SYNC_CHANGES || this == CONTINUE;
     }
 

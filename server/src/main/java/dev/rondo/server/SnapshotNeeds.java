@@ -47,11 +47,6 @@ record SnapshotNeeds(Supplier<ScriptLanes> scripts, @Nullable SlotHistory histor
     }
 
     @Override
-    public long requests() {
-        return stats.sum(shard -> shard.processed);
-    }
-
-    @Override
     public long nowMs() {
         return clock.nowMs();
     }

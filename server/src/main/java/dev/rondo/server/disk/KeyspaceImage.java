@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The file gets the copies first, after each part of a slot. So only those of the last milliseconds need memory.
  */
 final class KeyspaceImage {
-    /** After so many bytes of copies in a row, clients change keys too fast for breaks: the copies would pile up. */
-    private static final long UNHURRIED_BYTES = 4 << 20;
 
     /**
      * The keys of one database.
@@ -103,8 +101,8 @@ final class KeyspaceImage {
      *
      * @param delayMicros time to wait after each key
      */
-    void write(RdbFileWriter file, boolean compresses, int delayMicros, Breaks breaks) throws IOException {
-        Output output = new Output(file, new EncodedKeys(compresses, hasVersions), breaks);
+    void write(RdbFileWriter file, boolean compresses, int delayMicros) throws IOException {
+        Output output = new Output(file, new EncodedKeys(compresses, hasVersions));
         for (DatabaseImage database : databases) {
             for (int i = 0; i < database.slots.size(); i++) {
                 SlotImage slot = database.slots.get(i);
@@ -126,11 +124,9 @@ final class KeyspaceImage {
     private final class Output implements SlotImage.Output {
         private final RdbFileWriter file;
         private final EncodedKeys encoded; // keys of the selected database
-        private final Breaks breaks;
         private @Nullable DatabaseImage selected;
 
-        Output(RdbFileWriter file, EncodedKeys encoded, Breaks breaks) {
-            this.breaks = breaks;
+        Output(RdbFileWriter file, EncodedKeys encoded) {
             this.file = file;
             this.encoded = encoded;
         }
@@ -148,16 +144,11 @@ final class KeyspaceImage {
         public void pass() throws IOException {
             DatabaseImage present = selected;
             encoded.writeIfEnough(file);
-            breaks.mayPause();
-            long copiedBytes = 0;
             for (DatabaseImage each : databases) {
                 while (!each.copies.isEmpty()) {
                     select(each); // if this fails, drop() must still find the copy
-                    copiedBytes += encoded.add(each.copies.remove(), file);
+                    encoded.add(each.copies.remove(), file);
                     encoded.writeIfEnough(file);
-                    if (copiedBytes < UNHURRIED_BYTES) {
-                        breaks.mayPause();
-                    }
                 }
             }
             if (present != null) {

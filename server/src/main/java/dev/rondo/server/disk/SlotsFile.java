@@ -51,7 +51,7 @@ public final class SlotsFile {
             FileFormat.RAFT_CHECKPOINT.writeLabel(writer::aux);
             writer.aux(CHANGES, changes.toString());
             writer.aux(NOTES, text(notes));
-            image.write(writer, false, 0, Breaks.none());
+            image.write(writer, false, 0);
             writer.finish();
             return true;
         } finally {

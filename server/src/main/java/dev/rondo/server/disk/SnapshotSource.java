@@ -24,9 +24,6 @@ public interface SnapshotSource {
     /** The number of changes since the start. */
     long changes();
 
-    /** The number of requests of clients so far. */
-    long requests();
-
     /** Unix time in milliseconds. */
     long nowMs();
 }

@@ -187,9 +187,7 @@ final class SnapshotWriter {
                 file.aux(SnapshotLoader.LIBRARIES, source.libraryVersions(libraries));
             }
             libraries.forEach(file::function);
-            // A client or SHUTDOWN may wait for a snapshot.
-            Breaks breaks = purpose == Purpose.LOG_BASE ? Breaks.forClients(source::requests) : Breaks.none();
-            image.write(file, config.get(Config.RDB_COMPRESSION), config.get(Config.RDB_KEY_SAVE_DELAY), breaks);
+            image.write(file, config.get(Config.RDB_COMPRESSION), config.get(Config.RDB_KEY_SAVE_DELAY));
             return file.finish();
         }
     }

@@ -80,7 +80,7 @@ class KeyspaceImageTest {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
-            image.write(writer, true, 0, Breaks.none());
+            image.write(writer, true, 0);
             writer.finish();
         }
         Map<String, String> found = new HashMap<>();

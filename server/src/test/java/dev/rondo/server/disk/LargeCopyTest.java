@@ -165,7 +165,7 @@ class LargeCopyTest {
         Path file = folder.resolve("file");
         try (FileChannel channel = open(file)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
-            image.write(writer, compresses, 0, Breaks.none());
+            image.write(writer, compresses, 0);
             writer.finish();
         }
         return file;
@@ -429,7 +429,7 @@ class LargeCopyTest {
         assertTrue(values.stream().allMatch(Value::isObserved));
         FileChannel closed = open(folder.resolve("file"));
         closed.close();
-        assertThrows(IOException.class, () -> image.write(new RdbFileWriter(closed), false, 0, Breaks.none()));
+        assertThrows(IOException.class, () -> image.write(new RdbFileWriter(closed), false, 0));
         image.drop();
         assertTrue(values.stream().noneMatch(Value::isObserved));
     }
@@ -446,7 +446,7 @@ class LargeCopyTest {
         locked(slots, () -> other.forEach(other::changing));
         FileChannel closed = open(folder.resolve("file"));
         closed.close();
-        assertThrows(IOException.class, () -> image.write(new RdbFileWriter(closed), false, 0, Breaks.none()));
+        assertThrows(IOException.class, () -> image.write(new RdbFileWriter(closed), false, 0));
         image.drop();
         assertFalse(value.isObserved());
     }

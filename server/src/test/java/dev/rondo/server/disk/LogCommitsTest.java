@@ -48,11 +48,6 @@ class LogCommitsTest {
         }
 
         @Override
-        public long requests() {
-            return 0;
-        }
-
-        @Override
         public long changes() {
             return 0;
         }

@@ -216,7 +216,7 @@ class SlotsFileTest {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
-            image.write(writer, false, 0, Breaks.none());
+            image.write(writer, false, 0);
             writer.finish();
         }
         return file;

@@ -41,11 +41,11 @@ final class Block {
         }
     }
 
-    private final byte[] first; // the header gets the place before the first segment
+    private final byte[] first = new byte[CHUNK_BYTES]; // the header gets the place before the first segment
     private final List<Segment> segments = new ArrayList<>();
     private long segmentBytes;
     private long sharedBytes; // of the arguments that are not copied
-    private byte[] chunk;
+    private byte[] chunk = first;
     private int from = START; // the bytes chunk[from..at) are not in a segment yet
     private int at = START;
     private long complete;
@@ -53,16 +53,6 @@ final class Block {
     private long end;
     private @Nullable LogFile next;
     private @Nullable Throwable loss;
-
-    Block() {
-        this(CHUNK_BYTES);
-    }
-
-    /** Creates a block that allocates more memory only for more than about this many bytes. */
-    Block(int bytes) {
-        first = new byte[bytes];
-        chunk = first;
-    }
 
     /** Size in bytes of the complete units. A unit is a command or a transaction. */
     long size() {
@@ -111,18 +101,6 @@ final class Block {
         }
         completeUnit();
         return selected;
-    }
-
-    /** Adds a copy of the units of a small block, which has not outgrown its first array. */
-    void add(Block small) {
-        if (!small.segments.isEmpty()) {
-            throw new IllegalArgumentException("the block is not small");
-        }
-        int length = small.at - small.from;
-        ensure(length);
-        System.arraycopy(small.chunk, small.from, chunk, at, length);
-        at += length;
-        completeUnit();
     }
 
     private void add(byte[][] command) {

@@ -2,7 +2,6 @@ package dev.rondo.server.appendonly;
 
 import dev.rondo.server.stats.Durations;
 import dev.rondo.server.stats.Guard;
-import dev.rondo.server.stats.Linger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -40,7 +39,6 @@ public final class LogWriter implements AutoCloseable {
     private final long maxUnwrittenBytes;
     private final long periodNs;
     private final Runnable listener;
-    private final Drafts drafts = new Drafts();
     private final Thread thread = new Thread(this::run, "append-only-log");
     private volatile SyncPolicy policy;
     private volatile long appended; // changed under the lock
@@ -62,7 +60,6 @@ public final class LogWriter implements AutoCloseable {
     private final BlockWriter out; // confined to the writer thread like the following fields, except for its figures
     private final Deque<Block> unwritten = new ArrayDeque<>();
     private final Deque<Block> done = new ArrayDeque<>();
-    private final Linger linger = new Linger(GATHER_NS);
     private boolean isFlushing;
     private long covered; // the writer thread's copy
     private long forcedAtNs = System.nanoTime();
@@ -107,14 +104,13 @@ public final class LogWriter implements AutoCloseable {
      * @return the log position after the commands. They are safe on disk as soon as {@link #synced} has reached it
      */
     public long append(LogUnit unit) {
-        Block draft = draftOf(unit);
         synchronized (lock) {
             if (isDiscarding) {
                 return ++appended;
             }
             if (unit.size() > 0 || unit.note() != null) {
                 try {
-                    appended += add(unit, draft);
+                    appended += add(unit);
                     if (current.isFull()) {
                         endBlock();
                         lock.notifyAll(); // gathering more would save nothing
@@ -150,22 +146,10 @@ public final class LogWriter implements AutoCloseable {
         });
     }
 
-    private @Nullable Block draftOf(LogUnit unit) {
-        try {
-            return drafts.of(unit);
-        } catch (RuntimeException | Error e) { // the unit is encoded again under the lock, which handles a fault
-            return null;
-        }
-    }
-
     /** Returns the size of the unit in bytes. */
-    private long add(LogUnit unit, @Nullable Block draft) {
+    private long add(LogUnit unit) {
         long before = current.size();
-        if (draft != null && unit.database(0) == database) {
-            current.add(draft);
-        } else {
-            database = current.add(unit, database);
-        }
+        database = current.add(unit, database);
         return current.size() - before;
     }
 
@@ -343,7 +327,7 @@ public final class LogWriter implements AutoCloseable {
         out.attempted(error);
         isRetrying = error != null;
         long nowNs = System.nanoTime();
-        gatherUntilNs = nowNs + linger.ns() / NS_PER_MS * NS_PER_MS; // a monitor waits for whole milliseconds
+        gatherUntilNs = nowNs + GATHER_NS;
         retryAtNs = nowNs + periodNs;
         out.takeSync(false);
         if (mustForce()) {
@@ -388,13 +372,11 @@ public final class LogWriter implements AutoCloseable {
 
     private void sleep(long maxNs) {
         long maxMs = (maxNs - 1) / NS_PER_MS + 1;
-        long fromNs = System.nanoTime();
         try {
             TimeUnit.MILLISECONDS.timedWait(lock, maxMs);
         } catch (InterruptedException e) {
             log.warn("Nobody may interrupt the thread of the append-only log", e);
         }
-        linger.woke(System.nanoTime() - fromNs - TimeUnit.MILLISECONDS.toNanos(maxMs));
     }
 
     /**

@@ -63,7 +63,7 @@ public final class Client implements Caller, Receiver {
     private Replies replies = Replies.ON;
     private volatile @Nullable Blocked blocked;
     private @Nullable Object unfinished; // state of a suspended command that will run again
-    private @Nullable WrittenSlots writtenSlots;
+    private @Nullable BitSet writtenSlots;
     private @Nullable ClientHome home;
     private @Nullable Object onLane; // the request; this field and the next are confined to the event loop
     private boolean isGone;
@@ -614,13 +614,13 @@ public final class Client implements Caller, Receiver {
     @Override
     public void wrote(int slot) {
         if (writtenSlots == null) {
-            writtenSlots = new WrittenSlots();
+            writtenSlots = new BitSet();
         }
-        writtenSlots.add(slot);
+        writtenSlots.set(slot);
     }
 
     /** The slots that the client has written to; null if there are none. */
     public @Nullable BitSet writtenSlots() {
-        return writtenSlots == null ? null : writtenSlots.all();
+        return writtenSlots;
     }
 }

@@ -69,10 +69,7 @@ public final class CommandTable {
 
     /** Finds the command or subcommand of a request. Returns null if there is none. */
     public @Nullable CommandSpec named(byte[][] arguments) {
-        return orSubcommand(find(arguments[0]), arguments);
-    }
-
-    static @Nullable CommandSpec orSubcommand(@Nullable CommandSpec spec, byte[][] arguments) {
+        CommandSpec spec = find(arguments[0]);
         return spec != null && spec.isContainer() && arguments.length > 1 ? spec.subcommand(arguments[1]) : spec;
     }
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -46,6 +47,9 @@ public final class Slot extends ObservableKeys {
     }
 
     private static final Logger log = LoggerFactory.getLogger(Slot.class);
+    /** A thread spins for up to about ten microseconds before it sleeps at the lock. Waking it would take longer. */
+    private static final int MAX_SPINS = 200;
+
     private static final Entry[] NO_ENTRIES = {};
     private static final Image[] NO_IMAGES = {};
     private static final AtomicLongFieldUpdater<Slot> ACKNOWLEDGED_SEQUENCE =
@@ -57,7 +61,7 @@ public final class Slot extends ObservableKeys {
 
     private final int database;
     private final int index;
-    private final SlotLock lock = new SlotLock();
+    private final ReentrantLock lock = new ReentrantLock();
     private HashTable<Entry> entries = new HashTable<>();
     private @Nullable UnpackedEntries unpacked; // to be packed when the slot is unlocked; null if there are none
     private final ExpirySearch expiry = new ExpirySearch();
@@ -99,13 +103,19 @@ public final class Slot extends ObservableKeys {
         return index;
     }
 
-    /** Slots are keys of many maps, and the JVM's own hash is slow until the caller is optimized. */
+    /** Maps of slots have the same order in each run, so that a simulation can be repeated. */
     @Override
     public int hashCode() {
         return database * KeySlot.SLOTS + index;
     }
 
     public void lock() {
+        for (int spins = 0; spins < MAX_SPINS; spins++) {
+            if (lock.tryLock()) {
+                return;
+            }
+            Thread.onSpinWait();
+        }
         lock.lock();
     }
 
@@ -116,16 +126,16 @@ public final class Slot extends ObservableKeys {
     public void unlock() {
         try {
             assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
-            if (hasUnpublishedSize && lock.holds() == 1 && occupant == null) {
+            if (hasUnpublishedSize && lock.getHoldCount() == 1 && occupant == null) {
                 publishSize();
             }
             announceTouchedQueues();
-            if (unpacked != null && lock.holds() == 1) {
+            if (unpacked != null && lock.getHoldCount() == 1) {
                 UnpackedEntries changed = unpacked;
                 unpacked = null;
                 changed.pack(this);
             }
-            if (entries.isResizing() && lock.holds() == 1) {
+            if (entries.isResizing() && lock.getHoldCount() == 1) {
                 entries.moveSome();
             }
         } finally {
@@ -139,7 +149,7 @@ public final class Slot extends ObservableKeys {
 
     @Override
     public boolean isLockedByMe() {
-        return lock.isHeldExclusively();
+        return lock.isHeldByCurrentThread();
     }
 
     // ---- ownership ----
@@ -485,7 +495,7 @@ public final class Slot extends ObservableKeys {
 
     /** The same for its lock and its table. */
     int loadParts() {
-        return lock.holds() + entries.size();
+        return (lock.isLocked() ? 1 : 0) + entries.size();
     }
 
     /**
@@ -493,7 +503,7 @@ public final class Slot extends ObservableKeys {
      * so nothing may depend on the result.
      */
     @Nullable Entry glance(int hash) {
-        return lock.holds() > 0 ? null : entries.glance(hash);
+        return lock.isLocked() ? null : entries.glance(hash);
     }
 
     /**

@@ -84,8 +84,12 @@ final class HeldSlots {
                     case MISSING, SYNCING -> addIncomplete(state);
                     case ABSENT -> {}
                 }
-                sequences[i] = onlyAcknowledged ? slot.acknowledgedSequence() : slot.sequence();
-                versions[i] = onlyAcknowledged ? slot.acknowledgedVersion() : slot.lastVersion();
+                sequences[i] = onlyAcknowledged
+                        ? slot.position().acknowledgedSequence()
+                        : slot.position().sequence();
+                versions[i] = onlyAcknowledged
+                        ? slot.position().acknowledgedVersion()
+                        : slot.position().lastVersion();
             } finally {
                 slot.unlock();
             }

@@ -226,7 +226,9 @@ final class SlotRoles {
     }
 
     private static boolean hasRemains(SlotState state) {
-        return state.hasOldEntries() || state.slot().size() > 0 || state.slot().hasDeletions();
+        return state.hasOldEntries()
+                || state.slot().size() > 0
+                || state.slot().deletions().hasAny();
     }
 
     /** Applies a table that makes this node the primary of the slot. */

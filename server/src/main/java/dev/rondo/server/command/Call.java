@@ -588,7 +588,7 @@ public final class Call extends Invocation {
         if (entry == null) {
             if (isApplying()) {
                 home.remove(key, stamp(home)); // it may be missing because the copy is not complete yet
-            } else if (home.mayOthersHaveMore()) {
+            } else if (home.deletions().mayOthersHaveMore()) {
                 home.remove(key, stamp(home));
                 changes.of(home).add(0, new byte[][] {KeyExpiry.DEL, key}, home.database());
             }
@@ -596,7 +596,7 @@ public final class Call extends Invocation {
         }
         long at = stamp(home);
         home.remove(key, at);
-        home.touched(key, callerOrNull());
+        home.listeners().touched(key, callerOrNull());
         dirty = true;
         return true;
     }
@@ -622,7 +622,7 @@ public final class Call extends Invocation {
         Slot home = slotOf(entry);
         home.changed(entry);
         home.setVersion(entry, stamp(home));
-        home.touchedQuietly(entry.key());
+        home.listeners().touchedQuietly(entry.key());
         dirty = true;
     }
 
@@ -643,13 +643,13 @@ public final class Call extends Invocation {
 
     /** Notifies clients that watch a key, although the command has not changed the value. */
     public void touched(Entry entry) {
-        slotOf(entry).touched(entry, callerOrNull());
+        slotOf(entry).listeners().touched(entry, callerOrNull());
     }
 
     /** Sets the version of a changed entry and sends all notifications. The slot already contains the change. */
     private void written(Slot home, Entry entry) {
         home.setVersion(entry, stamp(home));
-        home.touched(entry, callerOrNull());
+        home.listeners().touched(entry, callerOrNull());
         dirty = true;
     }
 

@@ -41,7 +41,7 @@ public final class Maintenance {
         byte[] key = entry.key();
         call.changing(home);
         home.remove(key, entry.version());
-        home.expired(key, call.callerOrNull());
+        home.listeners().expired(key, call.callerOrNull());
         call.stats().expired++;
         call.event(EventClass.EXPIRED, "expired", home, key);
         call.addMaintenance(home, entry, DEL, key);
@@ -52,7 +52,7 @@ public final class Maintenance {
         byte[] key = entry.key();
         call.changing(home);
         home.remove(key, entry.version());
-        home.touched(key);
+        home.listeners().touched(key);
         call.stats().evicted++;
         call.event(EventClass.EVICTED, "evicted", home, key);
         call.addMaintenance(home, entry, DEL, key);
@@ -65,7 +65,7 @@ public final class Maintenance {
     public void completed(Entry entry) {
         Slot home = call.slotOf(entry);
         home.changed(entry);
-        home.touched(entry.key(), call.callerOrNull());
+        home.listeners().touched(entry.key(), call.callerOrNull());
         if (!call.isApplying()) {
             call.addMaintenance(home, entry, call.arguments());
         }
@@ -93,6 +93,6 @@ public final class Maintenance {
             home.remove(entry.key(), entry.version());
             call.event(EventClass.GENERIC, "del", home, entry.key());
         }
-        home.touched(entry.key(), call.callerOrNull());
+        home.listeners().touched(entry.key(), call.callerOrNull());
     }
 }

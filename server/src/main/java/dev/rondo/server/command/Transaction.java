@@ -163,7 +163,7 @@ public final class Transaction implements KeyWatcher {
     public void watch(Slot slot, byte[] key, long nowMs) {
         Entry entry = slot.find(key);
         if (watched.putIfAbsent(new Watched(slot, new Key(key)), entry != null && entry.isExpired(nowMs)) == null) {
-            slot.watch(key, this);
+            slot.listeners().watch(key, this);
             resize(queuedBytes, watchedBytes + ObjectSize.ofArray(key.length) + WATCH_BYTES);
         }
     }
@@ -188,7 +188,7 @@ public final class Transaction implements KeyWatcher {
         for (Watched watch : watched.keySet()) {
             watch.slot.lock();
             try {
-                watch.slot.unwatch(watch.key.bytes(), this);
+                watch.slot.listeners().unwatch(watch.key.bytes(), this);
             } finally {
                 watch.slot.unlock();
             }

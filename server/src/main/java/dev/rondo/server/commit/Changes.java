@@ -49,7 +49,7 @@ public final class Changes {
     public long stamp(Slot slot, long nowMs) {
         Effects effects = of(slot);
         if (effects.stamp() == 0 || !cluster) {
-            effects.stamp(slot.nextVersion(nowMs));
+            effects.stamp(slot.position().nextVersion(nowMs));
         }
         return effects.stamp();
     }

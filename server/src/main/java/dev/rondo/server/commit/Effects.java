@@ -129,7 +129,7 @@ public final class Effects {
     /** The version of the keys that the command has written. */
     public long version(int index) {
         long version = index == 0 ? firstVersion : versions[index];
-        return version == 0 ? slot().lastVersion() : version;
+        return version == 0 ? slot().position().lastVersion() : version;
     }
 
     /** The version that the client's writes in this batch share; 0 until there is one. */

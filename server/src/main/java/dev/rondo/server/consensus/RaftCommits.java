@@ -99,8 +99,8 @@ final class RaftCommits implements CommitMode {
         if (term == null || !slot.isServed() || effects.isLost()) {
             return 0;
         }
-        long before = slot.sequence();
-        slot.nextSequence();
+        long before = slot.position().sequence();
+        slot.position().nextSequence();
         long most = MAX_GROWTH * maxRequestBytes;
         try {
             if (effects.sizeBytes() <= most) {
@@ -110,12 +110,12 @@ final class RaftCommits implements CommitMode {
                 }
             }
             log.warn("Slot {}: a change has more than {} bytes and will be undone", slot.index(), most);
-            slot.sequence(before, slot.lastVersion());
+            slot.position().sequence(before, slot.position().lastVersion());
             term.diverged();
             return TOO_LARGE;
         } catch (RuntimeException | Error e) { // there is no memory for the record
             log.error("Slot {}: a change can't be written to the log; the slot will be loaded again", slot.index(), e);
-            slot.sequence(before, slot.lastVersion());
+            slot.position().sequence(before, slot.position().lastVersion());
             term.diverged();
             return 0;
         }

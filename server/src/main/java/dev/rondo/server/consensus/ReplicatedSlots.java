@@ -143,7 +143,8 @@ final class ReplicatedSlots implements Machine {
             } catch (IOException e) {
                 throw new UncheckedIOException(CheckpointFolder.damaged(file, e));
             }
-            slots.forEach(slot -> locked(slot, () -> slot.forEach(entry -> slot.touched(entry.key()))));
+            slots.forEach(slot ->
+                    locked(slot, () -> slot.forEach(entry -> slot.listeners().touched(entry.key()))));
         }
         isLoaded(group, true);
     }

@@ -24,7 +24,7 @@ final class LargeCopy implements EncodedKeys.Copy, Image.OfValue {
         this.value = value;
         this.members = members;
         this.version = version;
-        home.show(this);
+        home.attach(this);
         value.observe(this);
     }
 
@@ -59,7 +59,7 @@ final class LargeCopy implements EncodedKeys.Copy, Image.OfValue {
         Slot slot = SlotImage.lock(() -> home);
         try {
             value.unobserve(this);
-            slot.hide(this);
+            slot.detach(this);
         } finally {
             slot.unlock();
         }
@@ -72,8 +72,8 @@ final class LargeCopy implements EncodedKeys.Copy, Image.OfValue {
 
     @Override
     public void follow(Slot newHome) {
-        home.hide(this);
-        newHome.show(this);
+        home.detach(this);
+        newHome.attach(this);
     }
 
     @Override

@@ -31,7 +31,7 @@ final class SharedString implements EncodedKeys.Copy, Image {
         this.key = entry.key();
         this.expireAtMs = entry.expireAtMs();
         this.version = entry.version();
-        home.show(this);
+        home.attach(this);
     }
 
     @Override
@@ -57,7 +57,7 @@ final class SharedString implements EncodedKeys.Copy, Image {
     public void release() {
         Slot slot = SlotImage.lock(() -> home);
         try {
-            slot.hide(this);
+            slot.detach(this);
         } finally {
             slot.unlock();
         }

@@ -58,7 +58,7 @@ final class SlotImage implements Image {
         this.copies = copies;
         this.keys = home.size();
         this.home = home;
-        home.show(this);
+        home.attach(this);
     }
 
     /** The number of keys at the start. */
@@ -119,7 +119,7 @@ final class SlotImage implements Image {
 
     private void detach() {
         isDetached = true;
-        home.hide(this);
+        home.detach(this);
     }
 
     // ---- for the snapshot ----

@@ -117,7 +117,7 @@ public final class SlotLog implements Journal, BaseListener {
                 halfDone[i] = allKeys(slot);
                 if (!isKnown) {
                     halfDoneSlots.incrementAndGet();
-                    slot.whenVacant(() -> scriptEnded(slot));
+                    slot.whenReleased(() -> scriptEnded(slot));
                 }
             }
         }
@@ -132,7 +132,7 @@ public final class SlotLog implements Journal, BaseListener {
     private void scriptEnded(Slot slot) {
         try {
             if (halfDone[slot.index()] != null) {
-                List<byte[]> removed = slot.takeRemoved();
+                List<byte[]> removed = slot.deletions().takeRemoved();
                 writeHalfDone(slot, removed == null ? List.of() : removed);
             }
         } finally {
@@ -186,7 +186,7 @@ public final class SlotLog implements Journal, BaseListener {
     @Override
     public void applied(Effects effects, long nowMs) {
         Slot slot = effects.slot();
-        List<byte[]> removed = slot.takeRemoved();
+        List<byte[]> removed = slot.deletions().takeRemoved();
         if (!log.isOn()) {
             return;
         }
@@ -225,7 +225,7 @@ public final class SlotLog implements Journal, BaseListener {
 
     @Override
     public void replaced(Slot slot, long flushedUpTo, List<byte[]> keys) {
-        List<byte[]> removed = slot.takeRemoved();
+        List<byte[]> removed = slot.deletions().takeRemoved();
         if (!log.isOn()) {
             return;
         }
@@ -242,7 +242,7 @@ public final class SlotLog implements Journal, BaseListener {
         for (byte[] key : keys) {
             Entry entry = slot.find(key);
             if (entry == null) {
-                unit.delete(Math.max(NOBODY_DELETED, slot.deletedAt(key)), List.of(key));
+                unit.delete(Math.max(NOBODY_DELETED, slot.deletions().deletedAt(key)), List.of(key));
             } else {
                 unit.add(entry.version(), commandFor(key, entry));
             }
@@ -281,7 +281,7 @@ public final class SlotLog implements Journal, BaseListener {
 
     @Override
     public void becameUncertain(Slot slot) {
-        slot.takeRemoved();
+        slot.deletions().takeRemoved();
         if (log.isOn()) {
             neededBase[slot.index()] = log.requireNewBase();
             log.append(new Changed(note(slot, 0)));
@@ -289,7 +289,12 @@ public final class SlotLog implements Journal, BaseListener {
     }
 
     private SlotNote note(Slot slot, long nowMs) {
-        return new SlotNote(slot.index(), termToNote(slot), slot.sequence(), slot.lastVersion(), nowMs);
+        return new SlotNote(
+                slot.index(),
+                termToNote(slot),
+                slot.position().sequence(),
+                slot.position().lastVersion(),
+                nowMs);
     }
 
     /** Returns the term for the slot's next note, which must be appended; null if its last note has that term. */
@@ -339,12 +344,12 @@ public final class SlotLog implements Journal, BaseListener {
 
         @Override
         public long sequence() {
-            return effects.slot().sequence();
+            return effects.slot().position().sequence();
         }
 
         @Override
         public long version() {
-            return effects.slot().lastVersion();
+            return effects.slot().position().lastVersion();
         }
 
         @Override

@@ -31,8 +31,8 @@ final class SlotPositions {
         for (int i = 0; i < KeySlot.SLOTS; i++) {
             Slot slot = keyspace.slot(i);
             terms[i] = slot.isHalfDone() ? null : history.termOf(slot);
-            sequences[i] = slot.sequence();
-            versions[i] = slot.lastVersion();
+            sequences[i] = slot.position().sequence();
+            versions[i] = slot.position().lastVersion();
         }
     }
 

@@ -83,11 +83,11 @@ public final class SlotsFile {
                 return null;
             }
             for (Slot slot : slots) {
-                changes.append(slot.sequence())
+                changes.append(slot.position().sequence())
                         .append(' ')
-                        .append(slot.lastVersion())
+                        .append(slot.position().lastVersion())
                         .append('\n');
-                notes.add(slot.notes());
+                notes.add(slot.metadata());
             }
             return KeyspaceImage.ofLocked(0, slots);
         } finally {
@@ -149,7 +149,7 @@ public final class SlotsFile {
         Slot slot = slots.get(Integer.parseInt(words[0]));
         slot.lock();
         try {
-            slot.note(words[1], Base64.getDecoder().decode(words[2]));
+            slot.setMetadata(words[1], Base64.getDecoder().decode(words[2]));
         } finally {
             slot.unlock();
         }

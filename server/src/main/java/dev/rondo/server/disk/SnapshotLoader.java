@@ -190,7 +190,7 @@ final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseable {
             if (item.expireAtMs >= 0) {
                 slot.setExpiry(entry, item.expireAtMs);
             }
-            slot.setVersion(entry, item.version == 0 ? slot.nextVersion(nowMs) : item.version);
+            slot.setVersion(entry, item.version == 0 ? slot.position().nextVersion(nowMs) : item.version);
         } finally {
             slot.unlock();
         }

@@ -113,7 +113,7 @@ final class BlockedClient implements KeyWaiter, Blocked {
             Slot slot = keyspace.slotOf(key);
             slot.lock();
             try {
-                slot.leave(key, this);
+                slot.listeners().leave(key, this);
             } finally {
                 slot.unlock();
             }

@@ -499,7 +499,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             if (admission.admit(client, spec, slot, arguments, reply, beginNs) == Verdict.RUNS) {
                 call.locked(slot, slot);
                 execution.runAndCommit(spec, arguments, beginNs);
-                if (slot.hasTouchedQueues()) {
+                if (slot.listeners().hasTouchedQueues()) {
                     waits.serve(slot, execution.nowMs());
                 }
             }

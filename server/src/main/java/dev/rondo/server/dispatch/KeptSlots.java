@@ -58,8 +58,8 @@ final class KeptSlots {
     }
 
     /** Frees the slots that were not taken from the script. All slots must be locked. */
-    void vacate() {
-        all.all().forEach(slot -> slot.vacate(script));
+    void release() {
+        all.all().forEach(slot -> slot.release(script));
     }
 
     void unlock() {

@@ -85,7 +85,7 @@ final class KeyWaits {
         client.connection().block(blocked::leave);
         client.blocked(blocked);
         for (byte[] key : wait.keys()) {
-            call.slotOf(key).join(key, blocked);
+            call.slotOf(key).listeners().join(key, blocked);
         }
         if (wait.timeoutMs() > 0) {
             blocked.alarm(client.connection()
@@ -178,7 +178,7 @@ final class KeyWaits {
 
     /** Serves the clients that wait for what a command has just written to the locked slot. */
     void serve(Slot slot, long nowMs) {
-        if (slot.hasTouchedQueues()) {
+        if (slot.listeners().hasTouchedQueues()) {
             serveAll(List.of(slot), nowMs);
         }
     }
@@ -186,7 +186,7 @@ final class KeyWaits {
     /** As {@link #serve(Slot, long)}, for several slots. The keys that changed first are served first. */
     void serve(List<Slot> locked, long nowMs) {
         for (Slot slot : locked) {
-            if (slot.hasTouchedQueues()) {
+            if (slot.listeners().hasTouchedQueues()) {
                 serveAll(locked, nowMs);
                 return;
             }
@@ -199,10 +199,10 @@ final class KeyWaits {
         ServingOrder order = new ServingOrder(locked, borrowed);
         try {
             for (Slot slot = order.next(); slot != null; slot = order.next()) {
-                byte[] key = slot.pollTouchedQueue();
+                byte[] key = slot.listeners().pollTouchedQueue();
                 if (key != null && !serve(slot, key, borrowed, nowMs)) {
                     Slot home = slot;
-                    postponed.add(() -> home.touchQueue(key));
+                    postponed.add(() -> home.listeners().touchQueue(key));
                 }
             }
         } finally {
@@ -215,9 +215,9 @@ final class KeyWaits {
     private boolean serve(Slot slot, byte[] key, List<Slot> borrowed, long nowMs) {
         List<KeyWaiter> done = new ArrayList<>();
         boolean complete = true;
-        for (KeyWaiter waiter : slot.waiters(key)) {
+        for (KeyWaiter waiter : slot.listeners().waiters(key)) {
             Entry entry = present(slot, key, nowMs);
-            if (entry == null && !slot.hasDeletionWaiter(key)) {
+            if (entry == null && !slot.listeners().hasDeletionWaiter(key)) {
                 break;
             }
             BlockedClient blocked = (BlockedClient) waiter;
@@ -235,7 +235,7 @@ final class KeyWaits {
                 }
             }
         }
-        done.forEach(waiter -> slot.leave(key, waiter));
+        done.forEach(waiter -> slot.listeners().leave(key, waiter));
         return complete;
     }
 
@@ -376,9 +376,9 @@ final class KeyWaits {
     private void addTargets(Slot slot, long nowMs) {
         slot.lock();
         try {
-            for (byte[] key : slot.touchedQueues()) {
+            for (byte[] key : slot.listeners().touchedQueues()) {
                 Entry entry = present(slot, key, nowMs);
-                slot.waiters(key).stream()
+                slot.listeners().waiters(key).stream()
                         .map(BlockedClient.class::cast)
                         .filter(client ->
                                 !client.isOver() && client.keyWait().taker().isReady(entry))

@@ -234,7 +234,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     void leave() {
         hasLeft = true;
         if (!isHalfDone()) {
-            kept.vacate();
+            kept.release();
         }
         kept.unlock();
     }

@@ -3,8 +3,8 @@ package dev.rondo.server.keyspace;
 import dev.rondo.server.datatype.Value;
 
 /**
- * Keeps the state that a slot had at one moment, while the slot goes on changing; see {@link Slot#show}. Called under
- * the slot's lock, before each change.
+ * Keeps the state that a slot had at one moment, while the slot goes on changing; see {@link Slot#attach}. Called
+ * under the slot's lock, before each change.
  */
 public interface Image {
     /** The image of a single value. It learns of changes from the value, and from the slot only which lock it needs. */
@@ -27,7 +27,7 @@ public interface Image {
         }
     }
 
-    /** Called when the slot that shows this state is another one than before, after databases were swapped. */
+    /** Called when the view is attached to another slot than before, after databases were swapped. */
     void movedTo(Slot home);
 
     /** Called before an entry changes, or when it was removed but is still as it was. */

@@ -98,11 +98,12 @@ public final class Keyspace {
 
     /** The first slot from {@code from} on of which clients cache keys; null if there is none. */
     @Nullable Slot nextWithTracked(int from) {
-        return contents.tracked.next(from, this::slot, Slot::hasTracked);
+        return contents.tracked.next(from, this::slot, each -> each.listeners().hasTracked());
     }
 
     private @Nullable Slot nextWithDeletions(int from) {
-        return contents.deletions.next(from, this::slot, Slot::mayRememberDeletions);
+        return contents.deletions.next(
+                from, this::slot, each -> each.deletions().hasTombstones());
     }
 
     /** Makes all slots remember deletions from now on, within the limit of {@code tombstoneBudget}. */
@@ -110,19 +111,19 @@ public final class Keyspace {
         for (Slot slot : slots) {
             slot.lock();
             try {
-                slot.keepTombstones(tombstoneBudget);
+                slot.deletions().keepTombstones(tombstoneBudget);
             } finally {
                 slot.unlock();
             }
         }
     }
 
-    /** Makes all slots keep the keys that are removed together; see {@link Slot#keepRemoved}. */
+    /** Makes all slots keep the keys that are removed together; see {@link SlotDeletions#keepRemoved}. */
     public void keepRemoved(BooleanSupplier isWanted) {
         for (Slot slot : slots) {
             slot.lock();
             try {
-                slot.keepRemoved(isWanted);
+                slot.deletions().keepRemoved(isWanted);
             } finally {
                 slot.unlock();
             }
@@ -138,8 +139,10 @@ public final class Keyspace {
         for (Slot slot = nextWithDeletions(0); slot != null; slot = nextWithDeletions(slot.index() + 1)) {
             if (slot.tryLock()) {
                 try {
-                    Tombstones tombstones = slot.tombstones();
-                    forgotten += tombstones == null ? 0 : tombstones.dropBefore(beforeMs << Slot.VERSION_COUNTER_BITS);
+                    Tombstones tombstones = slot.deletions().tombstones();
+                    forgotten += tombstones == null
+                            ? 0
+                            : tombstones.dropBefore(beforeMs << SlotPosition.VERSION_COUNTER_BITS);
                 } finally {
                     slot.unlock();
                 }

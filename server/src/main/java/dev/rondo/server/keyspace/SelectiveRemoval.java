@@ -18,12 +18,12 @@ public final class SelectiveRemoval {
         Entry[] older = Arrays.stream(slot.snapshot())
                 .filter(entry -> entry.version < version)
                 .toArray(Entry[]::new);
-        slot.noteRemoved(() -> older);
+        slot.deletions().noteRemoved(() -> older);
         for (Entry entry : older) {
             remove(slot, entry.key());
         }
-        slot.noteFlush(version);
-        slot.doubt(); // the flush also concerns keys that are not here
+        slot.deletions().noteFlush(version);
+        slot.listeners().doubt(); // the flush also concerns keys that are not here
     }
 
     /** Removes the entries with the chosen keys as if they had never been here, and returns these keys. */
@@ -43,6 +43,6 @@ public final class SelectiveRemoval {
 
     private static void remove(Slot slot, byte[] key) {
         slot.takeOut(key);
-        slot.touched(key);
+        slot.listeners().touched(key);
     }
 }

@@ -36,7 +36,8 @@ public final class ServingOrder {
     /** Returns the slot with the oldest unserved change; null if all queues are served. */
     public @Nullable Slot next() {
         for (Turn turn = turns.peek(); turn != null && turn.touchedAtNs - searchedAtNs < 0; turn = turns.peek()) {
-            if (turn.slot.hasTouchedQueues() && turn.slot.firstTouchedAtNs() == turn.touchedAtNs) {
+            if (turn.slot.listeners().hasTouchedQueues()
+                    && turn.slot.listeners().firstTouchedAtNs() == turn.touchedAtNs) {
                 return turn.slot;
             }
             turns.remove();
@@ -60,8 +61,8 @@ public final class ServingOrder {
     }
 
     private void offer(Slot slot, int position) {
-        if (slot.hasTouchedQueues()) {
-            turns.add(new Turn(slot, slot.firstTouchedAtNs(), position));
+        if (slot.listeners().hasTouchedQueues()) {
+            turns.add(new Turn(slot, slot.listeners().firstTouchedAtNs(), position));
         }
     }
 }

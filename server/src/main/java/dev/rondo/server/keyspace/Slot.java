@@ -4,15 +4,11 @@ import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.stats.Guard;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,12 +24,10 @@ import org.slf4j.LoggerFactory;
  *   <li>A thread that locks several slots takes them in ascending order of database and index.
  * </ul>
  *
- * <p>{@link ObservableKeys} reports the changes of keys.
- *
- * <p>The class is long because every write must update its parts together, under one lock. Moving their fields to other
- * objects would cost each request more cache misses.
+ * <p>The slot has the lock, the ownership and the entries. Its lock also guards its {@link #position}, {@link
+ * #listeners} and {@link #deletions}.
  */
-public final class Slot extends ObservableKeys {
+public final class Slot {
     /** The role of this node for the slot. */
     public enum Role {
         /** The node has no usable copy. Requests are sent elsewhere. */
@@ -51,13 +45,6 @@ public final class Slot extends ObservableKeys {
     private static final int MAX_SPINS = 200;
 
     private static final Entry[] NO_ENTRIES = {};
-    private static final Image[] NO_IMAGES = {};
-    private static final AtomicLongFieldUpdater<Slot> ACKNOWLEDGED_SEQUENCE =
-            AtomicLongFieldUpdater.newUpdater(Slot.class, "acknowledgedSequence");
-    private static final AtomicLongFieldUpdater<Slot> ACKNOWLEDGED_VERSION =
-            AtomicLongFieldUpdater.newUpdater(Slot.class, "acknowledgedVersion");
-    /** Size of the counter in the lower bits of a version. The upper bits are milliseconds. */
-    static final int VERSION_COUNTER_BITS = 16;
 
     private final int database;
     private final int index;
@@ -65,33 +52,29 @@ public final class Slot extends ObservableKeys {
     private HashTable<Entry> entries = new HashTable<>();
     private @Nullable UnpackedEntries unpacked; // to be packed when the slot is unlocked; null if there are none
     private final ExpirySearch expiry = new ExpirySearch();
-    private long sequence;
-    private long lastVersion;
-    private volatile long acknowledgedSequence;
-    private volatile long acknowledgedVersion;
     private volatile Role role = Role.ABSENT;
     private boolean inSync;
     private boolean whole;
     private boolean hasUnpublishedSize;
     private volatile @Nullable Occupant occupant; // written under the lock
-    private @Nullable Runnable whenVacant; // null unless a change waits for the occupant
+    private @Nullable Runnable whenReleased; // null unless a change waits for the occupant
     private @Nullable Waitlist parked;
-    private @Nullable Tombstones tombstones; // null if no other node can have a copy of a deleted key
-    private long flushedAt;
-    private @Nullable BooleanSupplier keepsRemoved; // null if nobody calls takeRemoved
-    private @Nullable List<byte[]> removed; // since the last takeRemoved; null if the slot was not emptied since then
-    private Image[] images = NO_IMAGES; // of the files that are being written; the array never changes
+    private final SlotPosition position = new SlotPosition(this);
+    private final SlotListeners listeners;
+    private final SlotDeletions deletions;
+    private AttachedViews views = AttachedViews.NONE;
     private final MemoryUse memory;
     private final SlotContents contents;
     private long bytes; // of the entries
-    private Map<String, byte[]> notes = Map.of(); // the map never changes
+    private Map<String, byte[]> metadata = Map.of(); // the map never changes
 
     Slot(int database, int index, TrackingTable tracking, MemoryUse memory, SlotContents contents) {
-        super(tracking);
         this.contents = contents;
         this.database = database;
         this.index = index;
         this.memory = memory;
+        this.listeners = new SlotListeners(this, tracking, contents.tracked);
+        this.deletions = new SlotDeletions(this, contents.deletions);
     }
 
     /** The database of the slot; 0 in cluster mode. */
@@ -103,11 +86,25 @@ public final class Slot extends ObservableKeys {
         return index;
     }
 
+    public SlotPosition position() {
+        return position;
+    }
+
+    public SlotListeners listeners() {
+        return listeners;
+    }
+
+    public SlotDeletions deletions() {
+        return deletions;
+    }
+
     /** Maps of slots have the same order in each run, so that a simulation can be repeated. */
     @Override
     public int hashCode() {
         return database * KeySlot.SLOTS + index;
     }
+
+    // ---- lock ----
 
     public void lock() {
         for (int spins = 0; spins < MAX_SPINS; spins++) {
@@ -129,7 +126,7 @@ public final class Slot extends ObservableKeys {
             if (hasUnpublishedSize && lock.getHoldCount() == 1 && occupant == null) {
                 publishSize();
             }
-            announceTouchedQueues();
+            listeners.announceTouchedQueues();
             if (unpacked != null && lock.getHoldCount() == 1) {
                 UnpackedEntries changed = unpacked;
                 unpacked = null;
@@ -147,7 +144,6 @@ public final class Slot extends ObservableKeys {
         return lock.tryLock();
     }
 
-    @Override
     public boolean isLockedByMe() {
         return lock.isHeldByCurrentThread();
     }
@@ -198,7 +194,7 @@ public final class Slot extends ObservableKeys {
                 || newRole == Role.PARKED
                 || newRole == Role.REPLICA && complete && role == Role.REPLICA;
         if (!stays && mayHaveReaders()) {
-            untrack();
+            listeners.untrack();
         }
         if (occupant == null) {
             publishSize();
@@ -206,14 +202,14 @@ public final class Slot extends ObservableKeys {
         boolean wasServed = isServed();
         role = newRole;
         if (isServed() != wasServed) {
-            tellWatchers(key -> true); // only the primary sees every change in time
+            listeners.tellWatchers(key -> true); // only the primary sees every change in time
             memory.roleChanged(!wasServed, bytes);
             memory.countExpiring(wasServed ? -expiry.expiring() : expiry.expiring());
         }
         inSync = complete;
         whole = complete || whole && newRole != Role.ABSENT;
         contents.tally.noteRole(this);
-        announceRole();
+        listeners.announceRole();
         releaseParked();
     }
 
@@ -261,7 +257,7 @@ public final class Slot extends ObservableKeys {
         }
     }
 
-    // ---- occupation ----
+    // ---- reservation ----
 
     /** Reserves the slot for a script. */
     public void occupy(Occupant newOccupant) {
@@ -274,24 +270,24 @@ public final class Slot extends ObservableKeys {
     }
 
     /** Ends the reservation by a script, unless the slot was taken from it. Then makes the change that has waited. */
-    public void vacate(Occupant leaving) {
+    public void release(Occupant leaving) {
         assert isLockedByMe();
         if (occupant != leaving) {
             return;
         }
         publishSize();
         occupant = null;
-        Runnable change = whenVacant;
+        Runnable change = whenReleased;
         if (change != null) {
-            whenVacant = null;
+            whenReleased = null;
             Guard.run(log, "A slot can't be changed after a script", change);
         }
     }
 
     /** Makes a change as soon as the present script leaves, before any other script or request can use the slot. */
-    public void whenVacant(Runnable change) {
-        assert isLockedByMe() && occupant != null && whenVacant == null;
-        whenVacant = change;
+    public void whenReleased(Runnable change) {
+        assert isLockedByMe() && occupant != null && whenReleased == null;
+        whenReleased = change;
     }
 
     /**
@@ -302,7 +298,7 @@ public final class Slot extends ObservableKeys {
         assert isLockedByMe() && !isServed();
         Occupant reader = occupant;
         if (reader != null) {
-            vacate(reader);
+            release(reader);
             reader.releaseWaiting();
         }
     }
@@ -325,103 +321,26 @@ public final class Slot extends ObservableKeys {
         return present != null && present.mayHaveChanges() && isServed();
     }
 
-    // ---- order ----
+    // ---- metadata ----
 
-    /** The sequence number of the last effect applied to this slot. */
-    public long sequence() {
-        return sequence;
+    /** Replicated state besides the keys, by name. Clients do not see it. The map never changes. */
+    public Map<String, byte[]> metadata() {
+        return metadata;
     }
 
-    /** Increments and returns the sequence number. */
-    public long nextSequence() {
+    /** Sets an item, or removes it if the content is null. Belongs to a change of the slot, like a write of a key. */
+    public void setMetadata(String name, byte @Nullable [] content) {
         assert isLockedByMe();
-        return ++sequence;
+        Map<String, byte[]> next = new HashMap<>(metadata);
+        next.compute(name, (same, old) -> content);
+        metadata = Map.copyOf(next);
     }
 
-    /** Continues from a sequence number of the primary. */
-    public void sequence(long number, long version) {
+    /** Drops the metadata, and restarts from the position of a full sync or a file, or from 0. */
+    public void reset(long sequence, long version) {
         assert isLockedByMe();
-        sequence = number;
-        lastVersion = Math.max(lastVersion, version);
-        acknowledgeAll();
-    }
-
-    /** Restarts from the numbers of a copy, or from 0 if there is no copy. */
-    public void reset(long number, long version) {
-        assert isLockedByMe();
-        sequence = number;
-        lastVersion = version;
-        notes = Map.of();
-        acknowledgeAll();
-    }
-
-    public long lastVersion() {
-        return lastVersion;
-    }
-
-    /**
-     * The version of a write at {@code nowMs}, strictly increasing in this slot. It is a hybrid logical clock, with
-     * milliseconds in the upper 48 bits and a counter below (Kulkarni et al., "Logical Physical Clocks", 2014).
-     */
-    public long nextVersion(long nowMs) {
-        assert isLockedByMe();
-        lastVersion = Math.max(lastVersion + 1, nowMs << VERSION_COUNTER_BITS);
-        return lastVersion;
-    }
-
-    // ---- acknowledged writes ----
-
-    /**
-     * The sequence number of the last write that a client may have had acknowledged. Every change from another node
-     * counts, because this node can't know what that node has answered. Unused in commit mode {@code raft}.
-     */
-    public long acknowledgedSequence() {
-        return Math.min(acknowledgedSequence, sequence);
-    }
-
-    /** The version of the same write. */
-    public long acknowledgedVersion() {
-        return Math.min(acknowledgedVersion, lastVersion);
-    }
-
-    /** Notes that a write, and so each earlier one, counts as acknowledged. Requires no lock. */
-    public void acknowledge(long number, long version) {
-        ACKNOWLEDGED_VERSION.accumulateAndGet(this, version, Math::max);
-        ACKNOWLEDGED_SEQUENCE.accumulateAndGet(this, number, Math::max);
-    }
-
-    /** Notes that all writes up to now count as acknowledged. */
-    public void acknowledgeAll() {
-        acknowledgeOnly(sequence, lastVersion);
-    }
-
-    /** Notes that this is the last write that counts as acknowledged. */
-    public void acknowledgeOnly(long number, long version) {
-        assert isLockedByMe();
-        ACKNOWLEDGED_VERSION.lazySet(this, version); // the lock publishes both
-        ACKNOWLEDGED_SEQUENCE.lazySet(this, number);
-    }
-
-    // ---- notes ----
-
-    /**
-     * What the slot's log says besides the keys, by name. All copies of the slot have the same notes. Clients do not
-     * see them. The map never changes.
-     */
-    public Map<String, byte[]> notes() {
-        return notes;
-    }
-
-    /** Sets a note, or removes it if the content is null. Belongs to a change of the slot, like a write of a key. */
-    public void note(String name, byte @Nullable [] content) {
-        assert isLockedByMe();
-        Map<String, byte[]> next = new HashMap<>(notes);
-        if (content == null) {
-            next.remove(name);
-        } else {
-            next.put(name, content);
-        }
-        notes = Map.copyOf(next);
+        position.reset(sequence, version);
+        metadata = Map.of();
     }
 
     // ---- entries ----
@@ -464,7 +383,7 @@ public final class Slot extends ObservableKeys {
         return expiry.expiring();
     }
 
-    @Override
+    /** The entry of {@code key}, expired or not. */
     public @Nullable Entry find(byte[] key) {
         return entries.size() == 0 ? null : entries.find(key, HashTable.hash(key));
     }
@@ -489,13 +408,15 @@ public final class Slot extends ObservableKeys {
 
     /** Reads fields across this object, so that it is in the cache. Requires no lock; see {@link Prefetcher}. */
     int load() {
-        int fields = loadFirstField() + (int) sequence + (role == null ? 1 : 0);
-        return fields + (notes == null ? 1 : 0) + (whole ? 1 : 0); // the JVM decides which of them comes last
+        return index + (role == null ? 1 : 0) + (metadata == null ? 1 : 0);
     }
 
-    /** The same for its lock and its table. */
+    /** The same for the objects that a request uses. */
     int loadParts() {
-        return (lock.isLocked() ? 1 : 0) + entries.size();
+        return (lock.isLocked() ? 1 : 0)
+                + entries.size()
+                + (int) position.sequence()
+                + (listeners.hasTracked() ? 1 : 0);
     }
 
     /**
@@ -516,8 +437,15 @@ public final class Slot extends ObservableKeys {
 
     /** As {@link #add(byte[], Object)}, if the {@link HashTable#hash} of the key is known. */
     public Entry add(byte[] key, int hash, Object value) {
+        assert isLockedByMe();
         announceMove(value);
-        return insert(new Entry(key, hash, value));
+        Entry entry = new Entry(key, hash, value);
+        views.adding(key);
+        entries.add(entry);
+        noteSize();
+        contents.keys.add(index);
+        noteValue(entry, 0);
+        return entry;
     }
 
     /** Says how many keys an empty slot is about to get, so that its table need not grow step by step. */
@@ -526,21 +454,9 @@ public final class Slot extends ObservableKeys {
         entries.expect(keys);
     }
 
-    private Entry insert(Entry entry) {
-        assert isLockedByMe();
-        for (Image image : images) {
-            image.adding(entry.key());
-        }
-        entries.add(entry);
-        noteSize();
-        contents.keys.add(index);
-        noteValue(entry, 0);
-        return entry;
-    }
-
     /** Replaces the value and keeps the expiry. */
     public void setValue(Entry entry, Object value) {
-        keepInImages(entry);
+        keepInViews(entry);
         announceMove(value);
         long before = Footprint.accounted(entry);
         entry.value(value);
@@ -563,7 +479,7 @@ public final class Slot extends ObservableKeys {
      * Entry#value} then returns the collection itself, and not a copy.
      */
     public void changing(Entry entry) {
-        keepInImages(entry);
+        keepInViews(entry);
         if (entry.isPackedCollection()) {
             long before = Footprint.accounted(entry);
             entry.unpack();
@@ -572,18 +488,15 @@ public final class Slot extends ObservableKeys {
         }
     }
 
-    private void keepInImages(Entry entry) {
+    private void keepInViews(Entry entry) {
         assert isLockedByMe();
-        for (Image image : images) {
-            image.changing(entry);
-        }
+        views.changing(entry);
     }
 
     /** Must be called after the value of an entry was changed in place. */
     public void changed(Entry entry) {
         assert isLockedByMe();
-        assert !entry.isPackedCollection() && Arrays.stream(images).allMatch(image -> image.has(entry))
-                : "a change that was not announced";
+        assert !entry.isPackedCollection() && views.have(entry) : "a change that was not announced";
         noteValue(entry, Footprint.accounted(entry));
     }
 
@@ -634,13 +547,13 @@ public final class Slot extends ObservableKeys {
     }
 
     public void setVersion(Entry entry, long version) {
-        keepInImages(entry);
+        keepInViews(entry);
         entry.version = version;
     }
 
     /** Sets the expiry of the key: a Unix time in milliseconds, or {@link Entry#NO_EXPIRY}. */
     public void setExpiry(Entry entry, long atMs) {
-        keepInImages(entry);
+        keepInViews(entry);
         countExpiring((atMs == Entry.NO_EXPIRY ? 0 : 1) - (entry.hasExpiry() ? 1 : 0));
         if (atMs != Entry.NO_EXPIRY) {
             expiry.noteKey(entry, atMs);
@@ -656,9 +569,9 @@ public final class Slot extends ObservableKeys {
      */
     public @Nullable Entry remove(byte[] key, long version) {
         assert isLockedByMe();
-        if (tombstones != null) {
-            addTombstone(key, version);
-            touchedQuietly(key); // the tombstone is news even if the key was missing
+        if (deletions.tombstones() != null) {
+            deletions.addTombstone(key, version);
+            listeners.touchedQuietly(key); // the tombstone is news even if the key was missing
         }
         return entries.size() == 0 ? null : takeOut(key);
     }
@@ -669,7 +582,7 @@ public final class Slot extends ObservableKeys {
         Entry removed = entries.remove(key, HashTable.hash(key));
         if (removed != null) {
             noteSize();
-            keepInImages(removed);
+            keepInViews(removed);
             resized(-Footprint.accounted(removed));
             if (removed.hasExpiry()) {
                 countExpiring(-1);
@@ -686,45 +599,12 @@ public final class Slot extends ObservableKeys {
     public void flush(long version, boolean told) {
         assert isLockedByMe();
         if (told) {
-            forgetReaders();
+            listeners.forgetReaders();
         } else {
-            untrack();
+            listeners.untrack();
         }
         removeAll();
-        flushedAt = version;
-    }
-
-    /**
-     * Makes the slot keep the keys that are removed together, until {@link #takeRemoved}.
-     *
-     * @param isWanted asked before each such removal, because keeping takes time for each key
-     */
-    public void keepRemoved(BooleanSupplier isWanted) {
-        assert isLockedByMe();
-        keepsRemoved = isWanted;
-    }
-
-    /**
-     * Returns the keys that were removed together since the last call, because the slot was emptied or flushed; null if
-     * it was not. They may have been written again since then. The list omits keys that were removed while
-     * {@code isWanted} returned false.
-     */
-    public @Nullable List<byte[]> takeRemoved() {
-        assert isLockedByMe();
-        List<byte[]> taken = removed;
-        removed = null;
-        return taken;
-    }
-
-    /** Keeps the keys of entries that are removed together, if they are wanted; see {@link #keepRemoved}. */
-    void noteRemoved(Supplier<Entry[]> leaving) {
-        if (keepsRemoved != null) {
-            Entry[] all = keepsRemoved.getAsBoolean() ? leaving.get() : NO_ENTRIES;
-            removed = removed == null ? new ArrayList<>(all.length) : removed;
-            for (Entry entry : all) {
-                removed.add(entry.key());
-            }
-        }
+        deletions.noteFlush(version);
     }
 
     /**
@@ -733,12 +613,12 @@ public final class Slot extends ObservableKeys {
      * waiting clients to be served.
      */
     public void swap(Slot other) {
-        swapImages(other);
+        swapViews(other);
         if (entries.size() == 0 && other.entries.size() == 0) {
             return;
         }
-        tellWatchers(key -> find(key) != null || other.find(key) != null);
-        other.tellWatchers(key -> other.find(key) != null || find(key) != null);
+        listeners.tellWatchers(key -> find(key) != null || other.find(key) != null);
+        other.listeners.tellWatchers(key -> other.find(key) != null || find(key) != null);
         UnpackedEntries othersUnpacked = other.unpacked;
         other.unpacked = unpacked;
         unpacked = othersUnpacked;
@@ -751,16 +631,9 @@ public final class Slot extends ObservableKeys {
         expiry.swap(other.expiry);
         noteContents();
         other.noteContents();
-        wakeWaiting();
-        other.wakeWaiting();
-        lastVersion = Math.max(lastVersion, other.lastVersion);
-        other.lastVersion = lastVersion;
-    }
-
-    @Override
-    public void track(byte[] key, KeyTracker tracker) {
-        contents.tracked.add(index);
-        super.track(key, tracker);
+        listeners.wakeWaiting();
+        other.listeners.wakeWaiting();
+        position.alignVersions(other.position);
     }
 
     private void noteContents() {
@@ -774,79 +647,13 @@ public final class Slot extends ObservableKeys {
         }
     }
 
-    /** Exchanges the images. The database of an image is the one in which its keys were at its start. */
-    private void swapImages(Slot other) {
-        Image[] others = other.images;
-        other.images = images;
-        images = others;
-        for (Image image : images) {
-            image.movedTo(this);
-        }
-        for (Image image : other.images) {
-            image.movedTo(other);
-        }
-    }
-
-    // ---- deletions ----
-
-    /** Makes the slot remember deletions from now on. */
-    public void keepTombstones(TombstoneBudget tombstoneBudget) {
-        tombstones = new Tombstones(tombstoneBudget);
-    }
-
-    /** The deletions of single keys; null if the slot does not remember them. */
-    public @Nullable Tombstones tombstones() {
-        return tombstones;
-    }
-
-    /** The version of the last write that removed all entries; 0 if there was none. */
-    public long flushedAt() {
-        return flushedAt;
-    }
-
-    /** Remembers that the entries written before {@code version} were removed. */
-    void noteFlush(long version) {
-        assert isLockedByMe();
-        flushedAt = Math.max(flushedAt, version);
-    }
-
-    /** The version of the last known write that deleted {@code key}; 0 if there was none. */
-    public long deletedAt(byte[] key) {
-        return tombstones == null ? flushedAt : Math.max(flushedAt, tombstones.deletedAt(key));
-    }
-
-    /** Whether this slot remembers any deletion. */
-    public boolean hasDeletions() {
-        return flushedAt != 0 || tombstones != null && tombstones.first() < tombstones.end();
-    }
-
-    /** Whether there may be deletions to forget. Without the lock, the result may be outdated. */
-    boolean mayRememberDeletions() {
-        Tombstones present = tombstones;
-        return present != null && present.first() < present.end();
-    }
-
-    /** Whether another node may hold keys that are unknown to this slot, and bring them back. Requires no lock. */
-    public boolean mayOthersHaveMore() {
-        return tombstones != null && tombstones.mayOthersHaveMore();
-    }
-
-    /** Remembers a deletion by another node. The key may have been written again since then. */
-    public void addTombstone(byte[] key, long version) {
-        assert isLockedByMe();
-        if (tombstones != null) {
-            tombstones.addTombstone(key, version);
-            contents.deletions.add(index);
-        }
-    }
-
-    /** Forgets all deletions, for example to replace them by those of another node. */
-    public void forgetAllDeletions() {
-        assert isLockedByMe();
-        flushedAt = 0;
-        if (tombstones != null) {
-            tombstones.dropAll();
-        }
+    /** Exchanges the views. The database of a view is the one in which its keys were at its start. */
+    private void swapViews(Slot other) {
+        AttachedViews others = other.views;
+        other.views = views;
+        views = others;
+        views.movedTo(this);
+        other.views.movedTo(other);
     }
 
     /** Gives up the copy: removes all entries and everything that is known about them. */
@@ -854,19 +661,16 @@ public final class Slot extends ObservableKeys {
         assert isLockedByMe();
         markInconsistent();
         if (mayHaveReaders()) {
-            untrack();
+            listeners.untrack();
         }
         removeAll();
     }
 
     private void removeAll() {
-        forgetAllDeletions();
-        clearing();
-        noteRemoved(this::snapshot);
-        Entry[] all = images.length == 0 ? NO_ENTRIES : snapshot();
-        for (Image image : images) {
-            image.clearing(all);
-        }
+        deletions.forgetAll();
+        listeners.clearing();
+        deletions.noteRemoved(this::snapshot);
+        views.clearing(this);
         entries.clear();
         noteSize();
         resized(-bytes);
@@ -876,20 +680,16 @@ public final class Slot extends ObservableKeys {
 
     // ---- snapshots ----
 
-    /** Begins to keep the present state, until {@link #hide}. Several states can be kept at the same time. */
-    public void show(Image image) {
+    /** Lets a view keep the present state, until {@link #detach}. Several views can be attached at the same time. */
+    public void attach(Image view) {
         assert isLockedByMe();
-        images = Arrays.copyOf(images, images.length + 1);
-        images[images.length - 1] = image;
-        image.movedTo(this);
+        views = views.with(view);
+        view.movedTo(this);
     }
 
-    /** Ends to keep a state. */
-    public void hide(Image image) {
+    public void detach(Image view) {
         assert isLockedByMe();
-        images = images.length == 1
-                ? NO_IMAGES
-                : Arrays.stream(images).filter(each -> each != image).toArray(Image[]::new);
+        views = views.without(view);
     }
 
     /** Visits entries from {@code cursor} on and returns the next cursor, 0 at the end. */

@@ -39,8 +39,8 @@ final class SlotContents {
                 && (!slot.expiry().mayExpire()
                         || expiries.contains(index)
                                 && earliestExpiryMs[index] <= slot.expiry().earliestMs())
-                && (!slot.mayRememberDeletions() || deletions.contains(index))
-                && (!slot.hasTracked() || tracked.contains(index))
+                && (!slot.deletions().hasTombstones() || deletions.contains(index))
+                && (!slot.listeners().hasTracked() || tracked.contains(index))
                 && tally.knows(slot);
     }
 }

@@ -148,7 +148,7 @@ public final class TrackingTable {
     private static void shrink(Slot slot) {
         if (slot.tryLock()) {
             try {
-                slot.evictTracked();
+                slot.listeners().evictTracked();
             } finally {
                 slot.unlock();
             }

@@ -26,7 +26,7 @@ final class Comparison implements SlotObserver {
         this.theirs = theirs;
         this.ours = theirs.like();
         this.touched = new BitSet(theirs.buckets()); // full size now, because later there may be no memory
-        slot.observe(this);
+        slot.listeners().observe(this);
     }
 
     /** Adds the next entries to the digest. Returns true after the last ones. */
@@ -52,7 +52,7 @@ final class Comparison implements SlotObserver {
     }
 
     void close() {
-        slot.unobserve(this);
+        slot.listeners().unobserve(this);
     }
 
     @Override

@@ -264,12 +264,14 @@ final class Copies {
     private boolean hasBegun(Copy sync) {
         Slot slot = sync.slot;
         SyncRequest request = sync.request;
-        boolean numbersEqual = request.sequence() == slot.sequence() && request.version() == slot.lastVersion();
+        boolean numbersEqual = request.sequence() == slot.position().sequence()
+                && request.version() == slot.position().lastVersion();
         boolean areBothEmpty = request.form() == SyncRequest.Form.EMPTY && slot.size() == 0;
-        boolean equal = numbersEqual && areBothEmpty && !slot.hasDeletions(); // else send the deletions
+        boolean equal = numbersEqual && areBothEmpty && !slot.deletions().hasAny(); // else send the deletions
         SlotState state = states.of(slot);
         if (request.term() != null) {
-            equal = request.term().equals(state.term()) && request.sequence() == slot.sequence();
+            equal = request.term().equals(state.term())
+                    && request.sequence() == slot.position().sequence();
             if (!equal) {
                 sendChangesOrRefuse(sync, state);
                 return true;
@@ -287,7 +289,7 @@ final class Copies {
             }
             BitSet differing = comparison.differences();
             sync.buckets = differing;
-            equal = differing.isEmpty() && !slot.hasDeletions();
+            equal = differing.isEmpty() && !slot.deletions().hasAny();
             comparison.close();
         }
         if (equal) {
@@ -353,7 +355,8 @@ final class Copies {
     private void writePosition(SlotState state) {
         record.number(Objects.requireNonNull(state.term()).epoch());
         state.lineage().write(record);
-        record.number(state.slot().sequence()).number(state.slot().lastVersion());
+        record.number(state.slot().position().sequence())
+                .number(state.slot().position().lastVersion());
     }
 
     private boolean isLarge(@Nullable Entry entry) {
@@ -404,8 +407,8 @@ final class Copies {
      * slot remembers.
      */
     static long deletions(Slot slot) {
-        Tombstones tombstones = slot.tombstones();
-        return tombstones == null || !slot.hasDeletions() ? 0 : Math.max(1, tombstones.end());
+        Tombstones tombstones = slot.deletions().tombstones();
+        return tombstones == null || !slot.deletions().hasAny() ? 0 : Math.max(1, tombstones.end());
     }
 
     /**
@@ -413,10 +416,10 @@ final class Copies {
      */
     long sendDeletions(Slot slot, PeerStream stream, long from, long to, BiConsumer<RecordWriter, Slot> begin) {
         begin.accept(record, slot);
-        if (slot.flushedAt() != 0) {
-            KeyState.writeFlush(record, slot.flushedAt());
+        if (slot.deletions().flushedAt() != 0) {
+            KeyState.writeFlush(record, slot.deletions().flushedAt());
         }
-        long next = Objects.requireNonNull(slot.tombstones()).visit(from, to, (key, version) -> {
+        long next = Objects.requireNonNull(slot.deletions().tombstones()).visit(from, to, (key, version) -> {
             KeyState.writeAbsent(record, key, version);
             return record.size() < settings.chunkBytes();
         });

@@ -222,7 +222,7 @@ final class CopyIntake {
                 synced(from, state);
             }
             case CONFIRM -> {
-                return slot.isInSync() && slot.sequence() >= record.number();
+                return slot.isInSync() && slot.position().sequence() >= record.number();
             }
             case UNFOLLOW -> invalidate(state);
             default -> throw new IllegalArgumentException("unexpected record " + kind);
@@ -310,7 +310,7 @@ final class CopyIntake {
             return false;
         }
         List<byte[]> discarded = SelectiveRemoval.discard(slot, key -> buckets.get(requests.bucketOf(state, key)));
-        slot.forgetAllDeletions(); // the primary's deletions follow
+        slot.deletions().forgetAll(); // the primary's deletions follow
         beginFullSync(from, state, position);
         journal.replaced(slot, 0, discarded);
         return true;
@@ -341,8 +341,8 @@ final class CopyIntake {
             boolean isPart = state.phase() == Phase.SYNCING;
             if (isPart
                     || slot.size() > 0
-                    || slot.sequence() != position.sequence
-                    || slot.lastVersion() != position.version) {
+                    || slot.position().sequence() != position.sequence
+                    || slot.position().lastVersion() != position.version) {
                 invalidate(state); // the replica has changed since the request
                 return false;
             }
@@ -386,11 +386,15 @@ final class CopyIntake {
     /** Whether the record is the next one. If there is a gap, the replica becomes invalid. */
     private boolean isNext(SlotState state, long sequence) {
         Slot slot = state.slot();
-        if (sequence == slot.sequence() + 1) {
+        if (sequence == slot.position().sequence() + 1) {
             return true;
         }
         gaps.increment();
-        log.warn("Slot {}: effect {} came after {}", slot.index(), sequence, slot.sequence());
+        log.warn(
+                "Slot {}: effect {} came after {}",
+                slot.index(),
+                sequence,
+                slot.position().sequence());
         invalidate(state);
         return false;
     }
@@ -409,7 +413,7 @@ final class CopyIntake {
             if (!apply(state, version, nowMs, record, applied)) {
                 return false;
             }
-            slot.sequence(sequence, version);
+            slot.position().sequence(sequence, version);
             journal.applied(applied, nowMs);
         } finally {
             applied.clear(); // a large value must not stay in memory until the next record
@@ -456,7 +460,7 @@ final class CopyIntake {
             doubtful.came(slot, key.key());
             replaced.add(key);
         }
-        slot.sequence(sequence, version);
+        slot.position().sequence(sequence, version);
         if (cleared) {
             journal.cleared(slot);
         }

@@ -13,7 +13,10 @@ final class EffectsRecord {
 
     /** Starts a record with the present position of the (locked) slot. */
     static RecordWriter begin(RecordWriter record, RecordKind kind, Slot slot) {
-        return record.begin(kind).number(slot.index()).number(slot.sequence()).number(slot.lastVersion());
+        return record.begin(kind)
+                .number(slot.index())
+                .number(slot.position().sequence())
+                .number(slot.position().lastVersion());
     }
 
     static void write(RecordWriter record, Effects effects, long nowMs) {
@@ -21,7 +24,7 @@ final class EffectsRecord {
         begin(record, RecordKind.EFFECTS, slot).number(nowMs).number(effects.size());
         for (int i = 0; i < effects.size(); i++) {
             byte[][] command = effects.command(i);
-            record.number(slot.lastVersion() - effects.version(i)).number(command.length);
+            record.number(slot.position().lastVersion() - effects.version(i)).number(command.length);
             for (byte[] argument : command) {
                 record.bytes(argument);
             }

@@ -338,8 +338,8 @@ final class Feeds {
      * not fail: if there is not enough memory to notify a peer, the peer's whole stream ends.
      */
     void endAll(Slot slot) {
-        slot.nextSequence(); // no replica has this number
-        slot.doubt();
+        slot.position().nextSequence(); // no replica has this number
+        slot.listeners().doubt();
         for (Feed feed : of(slot.index())) {
             try {
                 end(slot.index(), feed);
@@ -374,8 +374,10 @@ final class Feeds {
      * the feed.
      */
     void confirm(Slot slot, Feed feed) {
-        RecordWriter record =
-                writers.get().begin(RecordKind.CONFIRM).number(slot.index()).number(slot.sequence());
+        RecordWriter record = writers.get()
+                .begin(RecordKind.CONFIRM)
+                .number(slot.index())
+                .number(slot.position().sequence());
         record.end();
         feed.stream.append(record);
     }

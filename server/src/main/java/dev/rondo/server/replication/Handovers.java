@@ -232,7 +232,7 @@ final class Handovers {
             state.nextTerm(new Term(now.epoch(), Identity.of(newOwner)));
             feeds.stop(slot.index(), stream);
             feeds.end(slot.index(), peer -> true);
-            Asked question = new Asked(stream, ++lastNumber, slot.sequence(), now.epoch());
+            Asked question = new Asked(stream, ++lastNumber, slot.position().sequence(), now.epoch());
             asked.put(slot, question);
             ask(slot, question);
             return true;

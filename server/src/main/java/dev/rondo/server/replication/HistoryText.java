@@ -17,7 +17,11 @@ final class HistoryText {
 
     /** Adds where the acknowledged writes of the slot end. */
     static String withAcknowledged(String text, Slot slot) {
-        return text + SEPARATOR + slot.acknowledgedSequence() + SEPARATOR + slot.acknowledgedVersion();
+        return text
+                + SEPARATOR
+                + slot.position().acknowledgedSequence()
+                + SEPARATOR
+                + slot.position().acknowledgedVersion();
     }
 
     /** Throws an {@link IllegalArgumentException} if the text has another form. */
@@ -28,7 +32,7 @@ final class HistoryText {
         }
         state.restore(Term.parse(parts[0]), parts.length > 1 ? Lineage.parse(parts[1]) : Lineage.NONE);
         if (parts.length == 4) {
-            state.slot().acknowledgeOnly(Long.parseLong(parts[2]), Long.parseLong(parts[3]));
+            state.slot().position().acknowledgeOnly(Long.parseLong(parts[2]), Long.parseLong(parts[3]));
         }
     }
 }

@@ -84,17 +84,17 @@ final class Inventory {
         SlotState state = states.of(slot);
         NodeId primary = !state.phase().isReplica() ? self : state.phase() == Phase.IN_SYNC ? state.primary() : null;
         boolean settled = primary != null && slot.role() != Slot.Role.PARKED && !slot.isOccupied();
-        if (!settled || digest != null && sequence != slot.sequence()) {
+        if (!settled || digest != null && sequence != slot.position().sequence()) {
             digests.add(new CopyDigest(slot.index(), primary, CopyDigest.UNSETTLED, 0));
             return true;
         }
         if (slot.size() == 0) {
-            digests.add(new CopyDigest(slot.index(), primary, slot.sequence(), 0));
+            digests.add(new CopyDigest(slot.index(), primary, slot.position().sequence(), 0));
             return true;
         }
         if (digest == null) {
             digest = new Digest(SEED, 1);
-            sequence = slot.sequence();
+            sequence = slot.position().sequence();
             cursor = 0;
         }
         Digest sums = digest;

@@ -68,11 +68,13 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
      */
     boolean isNewsTo(Slot slot) {
         if (isFlush) {
-            return slot.flushedAt() < version;
+            return slot.deletions().flushedAt() < version;
         }
         Entry present = slot.find(key);
         if (present == null) {
-            return value == null ? version > slot.deletedAt(key) : version >= slot.deletedAt(key);
+            return value == null
+                    ? version > slot.deletions().deletedAt(key)
+                    : version >= slot.deletions().deletedAt(key);
         }
         return version > present.version();
     }
@@ -81,7 +83,7 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
     static void writeAsIn(Slot slot, byte[] key, RecordWriter record) {
         Entry present = slot.find(key);
         if (present == null) {
-            writeAbsent(record, key, slot.deletedAt(key));
+            writeAbsent(record, key, slot.deletions().deletedAt(key));
         } else {
             write(record, present);
         }
@@ -93,7 +95,7 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
      */
     void copyTo(Slot slot) {
         if (value == null && !isFlush) {
-            slot.addTombstone(key, version);
+            slot.deletions().addTombstone(key, version);
         } else {
             applyTo(slot);
         }
@@ -118,6 +120,6 @@ record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object valu
             slot.setExpiry(entry, expireAtMs);
             slot.setVersion(entry, version);
         }
-        slot.touched(key);
+        slot.listeners().touched(key);
     }
 }

@@ -87,7 +87,7 @@ final class MergeIntake {
             }
         }
         if (replaced.newest() != 0) {
-            slot.sequence(slot.sequence() + 1, replaced.newest());
+            slot.position().sequence(slot.position().sequence() + 1, replaced.newest());
             replaced.tell(journal, slot);
         }
     }

@@ -148,7 +148,8 @@ final class Merges {
     private void beginEntries(RecordWriter record, Slot slot) {
         record.begin(RecordKind.MERGE_ENTRIES).number(slot.index());
         if (requiresConfirmation.getAsBoolean()) {
-            long sequence = states.of(slot).isOnlyFromDisk() ? 0 : slot.acknowledgedSequence();
+            long sequence =
+                    states.of(slot).isOnlyFromDisk() ? 0 : slot.position().acknowledgedSequence();
             record.put((byte) 1)
                     .fixed(states.of(slot).lineage().branchOf(sequence))
                     .number(sequence);

@@ -30,8 +30,8 @@ final class RecentChanges implements SlotObserver {
     RecentChanges(Slot slot, Term before) {
         this.slot = slot;
         this.before = before;
-        this.sequence = slot.sequence();
-        slot.observe(this);
+        this.sequence = slot.position().sequence();
+        slot.listeners().observe(this);
     }
 
     /**
@@ -62,7 +62,7 @@ final class RecentChanges implements SlotObserver {
         if (!isOver) {
             isOver = true;
             keys = Set.of();
-            slot.unobserve(this);
+            slot.listeners().unobserve(this);
         }
     }
 }

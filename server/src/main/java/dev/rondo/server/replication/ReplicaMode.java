@@ -133,12 +133,17 @@ final class ReplicaMode implements CommitMode {
             if (rules.waitsForReplicas()) {
                 Feeds.Feed[] followedBy = feeds.confirming(slot.index());
                 async.commit(effects, nowMs);
-                noted.add(slot, followedBy, slot.sequence(), slot.lastVersion(), feeds.writeGeneration(slot.index()));
+                noted.add(
+                        slot,
+                        followedBy,
+                        slot.position().sequence(),
+                        slot.position().lastVersion(),
+                        feeds.writeGeneration(slot.index()));
             } else {
                 async.commit(effects, nowMs);
             }
             if (!rules.requiresConfirmation()) {
-                slot.acknowledgeAll();
+                slot.position().acknowledgeAll();
             }
         }
 
@@ -297,7 +302,7 @@ final class ReplicaMode implements CommitMode {
          * before a merge reads the slot. So if they still run afterwards, the merge knows of this write.
          */
         private State confirm(int commit) {
-            slots[commit].acknowledge(commits.sequences[commit], commits.versions[commit]);
+            slots[commit].position().acknowledge(commits.sequences[commit], commits.versions[commit]);
             for (Feeds.Feed feed : followers[commit]) {
                 if (!feed.isSyncing && feed.isOver()) {
                     return State.WAITING;
@@ -341,7 +346,7 @@ final class ReplicaMode implements CommitMode {
                     return State.WAITING;
                 }
                 if (!awaitsReplicas) {
-                    slot.acknowledgeAll();
+                    slot.position().acknowledgeAll();
                     return State.UNREPLICATED;
                 }
                 syncAwaited.accept(slot);

@@ -132,7 +132,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         this.feeds = new Feeds(states, table, this::life, listener::holdingsChanged);
         this.journal = Journal.both(new Replicator(feeds, keysOf), settings.journal());
         this.commitPath = (effects, nowMs) -> {
-            effects.slot().nextSequence();
+            effects.slot().position().nextSequence();
             journal.applied(effects, nowMs);
         };
         this.streams = new Streams(
@@ -439,7 +439,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     public @Nullable String termOf(Slot slot) {
         String text = states.termText(slot);
         boolean hasUnconfirmable = requiresConfirmation()
-                && slot.acknowledgedSequence() < slot.sequence()
+                && slot.position().acknowledgedSequence() < slot.position().sequence()
                 && (!slot.isServed() || isAlone());
         return text != null && hasUnconfirmable ? HistoryText.withAcknowledged(text, slot) : text;
     }

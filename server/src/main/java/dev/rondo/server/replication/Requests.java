@@ -111,8 +111,8 @@ final class Requests {
         state.forgetRequest();
         PendingSyncRequest request = new PendingSyncRequest(slot, primary, lastNumber.incrementAndGet(), QUIET_NS);
         state.request = request;
-        request.sequence = slot.sequence();
-        request.version = slot.lastVersion();
+        request.sequence = slot.position().sequence();
+        request.version = slot.position().lastVersion();
         request.term = state.term();
         request.sentAtNs = settings.nanoTime().getAsLong();
         SyncRequest.Form form = state.nextForm;
@@ -164,7 +164,9 @@ final class Requests {
     boolean isUnchanged(SlotState state) {
         Slot slot = state.slot();
         PendingSyncRequest request = state.request;
-        return request != null && request.sequence == slot.sequence() && request.version == slot.lastVersion();
+        return request != null
+                && request.sequence == slot.position().sequence()
+                && request.version == slot.position().lastVersion();
     }
 
     /** The bucket of a key in the newest request's digest. */
@@ -259,7 +261,9 @@ final class Requests {
     private boolean isSent(PendingSyncRequest request, Queued queue, PeerStream stream) {
         Slot slot = request.slot;
         Digest digest = request.digest;
-        if (digest == null || request.sequence != slot.sequence() || request.version != slot.lastVersion()) {
+        if (digest == null
+                || request.sequence != slot.position().sequence()
+                || request.version != slot.position().lastVersion()) {
             if (request.attempts++ == MAX_ATTEMPTS) {
                 send(request, SyncRequest.Form.WHOLE, stream);
                 return true;
@@ -285,8 +289,8 @@ final class Requests {
     /** Starts the digest, or starts it again because another effect from the old primary has arrived. */
     private Digest begin(PendingSyncRequest request) {
         Slot slot = request.slot;
-        request.sequence = slot.sequence();
-        request.version = slot.lastVersion();
+        request.sequence = slot.position().sequence();
+        request.version = slot.position().lastVersion();
         request.cursor = 0;
         Digest digest = new Digest(request.number, Digest.buckets(slot.size(), settings.bucketEntries()));
         request.digest = digest;

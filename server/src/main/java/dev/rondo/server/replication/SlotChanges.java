@@ -62,12 +62,12 @@ public final class SlotChanges {
         record.slot();
         long sequence = record.number();
         long version = record.number();
-        if (sequence <= slot.sequence()) {
+        if (sequence <= slot.position().sequence()) {
             return;
         }
-        if (sequence != slot.sequence() + 1) {
-            throw new IllegalStateException(
-                    "slot " + slot.index() + ": change " + sequence + " comes after " + slot.sequence());
+        if (sequence != slot.position().sequence() + 1) {
+            throw new IllegalStateException("slot " + slot.index() + ": change " + sequence + " comes after "
+                    + slot.position().sequence());
         }
         if (kind == RecordKind.EFFECTS) {
             applyEffects(slot, version, record);
@@ -78,7 +78,7 @@ public final class SlotChanges {
             }
             slot.markConsistent();
         }
-        slot.sequence(sequence, version);
+        slot.position().sequence(sequence, version);
     }
 
     private void applyEffects(Slot slot, long version, RecordReader record) {

@@ -302,12 +302,14 @@ public final class SlotState {
     /** Whether the contents include the change that this branch has made with this number, and all changes before. */
     boolean includes(long branch, long sequence) {
         return sequence == 0
-                || branch != Lineage.UNKNOWN && sequence <= slot.sequence() && lineage.branchOf(sequence) == branch;
+                || branch != Lineage.UNKNOWN
+                        && sequence <= slot.position().sequence()
+                        && lineage.branchOf(sequence) == branch;
     }
 
     /** Whether a write was acknowledged since this node became the primary. */
     public boolean hasAcknowledgedOwnWrite() {
-        return slot.acknowledgedSequence() > inheritedSequence;
+        return slot.position().acknowledgedSequence() > inheritedSequence;
     }
 
     /**
@@ -327,14 +329,14 @@ public final class SlotState {
     /** As {@link #serve}, without the consent of the old primary, which may go on writing. */
     void serveNewBranch(Term own, boolean isAlone, long nowNs) {
         isServedFromDisk = isRestored && isAlone;
-        lineage = lineage.fork(own.branch(), slot.sequence());
+        lineage = lineage.fork(own.branch(), slot.position().sequence());
         serve(own, nowNs);
     }
 
     /** Makes this node the primary, with its present contents. */
     void serve(Term own, long nowNs) {
         if (phase != Phase.HANDING_OVER) { // otherwise this node only takes its slot back
-            inheritedSequence = slot.sequence();
+            inheritedSequence = slot.position().sequence();
         }
         servedSinceNs = nowNs;
         Term before = term;

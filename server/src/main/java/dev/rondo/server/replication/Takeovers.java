@@ -80,7 +80,7 @@ final class Takeovers {
      */
     void handedOver(SlotState state, NodeId newOwner) {
         feeds.requireNobody(state.slot().index());
-        state.slot().acknowledgeAll(); // the new primary has all writes
+        state.slot().position().acknowledgeAll(); // the new primary has all writes
         if (state.isFrom(newOwner)) {
             state.followNext(newOwner, streams.life(newOwner));
         } else {
@@ -186,8 +186,8 @@ final class Takeovers {
             return "the replica here is " + state.phase();
         } else if (!state.isFrom(from)) {
             return "the replica follows " + state.source();
-        } else if (state.slot().sequence() != sequence) {
-            return "the replica ends at " + state.slot().sequence() + " instead of " + sequence;
+        } else if (state.slot().position().sequence() != sequence) {
+            return "the replica ends at " + state.slot().position().sequence() + " instead of " + sequence;
         }
         SlotTable now = table.get();
         int slot = state.slot().index();

@@ -71,7 +71,7 @@ final class WaitingRecords {
         List<SlotRecord> waiting = state.waiting;
         if (waiting == null) {
             waiting = new ArrayList<>();
-            slot.whenVacant(() -> catchUp(state));
+            slot.whenReleased(() -> catchUp(state));
             state.waiting = waiting;
         }
         waiting.add(record.copy());

@@ -149,15 +149,15 @@ class AwayMembersTest {
         }
         awayMembers.forgetDeletions(keyspace, nowMs);
         delete(keyspace.slot(8), "key");
-        assertTrue(keyspace.slot(8).deletedAt(Ascii.bytes("key")) > 0);
-        assertEquals(0, keyspace.slot(7).deletedAt(Ascii.bytes("key0")));
-        assertTrue(keyspace.slot(7).deletedAt(Ascii.bytes("key99")) > 0);
+        assertTrue(keyspace.slot(8).deletions().deletedAt(Ascii.bytes("key")) > 0);
+        assertEquals(0, keyspace.slot(7).deletions().deletedAt(Ascii.bytes("key0")));
+        assertTrue(keyspace.slot(7).deletions().deletedAt(Ascii.bytes("key99")) > 0);
         assertTrue(tombstoneBudget.dropped() > 0);
     }
 
     private void delete(Slot slot, String key) {
         slot.lock();
-        slot.remove(Ascii.bytes(key), slot.nextVersion(nowMs));
+        slot.remove(Ascii.bytes(key), slot.position().nextVersion(nowMs));
         slot.unlock();
     }
 

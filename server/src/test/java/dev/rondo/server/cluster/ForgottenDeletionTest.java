@@ -152,7 +152,7 @@ class ForgottenDeletionTest {
         for (SimulatedNode node : List.of(first, newcomer)) {
             Slot slot = node.keyspace.slot(SLOT);
             slot.lock();
-            assertEquals(0, slot.deletedAt(Ascii.bytes("k")));
+            assertEquals(0, slot.deletions().deletedAt(Ascii.bytes("k")));
             slot.unlock();
         }
     }

@@ -37,7 +37,7 @@ final class LastWrites {
     /** Records a transaction that one side has run. */
     void note(List<byte[][]> commands, Map<String, String> before, Slot slot) {
         Map<String, String> after = SimulatedCommands.contents(slot);
-        long version = slot.lastVersion();
+        long version = slot.position().lastVersion();
         if (commands.stream().anyMatch(command -> Ascii.string(command[0]).equals("FLUSH"))) {
             flush.note(version, ABSENT);
         }
@@ -45,7 +45,8 @@ final class LastWrites {
         keys.addAll(after.keySet());
         for (byte[][] command : commands) {
             for (byte[] key : SimulatedCommands.keysOf(command)) {
-                if (slot.find(key) == null && slot.deletedAt(key) == version) { // even if the transaction wrote it
+                if (slot.find(key) == null
+                        && slot.deletions().deletedAt(key) == version) { // even if the transaction wrote it
                     lasts.computeIfAbsent(Ascii.string(key), k -> new Last()).note(version, ABSENT);
                 }
             }

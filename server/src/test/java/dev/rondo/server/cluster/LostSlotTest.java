@@ -286,7 +286,7 @@ class LostSlotTest {
         Slot slot = node.keyspace.slot(SLOT);
         slot.lock();
         try {
-            return slot.sequence();
+            return slot.position().sequence();
         } finally {
             slot.unlock();
         }

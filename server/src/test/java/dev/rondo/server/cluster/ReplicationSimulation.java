@@ -390,7 +390,7 @@ final class ReplicationSimulation {
                 assertEquals(Slot.Role.REPLICA, slot.role(), where);
                 assertTrue(slot.isInSync(), where);
                 assertEquals(SimulatedCommands.contents(original), SimulatedCommands.contents(slot), where);
-                assertEquals(original.sequence(), slot.sequence(), where);
+                assertEquals(original.position().sequence(), slot.position().sequence(), where);
             } else {
                 assertEquals(Slot.Role.ABSENT, slot.role(), where);
                 assertFalse(slot.size() > 0, where);

@@ -40,7 +40,7 @@ final class SimulatedCommands {
      * all its keys if other nodes may hold more than this one.
      */
     static byte @Nullable [][] effect(Slot slot, byte[][] command) {
-        if (!name(command).equals("DEL") || slot.mayOthersHaveMore()) {
+        if (!name(command).equals("DEL") || slot.deletions().mayOthersHaveMore()) {
             return command;
         }
         List<byte[]> effect = new ArrayList<>(List.of(command[0]));
@@ -62,7 +62,7 @@ final class SimulatedCommands {
     static ReplicaCondition commit(CommitLedger ledger, Slot slot, long nowMs, List<byte[][]> commands) {
         slot.lock();
         try {
-            long version = slot.nextVersion(nowMs);
+            long version = slot.position().nextVersion(nowMs);
             Effects effects = new Effects();
             effects.begin(slot);
             for (byte[][] command : commands) {
@@ -103,14 +103,14 @@ final class SimulatedCommands {
                 if (entry != null) {
                     slot.setExpiry(entry, Ascii.toLong(command[2]));
                     slot.setVersion(entry, version);
-                    slot.touched(command[1]);
+                    slot.listeners().touched(command[1]);
                 }
             }
             case "RENAME" -> {
                 Entry source = slot.find(command[1]);
                 if (source != null) {
                     slot.remove(command[1], version);
-                    slot.touched(command[1]);
+                    slot.listeners().touched(command[1]);
                     Entry target = set(slot, version, command[2], Ascii.bytes(text(source)));
                     slot.setExpiry(target, source.expireAtMs());
                 }
@@ -119,11 +119,11 @@ final class SimulatedCommands {
                 for (int i = 1; i < command.length; i++) {
                     boolean copy = !slot.isPrimary(); // the key may be missing if the copy is incomplete
                     boolean exists = slot.find(command[i]) != null;
-                    if (copy || slot.mayOthersHaveMore() || exists) {
+                    if (copy || slot.deletions().mayOthersHaveMore() || exists) {
                         slot.remove(command[i], version);
                     }
                     if (exists) {
-                        slot.touched(command[i]);
+                        slot.listeners().touched(command[i]);
                     }
                 }
             }
@@ -131,7 +131,7 @@ final class SimulatedCommands {
                 Entry entry = slot.find(command[1]);
                 if (entry != null && text(entry).equals(Ascii.string(command[2]))) {
                     slot.remove(command[1], version);
-                    slot.touched(command[1]);
+                    slot.listeners().touched(command[1]);
                 }
             }
             case "FLUSH" -> slot.flush(version, false);
@@ -149,7 +149,7 @@ final class SimulatedCommands {
         }
         slot.setExpiry(entry, Entry.NO_EXPIRY);
         slot.setVersion(entry, version);
-        slot.touched(key);
+        slot.listeners().touched(key);
         return entry;
     }
 

@@ -176,7 +176,13 @@ final class SimulatedNode {
                         : id();
                 String primary = source == null || !slot.isInSync() ? "" : source.hex();
                 int digest = SimulatedCommands.contents(slot).hashCode();
-                comparison.add(id().hex(), primary, slot.index(), slot.index(), slot.sequence(), digest);
+                comparison.add(
+                        id().hex(),
+                        primary,
+                        slot.index(),
+                        slot.index(),
+                        slot.position().sequence(),
+                        digest);
             }
         } finally {
             slot.unlock();
@@ -241,7 +247,7 @@ final class SimulatedNode {
 
     /** Runs commands as one transaction on a locked slot that this node serves. */
     void write(Slot slot, long nowMs, List<byte[][]> commands) {
-        long version = slot.nextVersion(nowMs);
+        long version = slot.position().nextVersion(nowMs);
         effects.begin(slot);
         for (byte[][] command : commands) {
             byte[][] effect = SimulatedCommands.effect(slot, command);

@@ -32,7 +32,7 @@ final class SimulatedReader implements Occupant {
             if (reads()) {
                 assertEquals(
                         seen, SimulatedCommands.contents(slot), () -> "a script of " + node.id() + " sees two states");
-                slot.vacate(this);
+                slot.release(this);
             }
         } finally {
             slot.unlock();

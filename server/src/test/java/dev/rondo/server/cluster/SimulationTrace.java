@@ -60,7 +60,7 @@ final class SimulationTrace {
         try {
             NodeId source = node.replication.states().of(slot).source();
             line.append(' ').append(slot.role()).append(slot.isInSync() ? '+' : '-');
-            line.append(slot.sequence()).append('/');
+            line.append(slot.position().sequence()).append('/');
             line.append(source == null ? "_" : source.hex().substring(39));
             if (node.replication.states().of(index).newOwner() != null) {
                 line.append('h')

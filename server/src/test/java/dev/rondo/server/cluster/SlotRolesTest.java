@@ -85,13 +85,13 @@ class SlotRolesTest {
             }
         };
         slot.lock();
-        slot.observe(broken);
+        slot.listeners().observe(broken);
         slot.unlock();
         assertThrows(IllegalStateException.class, () -> node.roles.apply(next, SlotTable.NONE));
         assertEquals(Slot.Role.PRIMARY, node.keyspace.slot(SLOT + 1).role());
 
         slot.lock();
-        slot.unobserve(broken);
+        slot.listeners().unobserve(broken);
         slot.unlock();
         node.roles.apply(next, SlotTable.NONE);
         assertFalse(isDue());

@@ -129,7 +129,8 @@ class StaleCopyTest {
     void aWriteThatWasBrokenOffHasTheCopiesCompared() {
         firstWithReplica();
         locked(first, slot -> {
-            SimulatedCommands.run(slot, slot.nextVersion(NOW_MS), new byte[][] {Ascii.bytes("DEL"), Ascii.bytes("k")});
+            SimulatedCommands.run(
+                    slot, slot.position().nextVersion(NOW_MS), new byte[][] {Ascii.bytes("DEL"), Ascii.bytes("k")});
             Changes changes = new Changes(true);
             changes.of(slot);
             changes.incomplete();
@@ -214,8 +215,8 @@ class StaleCopyTest {
         publish(table(1).owners(SLOT, ids(first)).born(SLOT));
         write("SET k v");
         write("DEL k");
-        long sequence = locked(first, Slot::sequence);
-        long version = locked(first, Slot::lastVersion);
+        long sequence = locked(first, each -> each.position().sequence());
+        long version = locked(first, each -> each.position().lastVersion());
         locked(second, slot -> {
             slot.reset(sequence, version);
             return slot;
@@ -223,7 +224,7 @@ class StaleCopyTest {
         publish(table(2).owners(SLOT, ids(first, second)));
         pass(200);
         assertTrue(second.holdings().isInSync(SLOT));
-        assertTrue(locked(second, Slot::hasDeletions));
+        assertTrue(locked(second, (Slot slot) -> slot.deletions().hasAny()));
     }
 
     /** Breaks the stream between the first two nodes. The second node notices, but does not ask for a new copy yet. */

@@ -76,7 +76,7 @@ public final class CommandRunner {
         slot.lock();
         try {
             call.commit();
-            slot.vacate(script);
+            slot.release(script);
         } finally {
             slot.unlock();
         }

@@ -486,12 +486,14 @@ class EffectsTest {
 
         assertEquals(":0\r\n", run("DEL", "{t}a"));
         assertEquals(List.of(), effects);
-        assertEquals(0, slot.deletedAt(key));
+        assertEquals(0, slot.deletions().deletedAt(key));
 
         tombstoneBudget.othersMayHaveMore(true);
         assertEquals(":0\r\n", run("DEL", "{t}a"));
         assertEquals(List.of("DEL {t}a"), effects);
-        assertTrue(slot.deletedAt(key) > 0);
-        assertEquals(slot.deletedAt(key), replica.get(0).slotOf(key).deletedAt(key));
+        assertTrue(slot.deletions().deletedAt(key) > 0);
+        assertEquals(
+                slot.deletions().deletedAt(key),
+                replica.get(0).slotOf(key).deletions().deletedAt(key));
     }
 }

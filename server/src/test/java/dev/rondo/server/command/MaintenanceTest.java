@@ -41,7 +41,7 @@ class MaintenanceTest {
     private void assertDeletedAt(long version) {
         for (Databases each : List.of(nodes.primary, nodes.replica)) {
             assertNull(slot(each).find(KEY));
-            assertEquals(version, slot(each).deletedAt(KEY));
+            assertEquals(version, slot(each).deletions().deletedAt(KEY));
         }
     }
 

@@ -151,10 +151,11 @@ public final class PrimaryAndReplica {
         Slot slot = primary.get(0).slotOf(Ascii.bytes("{t}"));
         Slot copy = replica.get(0).slotOf(Ascii.bytes("{t}"));
         for (Slot each : List.of(slot, copy)) {
-            Tombstones deletions = Objects.requireNonNull(each.tombstones());
+            Tombstones deletions = Objects.requireNonNull(each.deletions().tombstones());
             deletions.visit(0, deletions.end(), (key, version) -> {
                 if (slot.find(key) == null) {
-                    assertEquals(slot.deletedAt(key), copy.deletedAt(key), () -> Ascii.string(key));
+                    assertEquals(
+                            slot.deletions().deletedAt(key), copy.deletions().deletedAt(key), () -> Ascii.string(key));
                 }
                 return true;
             });

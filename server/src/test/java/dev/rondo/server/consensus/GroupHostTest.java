@@ -125,7 +125,7 @@ class GroupHostTest {
             Slot slot = slot(group);
             slot.lock();
             try {
-                slot.nextSequence();
+                slot.position().nextSequence();
                 LeaderTerm term = Objects.requireNonNull(served.of(group));
                 term.propose(changes.ofAll(slot));
                 return term;
@@ -237,11 +237,11 @@ class GroupHostTest {
             LeaderTerm term = nodes.get(0).change(group);
             await().until(() -> term.committed() == 1);
             await().during(Duration.ofMillis(1500)).until(() -> leaderships().equals(before));
-            assertEquals(0, copy.sequence());
+            assertEquals(0, copy.position().sequence());
         } finally {
             copy.unlock();
         }
-        await().until(() -> copy.sequence() == 1);
+        await().until(() -> copy.position().sequence() == 1);
     }
 
     private static boolean leads(Node node, int group) {

@@ -118,7 +118,7 @@ class RaftCommitsTest {
     void theLogGetsEachChangeWithItsNumber() {
         write(slot);
         commits.path().commit(effects(slot), 1); // nobody waits for it
-        assertEquals(2, slot.sequence());
+        assertEquals(2, slot.position().sequence());
         assertEquals(1, ledger.size());
         assertEquals(2, term.openRecords().size());
         assertEquals(slot.index(), SlotChanges.slotOf(term.openRecords().get(1)));
@@ -333,7 +333,7 @@ class RaftCommitsTest {
         assertTrue(write.decide());
         assertEquals(IN_DOUBT, write.error(0, 1));
         assertEquals(0, term.openRecords().size());
-        assertEquals(0, slot.sequence());
+        assertEquals(0, slot.position().sequence());
     }
 
     /** The slot has the state of the log again, so the changes of the script must not get there. */
@@ -346,7 +346,7 @@ class RaftCommitsTest {
         assertTrue(write.decide());
         assertEquals(IN_DOUBT, write.error(0, 1));
         assertEquals(0, term.openRecords().size());
-        assertEquals(0, slot.sequence());
+        assertEquals(0, slot.position().sequence());
     }
 
     /** What a script has read there may never be committed. The client can ask the next leader. */
@@ -375,7 +375,7 @@ class RaftCommitsTest {
         assertEquals(IN_DOUBT, writes.error(1, 2));
         assertTrue(term.hasDiverged());
         assertEquals(0, term.openRecords().size());
-        assertEquals(1, slot.sequence(), "the next change gets the number");
+        assertEquals(1, slot.position().sequence(), "the next change gets the number");
     }
 
     @Test
@@ -390,7 +390,7 @@ class RaftCommitsTest {
         term.commit();
         assertTrue(term.hasDiverged());
         assertEquals(0, term.openRecords().size());
-        assertEquals(1, slot.sequence(), "the next change gets the number");
+        assertEquals(1, slot.position().sequence(), "the next change gets the number");
         term.end();
         all.decide();
         nowNs += LONG_NS;

@@ -143,8 +143,8 @@ class ReplicatedSlotsTest {
                 } else {
                     slot.setValue(slot.find(KEY), value);
                 }
-                slot.setVersion(slot.find(KEY), slot.nextVersion(1));
-                slot.nextSequence();
+                slot.setVersion(slot.find(KEY), slot.position().nextVersion(1));
+                slot.position().nextSequence();
                 return new SlotChanges((any, version, nowMs, command) -> false, BuiltIns.TYPES).ofAll(slot);
             } finally {
                 slot.unlock();
@@ -268,7 +268,7 @@ class ReplicatedSlotsTest {
         apply(first, second);
         apply(first); // the state can be ahead of the log
         assertEquals(2L, value());
-        assertEquals(2, slot.sequence());
+        assertEquals(2, slot.position().sequence());
         leader.set(3); // this change is missing
         CompletableFuture<?> later = replicated.apply(GROUP, List.of(leader.set(4)));
         work();
@@ -302,13 +302,13 @@ class ReplicatedSlotsTest {
         work();
         assertTrue(loaded.isDone());
         assertEquals(30L, value());
-        assertEquals(3, slot.sequence());
+        assertEquals(3, slot.position().sequence());
         assertEquals(Phase.ORPHANED, phase());
         replicated.restore(GROUP, EMPTY);
         work();
         assertNull(value());
-        assertEquals(0, slot.sequence());
-        assertEquals(0, slot.lastVersion());
+        assertEquals(0, slot.position().sequence());
+        assertEquals(0, slot.position().lastVersion());
     }
 
     @Test

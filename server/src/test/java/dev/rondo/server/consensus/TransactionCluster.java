@@ -292,7 +292,7 @@ final class TransactionCluster {
 
         private int notes() {
             return slots().stream()
-                    .mapToInt(slot -> slot.notes().size() + (slot.isOccupied() ? 1 : 0))
+                    .mapToInt(slot -> slot.metadata().size() + (slot.isOccupied() ? 1 : 0))
                     .sum();
         }
 

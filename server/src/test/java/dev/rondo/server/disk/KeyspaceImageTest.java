@@ -116,13 +116,13 @@ class KeyspaceImageTest {
             Entry entry = slot.find(key);
             int kind = random.nextInt(2000);
             if (kind == 0) {
-                slot.flush(slot.nextVersion(1), true);
+                slot.flush(slot.position().nextVersion(1), true);
             } else if (kind < 4) {
                 slot(0, index).swap(slot(1, index));
             } else if (entry == null) {
                 slot.add(key, StringValue.of(Ascii.bytes("" + random.nextInt())));
             } else if (kind < 400) {
-                slot.remove(key, slot.nextVersion(1));
+                slot.remove(key, slot.position().nextVersion(1));
             } else if (kind < 500) {
                 rename(slot, entry, Ascii.bytes(index + "-" + random.nextInt(KEYS)));
             } else if (kind < 600) {
@@ -139,7 +139,7 @@ class KeyspaceImageTest {
 
     private static void rename(Slot slot, Entry entry, byte[] newKey) {
         if (slot.find(newKey) == null) {
-            slot.remove(entry.key(), slot.nextVersion(1));
+            slot.remove(entry.key(), slot.position().nextVersion(1));
             slot.add(newKey, entry.value());
         }
     }

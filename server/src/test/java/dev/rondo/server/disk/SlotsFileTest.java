@@ -80,8 +80,8 @@ class SlotsFileTest {
             } else {
                 in.setValue(entry, value);
             }
-            in.setVersion(entry, in.nextVersion(NOW_MS));
-            in.nextSequence();
+            in.setVersion(entry, in.position().nextVersion(NOW_MS));
+            in.position().nextSequence();
         } finally {
             in.unlock();
         }
@@ -97,7 +97,7 @@ class SlotsFileTest {
             }
             nodes.runAll("SET {t}short 1 PX 1; SET {t}long 1 PX 100000");
             List<Slot> saved = slots(nodes.primary);
-            saved.get(0).reset(1000 + seed, saved.get(0).lastVersion());
+            saved.get(0).reset(1000 + seed, saved.get(0).position().lastVersion());
             set(saved.get(1), "{other}" + seed, Ascii.bytes("value"));
             Path file = folder.resolve("slots");
             assertTrue(SlotsFile.write(saved, file));
@@ -105,8 +105,12 @@ class SlotsFileTest {
             assertEquals(PrimaryAndReplica.keys(nodes.primary), PrimaryAndReplica.keys(loaded));
             assertEquals(seed + 1, slots(loaded).get(1).size());
             for (int i = 0; i < saved.size(); i++) {
-                assertEquals(saved.get(i).sequence(), slots(loaded).get(i).sequence());
-                assertEquals(saved.get(i).lastVersion(), slots(loaded).get(i).lastVersion());
+                assertEquals(
+                        saved.get(i).position().sequence(),
+                        slots(loaded).get(i).position().sequence());
+                assertEquals(
+                        saved.get(i).position().lastVersion(),
+                        slots(loaded).get(i).position().lastVersion());
             }
         }
     }
@@ -129,29 +133,29 @@ class SlotsFileTest {
     void notesComeBackToTheirSlots() throws IOException {
         byte[] content = {0, -1, 10, 32};
         slot.lock();
-        slot.note("one", content);
-        slot.note("empty", new byte[0]);
-        slot.note("removed", content);
-        slot.note("removed", null);
+        slot.setMetadata("one", content);
+        slot.setMetadata("empty", new byte[0]);
+        slot.setMetadata("removed", content);
+        slot.setMetadata("removed", null);
         slot.unlock();
         Databases loaded = load(write());
-        Map<String, byte[]> notes = slots(loaded).get(0).notes();
+        Map<String, byte[]> notes = slots(loaded).get(0).metadata();
         assertEquals(Set.of("one", "empty"), notes.keySet());
         assertArrayEquals(content, notes.get("one"));
         assertArrayEquals(new byte[0], notes.get("empty"));
-        assertEquals(Map.of(), slots(loaded).get(1).notes());
+        assertEquals(Map.of(), slots(loaded).get(1).metadata());
     }
 
     @Test
     void emptySlotsKeepTheirNumbers() throws IOException {
         set(slot, "{t}a", 1L);
         slot.lock();
-        slot.remove(Ascii.bytes("{t}a"), slot.nextVersion(NOW_MS));
+        slot.remove(Ascii.bytes("{t}a"), slot.position().nextVersion(NOW_MS));
         slot.unlock();
         Slot loaded = slots(load(write())).get(0);
         assertEquals(0, loaded.size());
-        assertEquals(1, loaded.sequence());
-        assertEquals(slot.lastVersion(), loaded.lastVersion());
+        assertEquals(1, loaded.position().sequence());
+        assertEquals(slot.position().lastVersion(), loaded.position().lastVersion());
     }
 
     @Test
@@ -165,7 +169,7 @@ class SlotsFileTest {
         assertFalse(SlotsFile.write(slots(databases), file));
         assertFalse(Files.exists(file));
         slot.lock();
-        slot.vacate(script);
+        slot.release(script);
         slot.unlock();
         assertTrue(SlotsFile.write(slots(databases), file));
     }
@@ -184,7 +188,7 @@ class SlotsFileTest {
         for (int i = 0; i < 1000; i++) {
             set(large, "{other}" + i, new byte[50]);
         }
-        long filled = large.sequence();
+        long filled = large.position().sequence();
         AtomicBoolean isOver = new AtomicBoolean();
         CountDownLatch begun = new CountDownLatch(1);
         Thread writer = new Thread(() -> {
@@ -201,8 +205,8 @@ class SlotsFileTest {
                 List<Slot> loaded = slots(load(write()));
                 long first = count(loaded.get(0), "{t}count");
                 long second = count(loaded.get(1), "{other}count");
-                assertEquals(loaded.get(0).sequence(), first);
-                assertEquals(loaded.get(1).sequence() - filled, second);
+                assertEquals(loaded.get(0).position().sequence(), first);
+                assertEquals(loaded.get(1).position().sequence() - filled, second);
                 assertTrue(first == second || first == second + 1, first + " and " + second);
             }
         } finally {

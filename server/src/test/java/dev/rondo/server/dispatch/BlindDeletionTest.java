@@ -40,7 +40,7 @@ class BlindDeletionTest {
     }
 
     private static long deletedAt(Databases databases, byte[] key) {
-        return databases.get(0).slotOf(key).deletedAt(key);
+        return databases.get(0).slotOf(key).deletions().deletedAt(key);
     }
 
     @ParameterizedTest

@@ -34,7 +34,7 @@ class KeptSlotsTest {
         kept.lock();
         assertEquals(present, kept.present());
         assertEquals(lost, kept.lost());
-        kept.vacate();
+        kept.release();
         kept.unlock();
         assertFalse(slot.isOccupied());
     }

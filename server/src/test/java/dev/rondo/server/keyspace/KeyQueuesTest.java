@@ -64,7 +64,7 @@ class KeyQueuesTest {
         if (slot.find(key) == null) {
             slot.add(key, 1L);
         }
-        slot.touched(key);
+        slot.listeners().touched(key);
     }
 
     private void relock() {
@@ -74,52 +74,52 @@ class KeyQueuesTest {
 
     @Test
     void waitersQueueInTheOrderInWhichTheyCame() {
-        slot.join(KEY, first);
-        slot.join(KEY, second);
-        slot.join(KEY, first);
-        assertEquals(List.of(first, second), List.copyOf(slot.waiters(KEY)));
-        slot.leave(KEY, first);
-        slot.leave(KEY, first);
-        assertEquals(List.of(second), List.copyOf(slot.waiters(KEY)));
-        slot.leave(KEY, second);
-        assertEquals(List.of(), List.copyOf(slot.waiters(KEY)));
+        slot.listeners().join(KEY, first);
+        slot.listeners().join(KEY, second);
+        slot.listeners().join(KEY, first);
+        assertEquals(List.of(first, second), List.copyOf(slot.listeners().waiters(KEY)));
+        slot.listeners().leave(KEY, first);
+        slot.listeners().leave(KEY, first);
+        assertEquals(List.of(second), List.copyOf(slot.listeners().waiters(KEY)));
+        slot.listeners().leave(KEY, second);
+        assertEquals(List.of(), List.copyOf(slot.listeners().waiters(KEY)));
     }
 
     @Test
     void aWriteToAnotherKeyConcernsNobody() {
         for (int i = 0; i < 10_000; i++) {
-            slot.join(KEY, new Waiter("waiter " + i, false));
+            slot.listeners().join(KEY, new Waiter("waiter " + i, false));
         }
         write(OTHER);
-        assertFalse(slot.hasTouchedQueues());
+        assertFalse(slot.listeners().hasTouchedQueues());
         relock();
         assertEquals(List.of(), told);
     }
 
     @Test
     void queuesAreMarkedInTheOrderOfTheChangesAndOnce() {
-        slot.join(KEY, first);
-        slot.join(OTHER, second);
+        slot.listeners().join(KEY, first);
+        slot.listeners().join(OTHER, second);
         write(OTHER);
         write(KEY);
         write(OTHER);
-        assertEquals(2, slot.touchedQueues().size());
-        assertArrayEquals(OTHER, slot.pollTouchedQueue());
-        assertArrayEquals(KEY, slot.pollTouchedQueue());
-        assertNull(slot.pollTouchedQueue());
+        assertEquals(2, slot.listeners().touchedQueues().size());
+        assertArrayEquals(OTHER, slot.listeners().pollTouchedQueue());
+        assertArrayEquals(KEY, slot.listeners().pollTouchedQueue());
+        assertNull(slot.listeners().pollTouchedQueue());
         relock();
         assertEquals(List.of(), told, "somebody has looked after them");
     }
 
     @Test
     void aMarkThatNobodyLookedAfterIsAnnouncedToTheFirstInTheQueueOnce() {
-        slot.join(KEY, first);
-        slot.join(KEY, second);
+        slot.listeners().join(KEY, first);
+        slot.listeners().join(KEY, second);
         write(KEY);
         relock();
         relock();
         assertEquals(List.of("first touched"), told);
-        assertArrayEquals(KEY, slot.pollTouchedQueue());
+        assertArrayEquals(KEY, slot.listeners().pollTouchedQueue());
         write(KEY);
         relock();
         assertEquals(List.of("first touched", "first touched"), told);
@@ -127,10 +127,10 @@ class KeyQueuesTest {
 
     @Test
     void aMarkGoesWithTheLastOfTheQueue() {
-        slot.join(KEY, first);
+        slot.listeners().join(KEY, first);
         write(KEY);
-        slot.leave(KEY, first);
-        assertFalse(slot.hasTouchedQueues());
+        slot.listeners().leave(KEY, first);
+        assertFalse(slot.listeners().hasTouchedQueues());
         relock();
         assertEquals(List.of(), told);
     }
@@ -138,27 +138,27 @@ class KeyQueuesTest {
     @Test
     void onlyThoseWhoHeedItAreToldOfADeletion() {
         write(KEY);
-        slot.join(KEY, first);
+        slot.listeners().join(KEY, first);
         slot.remove(KEY, 1);
-        slot.touched(KEY);
+        slot.listeners().touched(KEY);
         slot.clear();
-        assertFalse(slot.hasTouchedQueues());
-        slot.join(KEY, heeding);
-        assertTrue(slot.hasDeletionWaiter(KEY));
-        slot.touched(KEY);
-        assertArrayEquals(KEY, slot.pollTouchedQueue());
+        assertFalse(slot.listeners().hasTouchedQueues());
+        slot.listeners().join(KEY, heeding);
+        assertTrue(slot.listeners().hasDeletionWaiter(KEY));
+        slot.listeners().touched(KEY);
+        assertArrayEquals(KEY, slot.listeners().pollTouchedQueue());
         slot.flush(2, false);
-        assertArrayEquals(KEY, slot.pollTouchedQueue());
-        slot.leave(KEY, heeding);
-        slot.touched(KEY);
-        assertFalse(slot.hasTouchedQueues());
+        assertArrayEquals(KEY, slot.listeners().pollTouchedQueue());
+        slot.listeners().leave(KEY, heeding);
+        slot.listeners().touched(KEY);
+        assertFalse(slot.listeners().hasTouchedQueues());
     }
 
     @Test
     void everyWaiterIsToldOnceThatTheRoleChanged() {
-        slot.join(KEY, first);
-        slot.join(OTHER, first);
-        slot.join(OTHER, second);
+        slot.listeners().join(KEY, first);
+        slot.listeners().join(OTHER, first);
+        slot.listeners().join(OTHER, second);
         slot.become(Slot.Role.PARKED, true);
         assertEquals(2, told.size());
         assertTrue(told.containsAll(List.of("first PARKED", "second PARKED")));

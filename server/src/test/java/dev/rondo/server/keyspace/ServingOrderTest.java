@@ -37,25 +37,27 @@ class ServingOrderTest {
         List<Slot> borrowed = new ArrayList<>();
         ServingOrder order = new ServingOrder(all.subList(0, 8), borrowed);
         for (int i = 0; i < 20; i++) {
-            all.get(random.nextInt(8)).touchQueue(Ascii.decimal(random.nextInt(KEYS)));
+            all.get(random.nextInt(8)).listeners().touchQueue(Ascii.decimal(random.nextInt(KEYS)));
         }
         for (Slot slot = order.next(); slot != null; slot = order.next()) {
             assertSame(earliest(all), slot);
-            slot.pollTouchedQueue();
+            slot.listeners().pollTouchedQueue();
             if (borrowed.size() < 4 && random.nextInt(4) == 0) {
                 borrowed.add(all.get(8 + borrowed.size()));
             }
             if (random.nextInt(3) > 0) {
-                all.get(random.nextInt(8 + borrowed.size())).touchQueue(Ascii.decimal(random.nextInt(KEYS)));
+                all.get(random.nextInt(8 + borrowed.size()))
+                        .listeners()
+                        .touchQueue(Ascii.decimal(random.nextInt(KEYS)));
             }
         }
-        assertTrue(all.stream().noneMatch(Slot::hasTouchedQueues));
+        assertTrue(all.stream().noneMatch(each -> each.listeners().hasTouchedQueues()));
     }
 
     @Test
     void theSlotsAreNotSearchedForEachKey() {
         List<Slot> all = slots(1000);
-        all.forEach(slot -> slot.touchQueue(Ascii.decimal(0)));
+        all.forEach(slot -> slot.listeners().touchQueue(Ascii.decimal(0)));
         int[] visits = {0};
         List<Slot> counted = new AbstractList<>() {
             @Override
@@ -72,7 +74,7 @@ class ServingOrderTest {
         ServingOrder order = new ServingOrder(counted, List.of());
         List<Slot> served = new ArrayList<>();
         for (Slot slot = order.next(); slot != null; slot = order.next()) {
-            slot.pollTouchedQueue();
+            slot.listeners().pollTouchedQueue();
             served.add(slot);
         }
         assertEquals(all, served);
@@ -81,8 +83,9 @@ class ServingOrderTest {
 
     private static Slot earliest(List<Slot> slots) {
         return slots.stream()
-                .filter(Slot::hasTouchedQueues)
-                .reduce((one, other) -> other.firstTouchedAtNs() - one.firstTouchedAtNs() < 0 ? other : one)
+                .filter(each -> each.listeners().hasTouchedQueues())
+                .reduce((one, other) ->
+                        other.listeners().firstTouchedAtNs() - one.listeners().firstTouchedAtNs() < 0 ? other : one)
                 .orElseThrow();
     }
 
@@ -93,7 +96,7 @@ class ServingOrderTest {
         List<Slot> slots = Locked.lock(keyspace).slots();
         for (Slot slot : slots) {
             for (int key = 0; key < KEYS; key++) {
-                slot.join(Ascii.decimal(key), WAITER);
+                slot.listeners().join(Ascii.decimal(key), WAITER);
             }
         }
         return slots;

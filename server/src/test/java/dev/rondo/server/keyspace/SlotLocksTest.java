@@ -46,12 +46,12 @@ class SlotLocksTest {
         locks.all().forEach(slot -> slot.occupy(script));
         assertEquals(List.of(slot(100), slot(102)), locks.occupiedBy(script));
 
-        slot(100).vacate(script);
+        slot(100).release(script);
         slot(100).occupy(other);
         assertEquals(List.of(slot(102)), locks.occupiedBy(script));
 
-        slot(100).vacate(other);
-        slot(102).vacate(script);
+        slot(100).release(other);
+        slot(102).release(script);
         locks.unlock();
     }
 

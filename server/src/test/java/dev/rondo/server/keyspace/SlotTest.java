@@ -106,13 +106,13 @@ class SlotTest {
     void watchersAreToldOfTheirKeyOnlyAndUntilTheyLeave() {
         int[] told = {0};
         KeyWatcher watcher = () -> told[0]++;
-        slot.watch(Ascii.bytes("a"), watcher);
-        slot.touched(Ascii.bytes("b"));
+        slot.listeners().watch(Ascii.bytes("a"), watcher);
+        slot.listeners().touched(Ascii.bytes("b"));
         assertEquals(0, told[0]);
-        slot.touched(Ascii.bytes("a"));
+        slot.listeners().touched(Ascii.bytes("a"));
         assertEquals(1, told[0]);
-        slot.unwatch(Ascii.bytes("a"), watcher);
-        slot.touched(Ascii.bytes("a"));
+        slot.listeners().unwatch(Ascii.bytes("a"), watcher);
+        slot.listeners().touched(Ascii.bytes("a"));
         assertEquals(1, told[0]);
     }
 
@@ -121,12 +121,12 @@ class SlotTest {
         byte[] key = Ascii.bytes("a");
         int[] told = {0, 0};
         KeyWatcher idle = () -> told[0]++;
-        slot.watch(key, idle);
-        slot.touched(key);
-        slot.touched(key);
-        slot.watch(key, () -> told[1]++);
-        slot.unwatch(key, idle);
-        slot.touched(key);
+        slot.listeners().watch(key, idle);
+        slot.listeners().touched(key);
+        slot.listeners().touched(key);
+        slot.listeners().watch(key, () -> told[1]++);
+        slot.listeners().unwatch(key, idle);
+        slot.listeners().touched(key);
         assertEquals(1, told[0]);
         assertEquals(1, told[1]);
     }
@@ -134,8 +134,8 @@ class SlotTest {
     @Test
     void clearingTellsTheWatchersOfPresentKeys() {
         int[] told = {0};
-        slot.watch(Ascii.bytes("present"), () -> told[0]++);
-        slot.watch(Ascii.bytes("absent"), () -> told[0]++);
+        slot.listeners().watch(Ascii.bytes("present"), () -> told[0]++);
+        slot.listeners().watch(Ascii.bytes("absent"), () -> told[0]++);
         slot.add(Ascii.bytes("present"), 1L);
         slot.clear();
         assertEquals(1, told[0]);
@@ -160,11 +160,11 @@ class SlotTest {
 
     @Test
     void versionsRiseEvenWhenTheClockDoesNot() {
-        long first = slot.nextVersion(1_000);
-        long second = slot.nextVersion(1_000);
-        long third = slot.nextVersion(999);
+        long first = slot.position().nextVersion(1_000);
+        long second = slot.position().nextVersion(1_000);
+        long third = slot.position().nextVersion(999);
         assertTrue(first < second && second < third);
-        assertEquals(2_000L << 16, slot.nextVersion(2_000));
+        assertEquals(2_000L << 16, slot.position().nextVersion(2_000));
     }
 
     @Test
@@ -196,9 +196,9 @@ class SlotTest {
             public void slotChanged(Slot changed) {}
         };
         byte[] key = Ascii.bytes("key");
-        slot.join(key, failing);
+        slot.listeners().join(key, failing);
         slot.add(key, 1L);
-        slot.touched(key);
+        slot.listeners().touched(key);
         assertThrows(IllegalStateException.class, slot::unlock);
         assertFalse(slot.isLockedByMe());
     }
@@ -206,15 +206,16 @@ class SlotTest {
     @Test
     void removedKeysAreKeptOnlyWhileTheyAreWanted() {
         boolean[] isWanted = {false};
-        slot.keepRemoved(() -> isWanted[0]);
+        slot.deletions().keepRemoved(() -> isWanted[0]);
         slot.add(Ascii.bytes("a"), new byte[1]);
         slot.clear();
-        assertEquals(List.of(), slot.takeRemoved());
+        assertEquals(List.of(), slot.deletions().takeRemoved());
 
         isWanted[0] = true;
         slot.add(Ascii.bytes("b"), new byte[1]);
         slot.clear();
         assertEquals(
-                List.of("b"), slot.takeRemoved().stream().map(Ascii::string).toList());
+                List.of("b"),
+                slot.deletions().takeRemoved().stream().map(Ascii::string).toList());
     }
 }

@@ -22,7 +22,7 @@ class TombstonesTest {
     @BeforeEach
     void lock() {
         slot.lock();
-        slot.keepTombstones(tombstoneBudget);
+        slot.deletions().keepTombstones(tombstoneBudget);
     }
 
     @AfterEach
@@ -35,7 +35,7 @@ class TombstonesTest {
     }
 
     private List<String> remembered() {
-        Tombstones tombstones = present(slot.tombstones());
+        Tombstones tombstones = present(slot.deletions().tombstones());
         List<String> all = new ArrayList<>();
         tombstones.visit(0, tombstones.end(), (key, version) -> all.add(Ascii.string(key) + "@" + version));
         return all;
@@ -50,10 +50,10 @@ class TombstonesTest {
     void whatWasDeletedIsRememberedWithItsLastVersion() {
         slot.remove(key(1), 10);
         slot.remove(key(2), 11);
-        assertEquals(10, slot.deletedAt(key(1)));
+        assertEquals(10, slot.deletions().deletedAt(key(1)));
         slot.remove(key(1), 12);
-        assertEquals(12, slot.deletedAt(key(1)));
-        assertEquals(0, slot.deletedAt(key(3)));
+        assertEquals(12, slot.deletions().deletedAt(key(1)));
+        assertEquals(0, slot.deletions().deletedAt(key(3)));
         assertEquals(List.of("key1@10", "key2@11", "key1@12"), remembered());
     }
 
@@ -62,15 +62,15 @@ class TombstonesTest {
         for (int i = 0; i < 100; i++) {
             slot.remove(key(i), i);
         }
-        present(slot.tombstones()).dropBefore(90);
-        assertEquals(0, slot.deletedAt(key(89)));
-        assertEquals(90, slot.deletedAt(key(90)));
+        present(slot.deletions().tombstones()).dropBefore(90);
+        assertEquals(0, slot.deletions().deletedAt(key(89)));
+        assertEquals(90, slot.deletions().deletedAt(key(90)));
         assertEquals(10, remembered().size());
-        present(slot.tombstones()).dropBefore(1000);
+        present(slot.deletions().tombstones()).dropBefore(1000);
         assertEquals(0, tombstoneBudget.bytes());
-        assertFalse(slot.hasDeletions());
+        assertFalse(slot.deletions().hasAny());
         slot.remove(key(5), 2000);
-        assertEquals(2000, slot.deletedAt(key(5)), "and it goes on");
+        assertEquals(2000, slot.deletions().deletedAt(key(5)), "and it goes on");
     }
 
     @Test
@@ -79,8 +79,8 @@ class TombstonesTest {
             slot.remove(key(i), i + 1);
             assertTrue(tombstoneBudget.bytes() <= MAX_BYTES);
         }
-        assertEquals(0, slot.deletedAt(key(0)));
-        assertEquals(10_000, slot.deletedAt(key(9_999)));
+        assertEquals(0, slot.deletions().deletedAt(key(0)));
+        assertEquals(10_000, slot.deletions().deletedAt(key(9_999)));
         assertEquals(10_000, tombstoneBudget.dropped() + remembered().size());
     }
 
@@ -88,13 +88,13 @@ class TombstonesTest {
     void aLargeBudgetIsKeptRoughlyAndTheNewestDeletionStays() {
         long maxBytes = 1 << 20;
         TombstoneBudget large = new TombstoneBudget(maxBytes);
-        slot.keepTombstones(large);
+        slot.deletions().keepTombstones(large);
         for (int i = 0; i < 100_000; i++) {
             slot.remove(key(i), i + 1);
             assertTrue(large.bytes() <= maxBytes * 1.002);
         }
         assertTrue(large.bytes() >= maxBytes * 0.998);
-        assertEquals(100_000, slot.deletedAt(key(99_999)));
+        assertEquals(100_000, slot.deletions().deletedAt(key(99_999)));
     }
 
     @Test
@@ -102,7 +102,7 @@ class TombstonesTest {
         for (int i = 0; i < 10; i++) {
             slot.remove(key(i), i);
         }
-        Tombstones tombstones = present(slot.tombstones());
+        Tombstones tombstones = present(slot.deletions().tombstones());
         List<String> some = new ArrayList<>();
         long next = tombstones.visit(0, 10, (key, version) -> {
             some.add(Ascii.string(key));
@@ -120,6 +120,6 @@ class TombstonesTest {
         SelectiveRemoval.flushUpTo(slot, 15);
         assertNull(slot.find(key(1)));
         assertNotNull(slot.find(key(2)));
-        assertEquals(15, slot.deletedAt(key(3)), "whatever it was");
+        assertEquals(15, slot.deletions().deletedAt(key(3)), "whatever it was");
     }
 }

@@ -58,12 +58,12 @@ class TrackedKeysTest {
 
     @Test
     void aReaderIsToldOnceUntilItReadsAgain() {
-        slot.track(KEY, reader);
-        slot.track(KEY, reader);
+        slot.listeners().track(KEY, reader);
+        slot.listeners().track(KEY, reader);
         assertEquals(1, table.keys());
         assertEquals(1, table.items());
-        slot.touched(KEY, "writer");
-        slot.touched(KEY, "writer");
+        slot.listeners().touched(KEY, "writer");
+        slot.listeners().touched(KEY, "writer");
         assertEquals(List.of("changed k by writer"), told);
         assertEquals(0, table.keys());
         assertEquals(0, table.items());
@@ -72,8 +72,8 @@ class TrackedKeysTest {
     @Test
     void whoeverMeetsAnExpiredKeyDidNotChangeIt() {
         table.listener(listener, 1);
-        slot.track(KEY, reader);
-        slot.expired(KEY, "finder");
+        slot.listeners().track(KEY, reader);
+        slot.listeners().expired(KEY, "finder");
         assertEquals(List.of("changed k by finder", "all: changed k by null"), told);
     }
 
@@ -87,7 +87,7 @@ class TrackedKeysTest {
     })
     void aPrimaryThatIsNoLongerOneTellsItsReaders(Slot.Role next, boolean complete, boolean isTold) {
         table.listener(listener, 1);
-        slot.track(KEY, reader);
+        slot.listeners().track(KEY, reader);
         slot.become(next, complete);
         assertEquals(isTold ? List.of("untracked [k]", "all: lost sight") : List.of(), told);
         assertEquals(isTold ? 0 : 1, table.keys());
@@ -96,12 +96,12 @@ class TrackedKeysTest {
     @Test
     void readersOfAReplicaStayWhenItIsPromotedAndGoWithItsCopy() {
         slot.become(Slot.Role.REPLICA, true);
-        slot.track(KEY, reader);
+        slot.listeners().track(KEY, reader);
         slot.become(Slot.Role.REPLICA, true);
         slot.become(Slot.Role.PRIMARY, true);
         assertEquals(List.of(), told);
         slot.become(Slot.Role.REPLICA, true);
-        slot.track(KEY, reader);
+        slot.listeners().track(KEY, reader);
         told.clear();
         slot.become(Slot.Role.REPLICA, false);
         assertEquals(List.of("untracked [k]"), told);
@@ -109,11 +109,11 @@ class TrackedKeysTest {
 
     @Test
     void aFlushIsToldHereOrElsewhereButNotTwice() {
-        slot.track(KEY, reader);
+        slot.listeners().track(KEY, reader);
         slot.flush(1, true);
         assertEquals(List.of(), told);
         assertEquals(0, table.items());
-        slot.track(KEY, reader);
+        slot.listeners().track(KEY, reader);
         slot.flush(2, false);
         assertEquals(List.of("untracked [k]"), told);
         assertEquals(0, table.items());
@@ -132,7 +132,7 @@ class TrackedKeysTest {
     @Test
     void manyKeysComeInMessagesOfBoundedSize() {
         for (int i = 0; i < 1300; i++) {
-            slot.track(Ascii.bytes("k" + i), reader);
+            slot.listeners().track(Ascii.bytes("k" + i), reader);
         }
         slot.clear();
         assertEquals(3, told.size());
@@ -143,10 +143,10 @@ class TrackedKeysTest {
     void anyNumberOfReadersIsTold() {
         for (int readers = 1; readers <= 20; readers++) {
             for (int i = 0; i < readers; i++) {
-                slot.track(KEY, new Reader());
+                slot.listeners().track(KEY, new Reader());
             }
             told.clear();
-            slot.touched(KEY);
+            slot.listeners().touched(KEY);
             assertEquals(readers, told.size());
             assertEquals(0, table.items());
         }
@@ -155,12 +155,12 @@ class TrackedKeysTest {
     @Test
     void aFlushSubtractsOnlyWhatIsStillTracked() {
         for (int i = 0; i < 10; i++) {
-            slot.track(Ascii.decimal(i), reader);
-            slot.track(Ascii.decimal(i), new Reader());
+            slot.listeners().track(Ascii.decimal(i), reader);
+            slot.listeners().track(Ascii.decimal(i), new Reader());
         }
-        slot.touched(Ascii.decimal(0));
+        slot.listeners().touched(Ascii.decimal(0));
         table.maxKeys(5);
-        slot.evictTracked();
+        slot.listeners().evictTracked();
         assertEquals(10, table.items());
         slot.flush(1, true);
         assertEquals(0, table.keys());
@@ -175,7 +175,7 @@ class TrackedKeysTest {
         databases.tracking().maxKeys(1000);
         Slot only = Locked.lock(databases.get(0).slot(77));
         for (int i = 0; i < 300_000; i++) {
-            only.track(Ascii.decimal(i), reader);
+            only.listeners().track(Ascii.decimal(i), reader);
             databases.tracking().shrink(databases);
             told.clear();
         }
@@ -186,7 +186,7 @@ class TrackedKeysTest {
     void aFlushTellsListenersTheSameWhetherAKeyIsWatchedOrNot() {
         table.listener(listener, 1);
         slot.add(KEY, 1L);
-        slot.watch(Ascii.bytes("other"), () -> told.add("watcher"));
+        slot.listeners().watch(Ascii.bytes("other"), () -> told.add("watcher"));
         slot.flush(1, true);
         assertEquals(List.of(), told);
     }

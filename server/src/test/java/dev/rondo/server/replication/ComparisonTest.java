@@ -55,7 +55,8 @@ class ComparisonTest {
             slot.clear();
             Comparison comparison = comparison();
             assertFalse(comparison.step(4096));
-            slot.touched(key(i)); // its state is as it was, but what the replica makes of the write is not known
+            slot.listeners()
+                    .touched(key(i)); // its state is as it was, but what the replica makes of the write is not known
             finish(comparison);
             BitSet expected = new BitSet();
             expected.set(comparison.bucketOf(key(i)));
@@ -89,7 +90,7 @@ class ComparisonTest {
         Comparison comparison = comparison();
         finish(comparison);
         comparison.close();
-        slot.touched(key(1));
+        slot.listeners().touched(key(1));
         assertTrue(comparison.differences().isEmpty());
     }
 }

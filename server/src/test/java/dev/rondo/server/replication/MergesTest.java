@@ -211,7 +211,7 @@ class MergesTest {
         Slot other = slot(8, 1);
         for (Slot each : List.of(slot, other)) {
             each.lock();
-            each.addTombstone(Ascii.bytes("gone"), 5);
+            each.deletions().addTombstone(Ascii.bytes("gone"), 5);
             each.unlock();
         }
         merge(slot, other);

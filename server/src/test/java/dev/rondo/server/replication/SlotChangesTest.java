@@ -32,7 +32,7 @@ class SlotChangesTest {
         SlotChanges made = new SlotChanges(applier, BuiltIns.TYPES);
         changes = made;
         return (effects, nowMs) -> {
-            effects.slot().nextSequence();
+            effects.slot().position().nextSequence();
             log.add(made.of(effects, nowMs));
         };
     }
@@ -43,8 +43,8 @@ class SlotChangesTest {
 
     private void assertSameSlots() {
         nodes.assertSameKeys();
-        assertEquals(slot.sequence(), copy.sequence());
-        assertEquals(slot.lastVersion(), copy.lastVersion());
+        assertEquals(slot.position().sequence(), copy.position().sequence());
+        assertEquals(slot.position().lastVersion(), copy.position().lastVersion());
     }
 
     @Property(tries = 50)
@@ -83,7 +83,7 @@ class SlotChangesTest {
         String error = assertThrows(IllegalStateException.class, () -> changes.apply(copy, log.get(2)))
                 .getMessage();
         assertEquals("slot " + slot.index() + ": change 3 comes after 1", error);
-        assertEquals(1, copy.sequence());
+        assertEquals(1, copy.position().sequence());
         changes.apply(copy, log.get(1));
         changes.apply(copy, log.get(2));
         assertSameSlots();
@@ -97,7 +97,7 @@ class SlotChangesTest {
         String error = assertThrows(IllegalStateException.class, () -> changes.apply(copy, log.get(1)))
                 .getMessage();
         assertEquals("slot " + slot.index() + ": RPUSH of its leader fails here", error);
-        assertEquals(1, copy.sequence());
+        assertEquals(1, copy.position().sequence());
     }
 
     @Test
@@ -116,8 +116,8 @@ class SlotChangesTest {
         nodes.runAll("SET {t}gone 1; SET {t}a 1 EX 10");
         applyAll();
         nodes.runAll("DEL {t}gone; HSET {t}h f v; ZADD {t}z 1.5 m; SADD {t}s 1 x; XADD {t}x 1-1 f v; INCR {t}a");
-        slot.nextSequence();
-        copy.sequence(slot.sequence() - 1, 0); // it has missed the commands
+        slot.position().nextSequence();
+        copy.position().sequence(slot.position().sequence() - 1, 0); // it has missed the commands
         assertFalse(copy.wasComplete());
         changes.apply(copy, changes.ofAll(slot));
         assertTrue(copy.wasComplete());

@@ -84,11 +84,11 @@ class SlotStateTest {
     void aPartOfACopyIsNoState() {
         state.become(Phase.MISSING);
         state.follow(Phase.SYNCING, PEER, null);
-        slot.sequence(5, 5);
+        slot.position().sequence(5, 5);
         state.invalidate();
         assertEquals(Phase.MISSING, state.phase());
         assertNull(state.source());
-        assertEquals(0, slot.sequence());
+        assertEquals(0, slot.position().sequence());
         assertFalse(slot.wasComplete());
     }
 
@@ -96,10 +96,10 @@ class SlotStateTest {
     void aCompleteCopyThatMissesEffectsIsOutdated() {
         state.become(Phase.MISSING);
         state.follow(Phase.IN_SYNC, PEER, null);
-        slot.sequence(5, 5);
+        slot.position().sequence(5, 5);
         state.invalidate();
         assertEquals(Phase.MISSING, state.phase());
-        assertEquals(5, slot.sequence());
+        assertEquals(5, slot.position().sequence());
         assertTrue(slot.wasComplete());
         assertTrue(state.hasOldEntries());
         assertTrue(state.isRequestOverdue(0, Long.MAX_VALUE));

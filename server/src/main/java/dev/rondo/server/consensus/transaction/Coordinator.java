@@ -345,7 +345,7 @@ final class Coordinator {
         home.lock();
         try {
             boolean knows = home.isPrimary() && groups.term(groups.of(id.home())) >= id.term();
-            return knows ? home.notes().getOrDefault(Decision.note(id), new byte[0]) : null;
+            return knows ? home.metadata().getOrDefault(Decision.note(id), new byte[0]) : null;
         } finally {
             home.unlock();
         }

@@ -63,7 +63,7 @@ final class CopiedKeys {
             slot.lock();
             try {
                 slot.become(Slot.Role.PRIMARY, true);
-                slot.observe(changes);
+                slot.listeners().observe(changes);
             } finally {
                 slot.unlock();
             }

@@ -80,7 +80,7 @@ final class Finisher {
         String note = Decision.note(id);
         home.lock();
         try {
-            if (home.isPrimary() && home.notes().containsKey(note)) {
+            if (home.isPrimary() && home.metadata().containsKey(note)) {
                 slots.change(home, NotedEffects.withoutNote(note));
             }
         } finally {

@@ -54,7 +54,7 @@ final class LoggedSlots {
     /** Makes one change of a locked slot, which this node serves. */
     void change(Slot slot, List<byte[][]> commands) {
         long nowMs = wallClockMs.getAsLong();
-        long version = slot.nextVersion(nowMs);
+        long version = slot.position().nextVersion(nowMs);
         try {
             for (byte[][] command : commands) {
                 if (!effects.apply(slot, version, nowMs, command)) {

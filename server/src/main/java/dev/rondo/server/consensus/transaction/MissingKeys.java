@@ -43,8 +43,8 @@ final class MissingKeys {
         });
         if (watch.isTouched) {
             watch.isTouched = false;
-            watch.version = -1 - slot.sequence(); // it has grown with every change
-            slot.watch(key, watch);
+            watch.version = -1 - slot.position().sequence(); // it has grown with every change
+            slot.listeners().watch(key, watch);
         }
         return watch.version;
     }
@@ -57,7 +57,7 @@ final class MissingKeys {
             Slot slot = keyspace.slotOf(oldest.bytes());
             slot.lock();
             try {
-                slot.unwatch(oldest.bytes(), watches.remove(oldest));
+                slot.listeners().unwatch(oldest.bytes(), watches.remove(oldest));
             } finally {
                 slot.unlock();
             }

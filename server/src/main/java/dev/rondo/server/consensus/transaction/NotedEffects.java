@@ -6,8 +6,8 @@ import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 
 /**
- * Applies effects to slots, and also the changes of {@linkplain Slot#notes notes}. These look like a command that no
- * client can send. So the log, the checkpoints and the followers need nothing else for transactions. Thread-safe.
+ * Applies effects to slots, and also the changes of {@linkplain Slot#metadata metadata}. These look like a command
+ * that no client can send. So the log, the checkpoints and the followers need nothing else for transactions. Thread-safe.
  */
 public final class NotedEffects implements EffectApplier {
     /** The empty name of the command. Its arguments are the name of the note, and the content unless it is removed. */
@@ -37,7 +37,7 @@ public final class NotedEffects implements EffectApplier {
         if (!Arrays.equals(command[0], NOTE)) {
             return commands.apply(slot, version, nowMs, command);
         }
-        slot.note(Ascii.string(command[1]), command.length > 2 ? command[2] : null);
+        slot.setMetadata(Ascii.string(command[1]), command.length > 2 ? command[2] : null);
         return true;
     }
 }

@@ -68,7 +68,7 @@ final class Participant {
      * This node begins to serve a locked slot. If the slot is reserved, no request must use it. Called on any thread.
      */
     void serves(Slot slot) {
-        byte[] note = slot.notes().get(RESERVED);
+        byte[] note = slot.metadata().get(RESERVED);
         if (note != null) {
             Message.Inquiry reserved = Codec.decodeReservation(note);
             occupy(slot, reserved.id(), reserved.reservation(), true);
@@ -158,7 +158,7 @@ final class Participant {
             slots.read(slot); // the first answer may be lost, or not sent yet
             return present.reservation();
         }
-        Reservation reservation = new Reservation(slot.index(), slot.sequence() + 1);
+        Reservation reservation = new Reservation(slot.index(), slot.position().sequence() + 1);
         slots.change(slot, NotedEffects.note(RESERVED, Codec.encode(id, reservation)));
         occupy(slot, id, reservation, false);
         return reservation;
@@ -235,7 +235,7 @@ final class Participant {
         List<byte[][]> all = new ArrayList<>(commands);
         all.add(NotedEffects.withoutNote(RESERVED));
         slots.change(slot, all);
-        slot.vacate(holder);
+        slot.release(holder);
         holders.remove(slot.index(), holder);
         holder.releaseWaiting(); // this only schedules work
     }

@@ -83,7 +83,7 @@ public final class Transactions implements SlotTransactions {
     /** This node begins to serve a slot. Called under the slot's lock, before any request can use the slot. */
     public void serves(Slot slot) {
         participant.serves(slot);
-        Map<String, byte[]> notes = slot.notes(); // all of them are committed. Later ones may not be
+        Map<String, byte[]> notes = slot.metadata(); // all of them are committed. Later ones may not be
         if (!notes.isEmpty()) {
             later(() -> finisher.finish(notes));
         }

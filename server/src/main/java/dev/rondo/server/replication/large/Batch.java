@@ -50,7 +50,7 @@ final class Batch implements Image {
                 attached.put(entry, value);
             }
         }
-        slot.show(this);
+        slot.attach(this);
     }
 
     /** Keeps a change of the slot until the values are sent. */
@@ -120,7 +120,7 @@ final class Batch implements Image {
 
     void close() {
         release();
-        slot.hide(this);
+        slot.detach(this);
     }
 
     // ---- the slot is about to change ----

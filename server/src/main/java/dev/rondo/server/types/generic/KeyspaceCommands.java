@@ -153,7 +153,7 @@ final class KeyspaceCommands {
 
     /** Whether the slot holds keys here, or may hold keys on a node that is unreachable and will come back. */
     private static boolean mayHoldKeys(Slot slot) {
-        return slot.mayHaveKeys() || slot.mayOthersHaveMore();
+        return slot.mayHaveKeys() || slot.deletions().mayOthersHaveMore();
     }
 
     private static void select(Call call) {
@@ -200,7 +200,7 @@ final class KeyspaceCommands {
     private static void replayFlush(Call call, Keyspace keyspace) {
         for (Slot slot = keyspace.nextWithKeys(0); slot != null; slot = keyspace.nextWithKeys(slot.index() + 1)) {
             slot.lock();
-            slot.flush(slot.nextVersion(call.nowMs()), true);
+            slot.flush(slot.position().nextVersion(call.nowMs()), true);
             slot.unlock();
         }
     }

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link Slot} that reports changes of keys to everybody who is interested:
+ * Reports the changes of a slot's keys to everybody who is interested:
  *
  * <ul>
  *   <li>clients that cache a key ({@link TrackedKeys}), or listen to prefixes ({@link ChangeListener});
@@ -17,32 +17,23 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Methods require the slot's lock, except those that say otherwise.
- *
- * <p>This is a superclass because every request asks whether anybody is interested. An object of its own would cost
- * each request a cache miss.
  */
-public abstract sealed class ObservableKeys permits Slot {
+public final class SlotListeners {
     /** Maximum number of tracked keys evicted per lock hold. */
     private static final int MAX_EVICTED = 1024;
 
+    private final Slot slot;
+    private final SlotSet trackedSlots;
     private final TrackingTable tracking;
     private @Nullable TrackedKeys tracked; // null while no client caches keys of this slot
     private @Nullable List<SlotObserver> observers;
     private @Nullable KeyWatchers watchers; // null while no key is watched
     private @Nullable KeyQueues queues; // null while no client waits for a key
 
-    ObservableKeys(TrackingTable tracking) {
+    SlotListeners(Slot slot, TrackingTable tracking, SlotSet trackedSlots) {
+        this.slot = slot;
+        this.trackedSlots = trackedSlots;
         this.tracking = tracking;
-    }
-
-    public abstract boolean isLockedByMe();
-
-    /** The entry of {@code key}, expired or not. */
-    public abstract @Nullable Entry find(byte[] key);
-
-    /** Reads the first field of this object, for {@link Prefetcher}. Requires no lock. */
-    int loadFirstField() {
-        return tracking == null ? 1 : 0;
     }
 
     // ---- changes ----
@@ -52,7 +43,7 @@ public abstract sealed class ObservableKeys permits Slot {
      * watch or wait for the key.
      */
     public void touchedQuietly(byte[] key) {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
         List<SlotObserver> present = observers;
         for (int i = present == null ? 0 : present.size(); i > 0; i--) { // backwards: it may remove itself
             present.get(i - 1).touched(key);
@@ -96,7 +87,7 @@ public abstract sealed class ObservableKeys permits Slot {
             watchers = watchers.isEmpty() ? null : watchers;
         }
         if (queues != null) {
-            queues.touched(key, find(key) != null);
+            queues.touched(key, slot.find(key) != null);
         }
     }
 
@@ -111,7 +102,7 @@ public abstract sealed class ObservableKeys permits Slot {
     /** Must be called before all keys are removed. The caller takes care of the clients that cache keys. */
     void clearing() {
         doubt();
-        tellWatchers(key -> find(key) != null);
+        tellWatchers(key -> slot.find(key) != null);
         if (queues != null) {
             queues.cleared();
         }
@@ -121,7 +112,7 @@ public abstract sealed class ObservableKeys permits Slot {
 
     /** Notifies the observer of every change, until {@link #unobserve}. */
     public void observe(SlotObserver observer) {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
         if (observers == null) {
             observers = new ArrayList<>(1);
         }
@@ -129,7 +120,7 @@ public abstract sealed class ObservableKeys permits Slot {
     }
 
     public void unobserve(SlotObserver observer) {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
         if (observers != null && observers.remove(observer) && observers.isEmpty()) {
             observers = null;
         }
@@ -139,7 +130,7 @@ public abstract sealed class ObservableKeys permits Slot {
 
     /** Notifies the watcher of the next change of the key, unless {@link #unwatch} comes first. */
     public void watch(byte[] key, KeyWatcher watcher) {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
         if (watchers == null) {
             watchers = new KeyWatchers();
         }
@@ -147,7 +138,7 @@ public abstract sealed class ObservableKeys permits Slot {
     }
 
     public void unwatch(byte[] key, KeyWatcher watcher) {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
         if (watchers != null) {
             watchers.remove(key, watcher);
             watchers = watchers.isEmpty() ? null : watchers;
@@ -166,7 +157,8 @@ public abstract sealed class ObservableKeys permits Slot {
 
     /** Remembers that a client has read a key, until the key changes or is no longer served here. */
     public void track(byte[] key, KeyTracker tracker) {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
+        trackedSlots.add(slot.index());
         if (tracked == null) {
             tracked = new TrackedKeys(tracking);
         }
@@ -200,7 +192,7 @@ public abstract sealed class ObservableKeys permits Slot {
 
     /** Evicts tracked keys while the node tracks too many. */
     void evictTracked() {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
         if (tracked != null) {
             tracked.evict(MAX_EVICTED);
             tracked = tracked.isEmpty() ? null : tracked;
@@ -211,7 +203,7 @@ public abstract sealed class ObservableKeys permits Slot {
 
     /** Adds a client to the end of the queue for a key. */
     public void join(byte[] key, KeyWaiter waiter) {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
         if (queues == null) {
             queues = new KeyQueues();
         }
@@ -219,7 +211,7 @@ public abstract sealed class ObservableKeys permits Slot {
     }
 
     public void leave(byte[] key, KeyWaiter waiter) {
-        assert isLockedByMe();
+        assert slot.isLockedByMe();
         if (queues != null) {
             queues.leave(key, waiter);
             queues = queues.isEmpty() ? null : queues;
@@ -270,21 +262,21 @@ public abstract sealed class ObservableKeys permits Slot {
     /** Marks the queues to be served after any key may have changed. */
     void wakeWaiting() {
         if (queues != null) {
-            queues.changedAll(key -> find(key) != null);
+            queues.changedAll(key -> slot.find(key) != null);
         }
     }
 
     /** See {@link KeyQueues#announce}. */
     void announceTouchedQueues() {
         if (queues != null) {
-            queues.announce((Slot) this);
+            queues.announce(slot);
         }
     }
 
     /** See {@link KeyQueues#roleChanged}. */
     void announceRole() {
         if (queues != null) {
-            queues.roleChanged((Slot) this);
+            queues.roleChanged(slot);
         }
     }
 }

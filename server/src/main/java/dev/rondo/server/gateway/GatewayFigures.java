@@ -1,15 +1,13 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.server.stats.InfoText;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counters of a gateway, for INFO. Thread-safe. */
 final class GatewayFigures {
     final LongAdder clients = new LongAdder();
     final LongAdder links = new LongAdder();
+    final LongAdder forwarded = new LongAdder();
     /** Requests that were sent again, because the first node did not serve the slot or was gone. */
     final LongAdder repeated = new LongAdder();
     /** Writes with an unknown outcome. */
@@ -17,21 +15,10 @@ final class GatewayFigures {
     /** Requests that found no node in time. */
     final LongAdder givenUp = new LongAdder();
 
-    private final List<AtomicLong> forwarded = new CopyOnWriteArrayList<>();
-
-    /** Creates a counter of requests that were sent to a node, which only one event loop changes. */
-    AtomicLong newForwarded() {
-        AtomicLong counter = new AtomicLong();
-        forwarded.add(counter);
-        return counter;
-    }
-
     void write(InfoText text) {
         text.field("gateway_clients", clients.sum())
                 .field("gateway_links", links.sum())
-                .field(
-                        "gateway_forwarded",
-                        forwarded.stream().mapToLong(AtomicLong::get).sum())
+                .field("gateway_forwarded", forwarded.sum())
                 .field("gateway_repeated", repeated.sum())
                 .field("gateway_uncertain", uncertain.sum())
                 .field("gateway_given_up", givenUp.sum());

@@ -67,7 +67,6 @@ final class GatewayHandler implements RequestHandler {
     private final EventFeed events;
     private final Advice advice;
     private final boolean redirectsLate;
-    private final Batch.Pool batches = new Batch.Pool();
     private @Nullable Batch batch; // the replies since the last call of hold, if some are still to come
     private long nowMs;
 
@@ -157,7 +156,7 @@ final class GatewayHandler implements RequestHandler {
     /** Reserves the place of the next reply. The result must get it once. */
     private Consumer<byte[]> place(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         Batch present = batchOf(client, reply);
-        return guest(client).keepingOrder(slotsOf(client, spec, arguments), present.filler(reserve(client, present)));
+        return guest(client).keepingOrder(slotsOf(client, spec, arguments), reserve(client, present));
     }
 
     private RequestSlots slotsOf(Client client, CommandSpec spec, byte[][] arguments) {
@@ -171,14 +170,14 @@ final class GatewayHandler implements RequestHandler {
     private Batch batchOf(Client client, ReplyWriter reply) {
         Batch present = batch;
         if (present == null) {
-            present = batches.take(guest(client));
+            present = new Batch(guest(client));
             batch = present;
         }
         addWritten(present, client.connection(), reply);
         return present;
     }
 
-    private static int reserve(Client client, Batch in) {
+    private static Consumer<byte[]> reserve(Client client, Batch in) {
         boolean isWanted = client.replies() == Client.Replies.ON;
         if (!isWanted) {
             client.replyDropped();
@@ -329,7 +328,7 @@ final class GatewayHandler implements RequestHandler {
 
     private void forward(Guest guest, CommandSpec spec, int slot, byte[][] arguments, ReplyWriter reply) {
         Batch present = batchOf(guest.client(), reply);
-        guest.submit(arguments, slot, spec.is(Flag.READONLY), present, reserve(guest.client(), present));
+        guest.submit(new Request(guest, arguments, slot, spec.is(Flag.READONLY), reserve(guest.client(), present)));
     }
 
     private void split(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {

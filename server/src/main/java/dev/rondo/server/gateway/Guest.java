@@ -197,33 +197,15 @@ final class Guest {
 
     /** Sends a request as soon as possible. */
     void submit(Request request) {
-        request.number(beginRequest());
-        if (!waiting.isEmpty() || !mayFollow(request) || !isSent(request)) {
-            waiting.add(request);
-            goOn();
-        }
-    }
-
-    /** Sends a single command as soon as possible. Its reply goes to a place in a batch. */
-    void submit(byte[][] arguments, int slot, boolean isRepeatable, Batch batch, int place) {
-        boolean mayShare = smallRepliesDue == 0 && !Request.isLarge(Request.sizeBytes(arguments));
-        Link link = mayShare ? peers.usualLink(slot) : null;
-        if (link != null && waiting.isEmpty() && mayUse(link)) {
-            long number = beginRequest();
-            beginSending(link);
-            link.send(new FastRequest(arguments, slot, isRepeatable, number, link, batch, place), arguments);
-        } else {
-            submit(new Request(this, arguments, slot, isRepeatable, batch.filler(place)));
-        }
-    }
-
-    /** Returns the number of a new request, which does not count as under way yet. An idle client starts afresh. */
-    private long beginRequest() {
         if (isIdle()) {
             attempts = 0;
             isAlone = false;
         }
-        return submitted++;
+        request.number(submitted++);
+        if (!waiting.isEmpty() || !mayFollow(request) || !isSent(request)) {
+            waiting.add(request);
+            goOn();
+        }
     }
 
     private boolean isSent(Request request) {
@@ -256,7 +238,7 @@ final class Guest {
             header = LinkHeaders.from(client, peers.nextTurn());
         }
         link.speakFor(client, header);
-        peers.countForwarded();
+        peers.figures().forwarded.increment();
     }
 
     /** Confirms to a node that it has sent a request for a slot back, so that it takes new ones. */
@@ -284,12 +266,6 @@ final class Guest {
         noteSize(replyBytes);
         attempts = 0; // a reply shows progress, so waiting requests start again with the shortest delay
         leave(request);
-    }
-
-    /** Called when a {@link FastRequest} has its reply. {@link #goOn} must follow. */
-    void fastRequestFinished(int replyBytes) {
-        noteSize(replyBytes);
-        underWay--;
     }
 
     private void noteSize(int replyBytes) {

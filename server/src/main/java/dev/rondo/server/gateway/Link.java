@@ -78,7 +78,6 @@ final class Link implements Upstream.Events {
     private int protocol;
     private byte @Nullable [] origin; // the header that was sent last
     private String reason = ""; // why it has ended
-    private boolean isReplaced;
     private boolean isGivenUp; // by this node
     private long usedAtNs = System.nanoTime();
 
@@ -104,16 +103,6 @@ final class Link implements Upstream.Events {
 
     boolean isClosed() {
         return state == State.CLOSED;
-    }
-
-    /** Notes that another link has taken the place of this one. Requests that are under way still get replies. */
-    void retire() {
-        isReplaced = true;
-    }
-
-    /** Whether the link is closed, or another one has taken its place. */
-    boolean isRetired() {
-        return isReplaced || isClosed();
     }
 
     /** Why the link is not ready. */

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,34 +35,17 @@ final class Peers {
 
     private static final long SPARE_NS = 60_000_000_000L;
 
-    /** A node that serves slots, with all that a request needs to know of it. */
-    private static final class Owner {
-        final Member member;
-        final boolean isSelf;
-        final int selfCount; // isSelf as 1 or 0, so that counting needs no branch
-
-        @Nullable Link common; // a cache of the map; null or retired if it must be looked up again
-
-        Owner(Member member, boolean isSelf) {
-            this.member = member;
-            this.isSelf = isSelf;
-            this.selfCount = isSelf ? 1 : 0;
-        }
-    }
-
     private final Node node;
     private final Topology topology;
     private final Dialer dialer;
     private final GatewayFigures figures;
-    private final AtomicLong forwarded;
     private final Keyspace keyspace;
     private final Map<NodeId, Link> common = new HashMap<>();
     private final Map<NodeId, Deque<Link>> spare = new HashMap<>();
     private final Set<Link> all = new HashSet<>();
     /** The last known node of each slot. */
-    private final @Nullable Owner[] owners = new Owner[KeySlot.SLOTS];
+    private final @Nullable Member[] owners = new Member[KeySlot.SLOTS];
 
-    private final Map<NodeId, Owner> ownersById = new HashMap<>();
     private final Map<Integer, Long> lostSinceNs = new HashMap<>();
     private long routes;
     private long turns;
@@ -74,16 +56,11 @@ final class Peers {
         this.topology = topology;
         this.dialer = new Dialer(topology, passes, figures);
         this.figures = figures;
-        this.forwarded = figures.newForwarded();
         this.keyspace = node.databases().get(0);
     }
 
     GatewayFigures figures() {
         return figures;
-    }
-
-    void countForwarded() {
-        forwarded.setOpaque(forwarded.getPlain() + 1); // only this loop writes, so it needs no costly memory fence
     }
 
     /** A number that no other turn on these links has; see {@link dev.rondo.server.command.LinkHeaders}. */
@@ -110,9 +87,13 @@ final class Peers {
     @Nullable Member ownerOf(int index) {
         Slot slot = keyspace.slot(index);
         Member owner = slot.isServed() || node.ownership().isDue(slot) ? topology.self() : elsewhere(index);
-        Owner known = owners[index];
-        if (!Objects.equals(owner, known == null ? null : known.member)) {
-            moved(index, owner);
+        Member before = owners[index];
+        owners[index] = owner;
+        if (!Objects.equals(owner, before)) {
+            lostSinceNs.remove(index);
+            if (before != null) {
+                routes++;
+            }
         }
         if (owner == null) {
             lostSinceNs.computeIfAbsent(index, slotIndex -> System.nanoTime());
@@ -124,23 +105,15 @@ final class Peers {
      * Like {@link #ownerOf}, but faster: the answer can be outdated if it is another node. That node then says so, and
      * the request is sent again.
      */
-    private @Nullable Owner probableOwnerOf(int index) {
-        Owner known = owners[index];
-        if (known == null || known.isSelf && !keyspace.slot(index).isServed()) {
-            ownerOf(index);
-            return owners[index];
-        }
-        return known;
+    private @Nullable Member cachedOwnerOf(int index) {
+        Member known = owners[index];
+        return known == null || isSelf(known) && !keyspace.slot(index).isServed() ? ownerOf(index) : known;
     }
 
     /** Whether this node serves a slot. The answer "no" can be outdated. */
     boolean isHere(int index) {
-        Owner known = owners[index];
-        if (known != null && !known.isSelf) {
-            return false;
-        }
-        Owner owner = probableOwnerOf(index);
-        return owner != null && owner.isSelf;
+        Member owner = cachedOwnerOf(index);
+        return owner != null && isSelf(owner);
     }
 
     /**
@@ -161,23 +134,6 @@ final class Peers {
     private @Nullable Member elsewhere(int index) {
         Member owner = topology.ownerOf(index);
         return owner == null || isSelf(owner) ? null : owner;
-    }
-
-    private void moved(int index, @Nullable Member owner) {
-        Owner before = owners[index];
-        owners[index] = owner == null ? null : intern(owner);
-        if (before != null) {
-            routes++;
-        }
-        lostSinceNs.remove(index);
-    }
-
-    /** All slots of a node share one owner, and so its cached link. */
-    private Owner intern(Member member) {
-        return ownersById.compute(
-                member.id(),
-                (id, known) ->
-                        known != null && known.member.equals(member) ? known : new Owner(member, isSelf(member)));
     }
 
     /**
@@ -251,21 +207,9 @@ final class Peers {
     }
 
     /** The open common link to the probable owner of a slot. Null if there is none, or if that node has restarted. */
-    @Nullable Link usualLink(int slot) {
-        Owner known = slot < 0 ? null : owners[slot];
-        Link cached = known == null || known.isSelf ? null : known.common;
-        return cached != null && !cached.isRetired() ? cached : lookUpUsualLink(slot);
-    }
-
-    private @Nullable Link lookUpUsualLink(int slot) {
-        Owner owner = slot < 0 ? null : probableOwnerOf(slot);
-        if (owner == null) {
-            return null;
-        }
-        if (owner.common == null || owner.common.isRetired()) {
-            owner.common = existingCommonLink(owner.member);
-        }
-        return owner.common;
+    private @Nullable Link usualLink(int slot) {
+        Member owner = slot < 0 ? null : cachedOwnerOf(slot);
+        return owner == null ? null : existingCommonLink(owner);
     }
 
     private @Nullable Link existingCommonLink(Member member) {
@@ -277,10 +221,7 @@ final class Peers {
         Link link = existingCommonLink(member);
         if (link == null) {
             link = open(member, true, near);
-            Link replaced = common.put(member.id(), link);
-            if (replaced != null) { // an owner may still have it
-                replaced.retire();
-            }
+            common.put(member.id(), link);
         }
         return link;
     }
@@ -318,7 +259,6 @@ final class Peers {
         long nowNs = System.nanoTime();
         all.removeIf(Link::isClosed);
         Set<Identity> reachable = topology.members().stream().map(Identity::of).collect(Collectors.toSet());
-        ownersById.values().removeIf(owner -> !reachable.contains(Identity.of(owner.member)));
         for (Link link : new ArrayList<>(all)) {
             if (!reachable.contains(Identity.of(link.member))) {
                 link.close("it has left the cluster");

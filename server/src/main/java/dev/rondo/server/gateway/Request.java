@@ -196,7 +196,9 @@ final class Request implements Link.Answer {
         byte[][] last = timeout != null && sentOver != null
                 ? timeout.shortened(arguments, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - blocksSinceNs))
                 : arguments;
-        markSent(by);
+        sentOver = by;
+        repliesDue = before.size() + 1;
+        firstError = null;
         if (scope != null) {
             by.limitTo(scope);
         }
@@ -204,13 +206,6 @@ final class Request implements Link.Answer {
             by.send(this, command);
         }
         by.send(this, last);
-    }
-
-    /** Notes that the request is under way. */
-    void markSent(Link by) {
-        sentOver = by;
-        repliesDue = before.size() + 1;
-        firstError = null;
     }
 
     // ---- answers ----

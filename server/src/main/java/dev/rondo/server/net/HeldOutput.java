@@ -137,8 +137,6 @@ final class HeldOutput {
                     return;
                 }
                 removeFirst();
-            } else if (first.hold.moveTo((replies, length) -> chunk.writeBytes(replies, 0, length), room)) {
-                removeFirst();
             } else {
                 unfold(first.hold);
             }

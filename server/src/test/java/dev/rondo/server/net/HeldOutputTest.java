@@ -17,7 +17,7 @@ final class HeldOutputTest {
     private final HeldOutput held = new HeldOutput(new SharedBytes());
     private final ByteBuf buffer = Unpooled.buffer();
 
-    /** Settled replies that write themselves if they fit. Without a text, there is no memory for them. */
+    /** Settled replies. Without a text, there is no memory for them. */
     private record Replies(@Nullable String text) implements Hold {
         @Override
         public boolean isSettled() {
@@ -29,14 +29,6 @@ final class HeldOutputTest {
             return List.of();
         }
 
-        @Override
-        public boolean moveTo(Output output, int roomBytes) {
-            if (text == null || text.length() > roomBytes) {
-                return false;
-            }
-            output.write(Ascii.bytes(text), text.length());
-            return true;
-        }
 
         @Override
         public List<byte[]> pieces() {

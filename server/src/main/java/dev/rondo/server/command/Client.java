@@ -68,7 +68,7 @@ public final class Client implements Caller, Receiver {
     private @Nullable Object onLane; // the request; this field and the next are confined to the event loop
     private boolean isGone;
     private @Nullable Subscriber subscriber;
-    private @Nullable Object guest; // what the gateway knows of the client; null for a client of this node
+    private @Nullable Object proxySession; // what the gateway knows of the client; null for a client of this node
     private @Nullable LinkHeaders headers;
     private boolean isGateway;
     private boolean isShared;
@@ -232,7 +232,7 @@ public final class Client implements Caller, Receiver {
 
     @Override
     public boolean hearsAllNodes() {
-        return guest != null;
+        return proxySession != null;
     }
 
     @Override
@@ -478,12 +478,12 @@ public final class Client implements Caller, Receiver {
     }
 
     /** The gateway's state of a client that uses the whole cluster as one server; null for all other clients. */
-    public @Nullable Object guest() {
-        return guest;
+    public @Nullable Object proxySession() {
+        return proxySession;
     }
 
-    public void guest(Object state) {
-        guest = state;
+    public void proxySession(Object state) {
+        proxySession = state;
     }
 
     /** What a gateway has said about the present request; null unless this is the link of a gateway. */

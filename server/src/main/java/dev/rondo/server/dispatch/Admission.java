@@ -370,7 +370,9 @@ final class Admission {
 
     /** Returns the error for a command that can't be queued in a transaction in a cluster; null if it can. */
     @Nullable String refusalWhenQueued(Client client, CommandSpec spec, byte[][] arguments) {
-        if (!ownership.isCluster() || !spec.hasKeys() || client.guest() != null) { // the gateway finds the node at EXEC
+        if (!ownership.isCluster()
+                || !spec.hasKeys()
+                || client.proxySession() != null) { // the gateway finds the node at EXEC
             return null;
         }
         byte[][] keys = spec.keys(arguments);

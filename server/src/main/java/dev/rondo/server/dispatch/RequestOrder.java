@@ -43,7 +43,7 @@ public final class RequestOrder {
     /** Takes note of an error reply. */
     static void failed(Client client, RequestSlots request, String error) {
         // A gateway repeats requests for its own clients. And it sends nothing behind a transaction.
-        if (client.guest() == null && !(client.isShared() && client.isInTransaction())) {
+        if (client.proxySession() == null && !(client.isShared() && client.isInTransaction())) {
             fence(client, request, error);
         }
     }

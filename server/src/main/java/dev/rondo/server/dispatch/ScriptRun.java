@@ -356,7 +356,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
      * search its node, because programs find the other keys of a hash tag in this way.
      */
     private boolean expectsAllNodes(CommandSpec spec) {
-        return request.client().guest() != null || request.client().isGateway() && spec.is(Flag.WRITE);
+        return request.client().proxySession() != null || request.client().isGateway() && spec.is(Flag.WRITE);
     }
 
     /** Runs a command of a script, or of a transaction with scripts. Returns the error if it can't run, else null. */

@@ -9,8 +9,8 @@ record Advice(String commitMode) {
     private static final byte[] OF_NODE = Request.error(Errors.CROSS_SLOT);
 
     /** Returns a receiver that adds advice to a plain CROSSSLOT, and passes all replies on. */
-    Consumer<byte[]> onCrossSlot(boolean couldCrossSlots, Consumer<byte[]> answer) {
-        return reply -> answer.accept(Arrays.equals(reply, OF_NODE) ? crossSlot(couldCrossSlots) : reply);
+    Consumer<byte[]> onCrossSlot(boolean couldCrossSlots, Consumer<byte[]> onReply) {
+        return reply -> onReply.accept(Arrays.equals(reply, OF_NODE) ? crossSlot(couldCrossSlots) : reply);
     }
 
     /** @param couldCrossSlots whether {@code cross-slot-transactions yes} allows the request */

@@ -13,30 +13,31 @@ import java.util.function.Consumer;
  * round makes progress or ends the command. Confined to one event loop.
  */
 final class AllSlots {
-    private final Guest guest;
-    private final Peers peers;
+    private final Guest session;
+    private final Peers router;
     private final byte[][] arguments;
-    private final Merge merge;
-    private final Consumer<byte[]> answer;
+    private final Merge aggregator;
+    private final Consumer<byte[]> onReply;
     private final BitSet missing = new BitSet();
     private final List<byte[]> replies = new ArrayList<>();
 
-    AllSlots(Guest guest, Peers peers, byte[][] arguments, Merge merge, Consumer<byte[]> answer) {
-        this.guest = guest;
-        this.peers = peers;
+    AllSlots(Guest session, Peers router, byte[][] arguments, Merge aggregator, Consumer<byte[]> onReply) {
+        this.session = session;
+        this.router = router;
         this.arguments = arguments;
-        this.merge = merge;
-        this.answer = answer;
+        this.aggregator = aggregator;
+        this.onReply = onReply;
         missing.set(0, KeySlot.SLOTS);
     }
 
     /** Asks for the slots that are not covered yet. */
     void start() {
-        List<BitSet> shares = peers.shares(missing);
-        Gathered round = new Gathered(guest, shares.size(), this::take);
-        for (int i = 0; i < shares.size(); i++) {
-            BitSet share = shares.get(i);
-            guest.submit(new Request(guest, arguments, share.nextSetBit(0), !merge.isOfChanges(), round.answerOf(i))
+        List<BitSet> slotsByNode = router.slotsByNode(missing);
+        Gathered round = new Gathered(session, slotsByNode.size(), this::take);
+        for (int i = 0; i < slotsByNode.size(); i++) {
+            BitSet share = slotsByNode.get(i);
+            session.submit(new Request(
+                            session, arguments, share.nextSetBit(0), !aggregator.changesState(), round.callbackFor(i))
                     .limitedTo(share)
                     .partOf(round));
         }
@@ -53,7 +54,7 @@ final class AllSlots {
             }
         }
         if (missing.isEmpty() || round.stream().anyMatch(Replies::isError)) {
-            answer.accept(merge.ofAll(replies));
+            onReply.accept(aggregator.aggregate(replies));
         } else {
             start();
         }

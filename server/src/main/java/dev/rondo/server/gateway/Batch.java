@@ -17,7 +17,7 @@ final class Batch implements Hold {
     /** Memory of a request and its entry, without the reply. */
     private static final int ENTRY_BYTES = 128;
 
-    private final Guest guest;
+    private final Guest session;
     /** The bytes of each reply, or of several local ones. An entry is null until its reply arrives. */
     private final List<@Nullable Supplier<List<byte[]>>> entries = new ArrayList<>();
 
@@ -26,8 +26,8 @@ final class Batch implements Hold {
     private long sizeBytes; // an estimate, which can be far too high
     private long receivedBytes;
 
-    Batch(Guest guest) {
-        this.guest = guest;
+    Batch(Guest session) {
+        this.session = session;
     }
 
     /**
@@ -39,7 +39,7 @@ final class Batch implements Hold {
         int index = entries.size();
         entries.add(null);
         pending++;
-        sizeBytes += (long) ENTRY_BYTES + guest.expectedBytes();
+        sizeBytes += (long) ENTRY_BYTES + session.expectedBytes();
         return reply -> complete(index, reply, isWanted);
     }
 
@@ -48,10 +48,10 @@ final class Batch implements Hold {
             throw new IllegalStateException("A request has got a second reply");
         }
         receivedBytes += reply.length;
-        List<byte[]> kept = guest.holds(reply.length) && isWanted ? List.of(reply) : List.of();
+        List<byte[]> kept = session.retain(reply.length) && isWanted ? List.of(reply) : List.of();
         entries.set(index, () -> kept);
         if (--pending == 0) {
-            guest.client().connection().releaseHeld();
+            session.client().connection().releaseHeld();
         }
     }
 
@@ -71,7 +71,7 @@ final class Batch implements Hold {
 
     @Override
     public boolean isSettled() {
-        return pending == 0 && !guest.isCutOff() && localHolds.stream().allMatch(Hold::isSettled);
+        return pending == 0 && !session.isDisconnected() && localHolds.stream().allMatch(Hold::isSettled);
     }
 
     /** Nothing is known before the replies are there. Then {@link #pieces} delivers them. */
@@ -84,7 +84,7 @@ final class Batch implements Hold {
     public List<byte[]> pieces() {
         List<byte[]> pieces = new ArrayList<>(entries.size());
         entries.forEach(entry -> pieces.addAll(Objects.requireNonNull(entry).get()));
-        guest.released(receivedBytes);
+        session.release(receivedBytes);
         return pieces;
     }
 

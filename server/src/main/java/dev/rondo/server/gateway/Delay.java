@@ -1,7 +1,7 @@
 package dev.rondo.server.gateway;
 
 /**
- * For how long the attempts to get a request to a node have failed, and why. Only a failure can end the patience, so a
+ * For how long the attempts to get a request to a node have failed, and why. Only a failure can end the retries, so a
  * request that has waited for others still gets another attempt. Times are values of {@link System#nanoTime}. For one
  * thread.
  */

@@ -13,36 +13,36 @@ import org.slf4j.LoggerFactory;
  */
 final class Dialer {
     private static final Logger log = LoggerFactory.getLogger(Dialer.class);
-    private static final long FIRST_PAUSE_NS = 20_000_000;
-    private static final int MOST_DOUBLINGS = 5;
+    private static final long INITIAL_BACKOFF_NS = 20_000_000;
+    private static final int MAX_DOUBLINGS = 5;
     /** A node that dies leaves the cluster before there are this many failures. */
     private static final int FAILURES_TO_LOG = 10;
 
     /** The last of {@code count} links to one node that have failed in a row. */
     private record Failure(Link link, int count, long atNs) {
         boolean isRecent() {
-            return System.nanoTime() - atNs < FIRST_PAUSE_NS << Math.min(MOST_DOUBLINGS, count - 1);
+            return System.nanoTime() - atNs < INITIAL_BACKOFF_NS << Math.min(MAX_DOUBLINGS, count - 1);
         }
     }
 
     private final Topology topology;
     private final Passes passes;
-    private final GatewayFigures figures;
+    private final GatewayFigures stats;
     private final Map<Member, Failure> failures = new HashMap<>();
 
-    Dialer(Topology topology, Passes passes, GatewayFigures figures) {
+    Dialer(Topology topology, Passes passes, GatewayFigures stats) {
         this.topology = topology;
         this.passes = passes;
-        this.figures = figures;
+        this.stats = stats;
     }
 
     /**
      * Begins to connect to a node, on the event loop of the client {@code near}. During a pause, returns the closed
      * link that has caused it.
      *
-     * @param isCommon whether many clients use the connection at the same time
+     * @param isShared whether many clients use the connection at the same time
      */
-    Link open(Member member, boolean isCommon, Connection near) {
+    Link open(Member member, boolean isShared, Connection near) {
         Failure last = failures.get(member);
         if (last != null && last.isRecent()) {
             return last.link;
@@ -54,9 +54,9 @@ final class Dialer {
         } else {
             topology.send(member, pass);
         }
-        Link link = new Link(this, member, isToThisNode, pass, isCommon);
+        Link link = new Link(this, member, isToThisNode, pass, isShared);
         link.connect(near, topology.endpointOf(member));
-        figures.links.increment();
+        stats.links.increment();
         return link;
     }
 
@@ -73,7 +73,7 @@ final class Dialer {
 
     /** Called when a link has ended. {@code hasFailed} means that its node has not let it in. */
     void closed(Link link, boolean hasFailed) {
-        figures.links.decrement();
+        stats.links.decrement();
         Failure last = failures.get(link.member);
         if (!hasFailed || last != null && last.isRecent()) { // links that were opened together count once
             return;

@@ -30,13 +30,13 @@ final class EventFeed {
     private static final String COMMON_PREFIX = "__key";
     private static final long TICK_MS = 20;
     /** Maximum time for which a client waits for the other nodes. */
-    private static final long PATIENCE_NS = 2_000_000_000L;
+    private static final long SUBSCRIBE_TIMEOUT_NS = 2_000_000_000L;
 
     /** A client that has not subscribed yet, because events of other nodes would still be missing. */
     private record Waiting(Runnable action, long sinceNs) {}
 
     private final Topology topology;
-    private final Dialer dialer;
+    private final Dialer linkFactory;
     private final Broker broker;
     private final Map<Client, Boolean> listeners = new HashMap<>(); // this field and the next ones are guarded by this
     private final List<Waiting> waiting = new ArrayList<>();
@@ -45,9 +45,9 @@ final class EventFeed {
     /** The connections, and whether the node sends its events. Confined to the event loop of the feed. */
     private final Map<NodeId, Source> sources = new HashMap<>();
 
-    EventFeed(Topology topology, Passes passes, GatewayFigures figures, Broker broker) {
+    EventFeed(Topology topology, Passes passes, GatewayFigures stats, Broker broker) {
         this.topology = topology;
-        this.dialer = new Dialer(topology, passes, figures);
+        this.linkFactory = new Dialer(topology, passes, stats);
         this.broker = broker;
     }
 
@@ -64,7 +64,7 @@ final class EventFeed {
 
     // ---- clients ----
 
-    synchronized boolean isHeardBy(Client client) {
+    synchronized boolean hasListener(Client client) {
         return listeners.containsKey(client);
     }
 
@@ -123,7 +123,8 @@ final class EventFeed {
         }
         boolean isComplete = true;
         for (Member member : others) {
-            Source source = sources.computeIfAbsent(member.id(), id -> new Source(dialer.open(member, false, home)));
+            Source source =
+                    sources.computeIfAbsent(member.id(), id -> new Source(linkFactory.open(member, false, home)));
             source.subscribe();
             isComplete &= source.isOpen;
         }
@@ -135,7 +136,7 @@ final class EventFeed {
         long nowNs = System.nanoTime();
         synchronized (this) {
             for (Waiting each : waiting) {
-                if (isComplete || nowNs - each.sinceNs > PATIENCE_NS) {
+                if (isComplete || nowNs - each.sinceNs > SUBSCRIBE_TIMEOUT_NS) {
                     ready.add(each);
                 }
             }
@@ -145,7 +146,7 @@ final class EventFeed {
     }
 
     /** One node's events. */
-    private final class Source implements Link.Answer {
+    private final class Source implements Link.ReplyHandler {
         final Link link;
         private boolean isAsked;
         boolean isOpen;

@@ -15,35 +15,35 @@ final class Everywhere {
     private static final byte[] LEFT =
             Request.error("ERR This node is leaving the cluster" + MAY_OR_MAY_NOT + "have run the command");
 
-    private final Guest guest;
-    private final Peers peers;
+    private final Guest session;
+    private final Peers router;
     private final byte[][] arguments;
-    private final Merge merge;
-    private final Consumer<byte[]> answer;
+    private final Merge aggregator;
+    private final Consumer<byte[]> onReply;
 
-    Everywhere(Guest guest, Peers peers, byte[][] arguments, Merge merge, Consumer<byte[]> answer) {
-        this.guest = guest;
-        this.peers = peers;
+    Everywhere(Guest session, Peers router, byte[][] arguments, Merge aggregator, Consumer<byte[]> onReply) {
+        this.session = session;
+        this.router = router;
         this.arguments = arguments;
-        this.merge = merge;
-        this.answer = answer;
+        this.aggregator = aggregator;
+        this.onReply = onReply;
     }
 
     /** Sends the command to each node. */
     void start() {
-        List<Member> members = new ArrayList<>(peers.members());
-        members.removeIf(peers::isSelf);
-        members.add(0, peers.self());
-        Gathered replies = new Gathered(guest, members.size(), this::take);
+        List<Member> members = new ArrayList<>(router.members());
+        members.removeIf(router::isSelf);
+        members.add(0, router.self());
+        Gathered replies = new Gathered(session, members.size(), this::take);
         for (int i = 0; i < members.size(); i++) {
-            guest.submit(Request.to(members.get(i), guest, arguments, replies.answerOf(i))
-                    .alone());
+            session.submit(Request.to(members.get(i), session, arguments, replies.callbackFor(i))
+                    .exclusive());
         }
     }
 
     private void take(List<byte[]> all) {
         List<byte[]> present =
                 all.stream().filter(reply -> reply != Request.GONE).toList();
-        answer.accept(all.get(0) == Request.GONE ? LEFT : merge.ofAll(present));
+        onReply.accept(all.get(0) == Request.GONE ? LEFT : aggregator.aggregate(present));
     }
 }

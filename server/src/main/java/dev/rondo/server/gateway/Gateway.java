@@ -18,13 +18,13 @@ public final class Gateway {
     private final Topology topology;
     private final NodeParts parts;
     private final Passes passes = new Passes(System::nanoTime);
-    private final GatewayFigures figures = new GatewayFigures();
+    private final GatewayFigures stats = new GatewayFigures();
     private final EventFeed events;
 
     public Gateway(Topology topology, NodeParts parts) {
         this.topology = topology;
         this.parts = parts;
-        this.events = new EventFeed(topology, passes, figures, parts.broker());
+        this.events = new EventFeed(topology, passes, stats, parts.broker());
     }
 
     /** The subcommands of RONDO for the gateways of other nodes. */
@@ -49,13 +49,13 @@ public final class Gateway {
         Node node = parts.node().get();
         return new GatewayHandler(
                 node,
-                new Peers(node, topology, passes, figures),
+                new Peers(node, topology, passes, stats),
                 events,
                 new Advice(parts.config().get(Config.COMMIT_MODE)));
     }
 
     /** Adds the section of INFO. */
     public void addTo(Info info) {
-        info.add(InfoSection.of("Gateway", figures::write));
+        info.add(InfoSection.of("Gateway", stats::write));
     }
 }

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the clients of the gateway. The {@link Dispatcher} of the event loop runs what concerns the connection, and
- * commands whose slot this node serves. All other commands go to the nodes of their keys, which apply the same gates.
+ * commands for the slots of this node. All other commands go to the nodes of their keys, which apply the same gates.
  *
  * <ul>
- *   <li>Commands on keys are sent at once, however many are under way.
+ *   <li>Commands on keys are sent at once, however many are in flight.
  *   <li>All other commands wait until the earlier ones are answered, and later ones wait for them. So PUBLISH comes
  *       after the writes before it.
  * </ul>
@@ -40,8 +40,8 @@ final class GatewayHandler implements RequestHandler {
     private static final byte[] CLUSTER_DOWN = Ascii.bytes("-CLUSTERDOWN ");
     private static final int NO_KEYS = -1;
     private static final int SEVERAL_SLOTS = -2;
-    /** The wait of a client whose command blocks on another node. CLIENT UNBLOCK can't end it. */
-    private static final Blocked ELSEWHERE = new Blocked() {
+    /** The wait of a client with a command that blocks on another node. CLIENT UNBLOCK can't end it. */
+    private static final Blocked BLOCKED_REMOTELY = new Blocked() {
         @Override
         public boolean isOver() {
             return false;
@@ -62,22 +62,22 @@ final class GatewayHandler implements RequestHandler {
     private final Node node;
     private final CommandTable commands;
     private final Route[] routes;
-    private final Peers peers;
+    private final Peers router;
     private final Transactions transactions;
     private final EventFeed events;
-    private final Advice advice;
+    private final Advice crossSlotHint;
     private final boolean redirectsLate;
     private @Nullable Batch batch; // the replies since the last call of hold, if some are still to come
     private long nowMs;
 
-    GatewayHandler(Node node, Peers peers, EventFeed events, Advice advice) {
+    GatewayHandler(Node node, Peers router, EventFeed events, Advice crossSlotHint) {
         this.local = new Dispatcher(node);
         this.node = node;
         this.commands = node.commands();
         this.routes = node.commands().all().stream().map(Route::of).toArray(Route[]::new);
-        this.peers = peers;
-        this.transactions = new Transactions(peers, advice);
-        this.advice = advice;
+        this.router = router;
+        this.transactions = new Transactions(router, crossSlotHint);
+        this.crossSlotHint = crossSlotHint;
         this.events = events;
         this.redirectsLate = local.redirectsLate();
     }
@@ -87,22 +87,22 @@ final class GatewayHandler implements RequestHandler {
     @Override
     public Object opened(Connection connection) {
         Client client = (Client) local.opened(connection);
-        client.guest(new Guest(client, peers));
-        peers.figures().clients.increment();
+        client.proxySession(new Guest(client, router));
+        router.stats().clients.increment();
         return client;
     }
 
-    private static Guest guest(Client client) {
-        return (Guest) Objects.requireNonNull(client.guest());
+    private static Guest session(Client client) {
+        return (Guest) Objects.requireNonNull(client.proxySession());
     }
 
     @Override
     public void closed(Connection connection) {
         Client client = (Client) connection.session();
-        peers.figures().clients.decrement();
+        router.stats().clients.decrement();
         events.remove(client);
         local.closed(connection);
-        guest(client).close();
+        session(client).close();
     }
 
     @Override
@@ -154,9 +154,9 @@ final class GatewayHandler implements RequestHandler {
     }
 
     /** Reserves the place of the next reply. The result must get it once. */
-    private Consumer<byte[]> place(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+    private Consumer<byte[]> reserveReply(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         Batch present = batchOf(client, reply);
-        return guest(client).keepingOrder(slotsOf(client, spec, arguments), reserve(client, present));
+        return session(client).keepingOrder(slotsOf(client, spec, arguments), reserve(client, present));
     }
 
     private RequestSlots slotsOf(Client client, CommandSpec spec, byte[][] arguments) {
@@ -170,7 +170,7 @@ final class GatewayHandler implements RequestHandler {
     private Batch batchOf(Client client, ReplyWriter reply) {
         Batch present = batch;
         if (present == null) {
-            present = new Batch(guest(client));
+            present = new Batch(session(client));
             batch = present;
         }
         addWritten(present, client.connection(), reply);
@@ -190,48 +190,49 @@ final class GatewayHandler implements RequestHandler {
     @Override
     public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
         Client client = (Client) connection.session();
-        boolean isLetIn = client.isAuthenticated() || !node.access().users().isLoginNeeded();
-        CommandSpec spec = isLetIn ? commands.named(arguments) : null;
+        boolean isAuthenticated =
+                client.isAuthenticated() || !node.access().users().isLoginNeeded();
+        CommandSpec spec = isAuthenticated ? commands.named(arguments) : null;
         if (spec == null) {
             local.request(connection, arguments, reply);
             return;
         }
-        Guest guest = guest(client);
+        Guest session = session(client);
         Route route = route(client, spec, arguments);
-        if (route != Route.HERE
+        if (route != Route.LOCAL
                 && !node.access().mayRun(client.user(), spec, arguments)
-                && (!isFirst(guest, arguments) || isDenied(guest, spec, arguments, reply))) {
+                && (!isFirst(session, arguments) || isDenied(session, spec, arguments, reply))) {
             return;
         }
-        String fenced = client.fence().isUp() && route != Route.HERE
+        String fenced = client.fence().isUp() && route != Route.LOCAL
                 ? client.fence().error(slotsOf(client, spec, arguments))
                 : null;
         if (fenced != null) {
             RequestOrder.fence(client, slotsOf(client, spec, arguments), fenced);
             local.reject(client, spec, reply, fenced);
-            unwatchIfExec(guest, spec);
-        } else if (route == Route.BY_KEYS || route == Route.SPLIT) {
-            byKeys(guest, spec, route, arguments, reply);
-        } else if (isFirst(guest, arguments)) {
+            unwatchIfExec(session, spec);
+        } else if (route == Route.BY_KEYS || route == Route.MULTI_SHARD) {
+            byKeys(session, spec, route, arguments, reply);
+        } else if (isFirst(session, arguments)) {
             client.requested(spec, nowMs);
-            inOrder(guest, spec, route, arguments, reply);
+            inOrder(session, spec, route, arguments, reply);
         }
     }
 
     /** Refuses a command that its user may not run. The nodes check this too, but each sees only its own part. */
-    private boolean isDenied(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        String denial = node.access().refusal(guest.client(), spec, arguments, nowMs);
+    private boolean isDenied(Guest session, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        String denial = node.access().refusal(session.client(), spec, arguments, nowMs);
         if (denial != null) {
-            local.reject(guest.client(), spec, reply, denial);
-            unwatchIfExec(guest, spec);
+            local.reject(session.client(), spec, reply, denial);
+            unwatchIfExec(session, spec);
         }
         return denial != null;
     }
 
     /** As in Redis, an EXEC that a gate refuses ends the watches. */
-    private void unwatchIfExec(Guest guest, CommandSpec spec) {
+    private void unwatchIfExec(Guest session, CommandSpec spec) {
         if (routes[spec.id()] == Route.EXEC) {
-            transactions.unwatch(guest);
+            transactions.unwatch(session);
         }
     }
 
@@ -239,67 +240,67 @@ final class GatewayHandler implements RequestHandler {
         Route route = routes[spec.id()];
         boolean isListening = client.isSubscribed() && client.protocol() == 2;
         if (!spec.acceptsArity(arguments.length) || isListening && route != Route.SUBSCRIBE) {
-            return Route.HERE; // the dispatcher refuses it, if necessary
+            return Route.LOCAL; // the dispatcher refuses it, if necessary
         }
         if (client.isInTransaction() && route != Route.EXEC && route != Route.UNWATCH) {
-            return spec.isNotQueued() || Route.mayBeQueued(spec) ? Route.HERE : Route.REFUSED;
+            return spec.isNotQueued() || Route.mayBeQueued(spec) ? Route.LOCAL : Route.UNSUPPORTED;
         }
         return route;
     }
 
     /** Whether all earlier requests are answered. Otherwise, this one comes again when they are. */
-    private static boolean isFirst(Guest guest, byte[][] arguments) {
-        if (guest.isIdle()) {
+    private static boolean isFirst(Guest session, byte[][] arguments) {
+        if (session.isIdle()) {
             return true;
         }
-        await(guest, arguments);
+        await(session, arguments);
         return false;
     }
 
-    private static void await(Guest guest, byte[][] arguments) {
-        Connection connection = guest.client().connection();
-        connection.suspend(() -> guest.whenIdle(null));
-        guest.whenIdle(() -> connection.retry(arguments));
+    private static void await(Guest session, byte[][] arguments) {
+        Connection connection = session.client().connection();
+        connection.suspend(() -> session.whenIdle(null));
+        session.whenIdle(() -> connection.retry(arguments));
     }
 
     // ---- commands on keys ----
 
-    private void byKeys(Guest guest, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
+    private void byKeys(Guest session, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
         int slot = spec.hasSingleKey() ? KeySlot.of(arguments[1]) : commonSlot(spec, arguments);
         if (slot == NO_KEYS) {
-            local.request(guest.client().connection(), arguments, reply);
+            local.request(session.client().connection(), arguments, reply);
             return;
         }
-        boolean isHere = slot >= 0 && peers.isHere(slot);
-        if (!guest.mayPipeline()) {
-            await(guest, arguments);
+        boolean isLocal = slot >= 0 && router.isLocal(slot);
+        if (!session.mayPipeline()) {
+            await(session, arguments);
             return;
         }
-        if (!guest.isIdle() && spec.is(Flag.WRITE)) {
-            guest.countPipelinedWrite();
+        if (!session.isIdle() && spec.is(Flag.WRITE)) {
+            session.countPipelinedWrite();
         }
-        if (slot == SEVERAL_SLOTS && route == Route.SPLIT && !peers.mayCrossSlots()) {
-            guest.client().requested(spec, nowMs);
-            split(guest, spec, arguments, reply);
+        if (slot == SEVERAL_SLOTS && route == Route.MULTI_SHARD && !router.mayCrossSlots()) {
+            session.client().requested(spec, nowMs);
+            split(session, spec, arguments, reply);
         } else if (slot == SEVERAL_SLOTS) {
-            if (isFirst(guest, arguments)) {
-                guest.client().requested(spec, nowMs);
-                alone(guest, spec, arguments, reply);
+            if (isFirst(session, arguments)) {
+                session.client().requested(spec, nowMs);
+                exclusive(session, spec, arguments, reply);
             }
-        } else if (isHere && mayRunHere(guest)) {
-            here(guest, spec, slot, arguments, reply);
+        } else if (isLocal && mayRunLocally(session)) {
+            runLocally(session, spec, slot, arguments, reply);
         } else {
-            guest.client().requested(spec, nowMs);
-            forward(guest, spec, slot, arguments, reply);
+            session.client().requested(spec, nowMs);
+            forward(session, spec, slot, arguments, reply);
         }
     }
 
     /**
      * Whether a command for this node may run at once. Otherwise it goes over a link, as to any other node. That is
-     * necessary if {@link #here} would not see a redirection: the reply is dropped, or can still change.
+     * necessary if {@link #runLocally} would not see a redirection: the reply is dropped, or can still change.
      */
-    private boolean mayRunHere(Guest guest) {
-        return !guest.waitsForThisNode() && guest.client().replies() == Client.Replies.ON && !redirectsLate;
+    private boolean mayRunLocally(Guest session) {
+        return !session.waitsForThisNode() && session.client().replies() == Client.Replies.ON && !redirectsLate;
     }
 
     /** The slot of all keys, {@link #NO_KEYS} or {@link #SEVERAL_SLOTS}. */
@@ -317,61 +318,64 @@ final class GatewayHandler implements RequestHandler {
         return slot;
     }
 
-    private void here(Guest guest, CommandSpec spec, int slot, byte[][] arguments, ReplyWriter reply) {
+    private void runLocally(Guest session, CommandSpec spec, int slot, byte[][] arguments, ReplyWriter reply) {
         int start = reply.size();
-        local.request(guest.client().connection(), arguments, reply);
+        local.request(session.client().connection(), arguments, reply);
         if (reply.continuesWith(start, MOVED) || reply.continuesWith(start, CLUSTER_DOWN)) {
             reply.truncate(start); // the slot has just left
-            forward(guest, spec, slot, arguments, reply);
+            forward(session, spec, slot, arguments, reply);
         }
     }
 
-    private void forward(Guest guest, CommandSpec spec, int slot, byte[][] arguments, ReplyWriter reply) {
-        Batch present = batchOf(guest.client(), reply);
-        guest.submit(new Request(guest, arguments, slot, spec.is(Flag.READONLY), reserve(guest.client(), present)));
+    private void forward(Guest session, CommandSpec spec, int slot, byte[][] arguments, ReplyWriter reply) {
+        Batch present = batchOf(session.client(), reply);
+        session.submit(
+                new Request(session, arguments, slot, spec.is(Flag.READONLY), reserve(session.client(), present)));
     }
 
-    private void split(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        Consumer<byte[]> place = place(guest.client(), spec, arguments, reply);
+    private void split(Guest session, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        Consumer<byte[]> onReply = reserveReply(session.client(), spec, arguments, reply);
         if (!Split.isComplete(spec, arguments)) {
-            place.accept(
+            onReply.accept(
                     Request.error(CommandException.wrongArity(spec.fullName()).getMessage()));
             return;
         }
         Split split = Split.of(spec, arguments);
-        Gathered gathered = new Gathered(guest, split.parts().size(), replies -> place.accept(split.merge(replies)));
+        Gathered collector =
+                new Gathered(session, split.parts().size(), replies -> onReply.accept(split.merge(replies)));
         for (int i = 0; i < split.parts().size(); i++) {
             Split.Part part = split.parts().get(i);
-            guest.submit(new Request(guest, part.arguments(), part.slot(), spec.is(Flag.READONLY), gathered.answerOf(i))
-                    .partOf(gathered));
+            session.submit(new Request(
+                            session, part.arguments(), part.slot(), spec.is(Flag.READONLY), collector.callbackFor(i))
+                    .partOf(collector));
         }
     }
 
     // ---- commands that wait for the earlier ones ----
 
-    private void inOrder(Guest guest, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
-        Client client = guest.client();
+    private void inOrder(Guest session, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
+        Client client = session.client();
         switch (route) {
-            case REFUSED -> refuse(client, spec, reply);
-            case ALONE -> alone(guest, spec, arguments, reply);
-            case EVERYWHERE, ALL_SLOTS -> broadcast(guest, spec, route, arguments, reply);
-            case SCAN -> scan(guest, spec, arguments, reply);
+            case UNSUPPORTED -> refuse(client, spec, reply);
+            case EXCLUSIVE -> exclusive(session, spec, arguments, reply);
+            case ALL_NODES, ALL_SLOTS -> broadcast(session, spec, route, arguments, reply);
+            case SCAN -> scan(session, spec, arguments, reply);
             case SUBSCRIBE -> subscribe(client, spec, arguments, reply);
-            case WATCH -> transactions.watch(guest, arguments, place(client, spec, arguments, reply));
+            case WATCH -> transactions.watch(session, arguments, reserveReply(client, spec, arguments, reply));
             case UNWATCH, EXEC -> {
-                if (route == Route.EXEC && transactions.isForOtherNodes(guest)) {
-                    transactions.exec(guest, arguments, place(client, spec, arguments, reply));
+                if (route == Route.EXEC && transactions.isForOtherNodes(session)) {
+                    transactions.exec(session, arguments, reserveReply(client, spec, arguments, reply));
                 } else {
                     if (endsWatch(client, spec)) {
-                        transactions.unwatch(guest);
+                        transactions.unwatch(session);
                     }
-                    guest.mayChange();
+                    session.invalidateHeader();
                     local.request(client.connection(), arguments, reply);
                 }
             }
-            case HERE, BY_KEYS, SPLIT -> {
-                unwatchIfExec(guest, spec);
-                guest.mayChange();
+            case LOCAL, BY_KEYS, MULTI_SHARD -> {
+                unwatchIfExec(session, spec);
+                session.invalidateHeader();
                 local.request(client.connection(), arguments, reply);
             }
         }
@@ -394,52 +398,52 @@ final class GatewayHandler implements RequestHandler {
         local.reject(client, spec, reply, error);
     }
 
-    private void broadcast(Guest guest, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
-        Merge merge = Merge.of(spec);
-        Consumer<byte[]> place = place(guest.client(), spec, arguments, reply);
+    private void broadcast(Guest session, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
+        Merge aggregator = Merge.of(spec);
+        Consumer<byte[]> onReply = reserveReply(session.client(), spec, arguments, reply);
         if (route == Route.ALL_SLOTS) {
-            new AllSlots(guest, peers, arguments, merge, place).start();
+            new AllSlots(session, router, arguments, aggregator, onReply).start();
         } else {
-            new Everywhere(guest, peers, arguments, merge, place).start();
+            new Everywhere(session, router, arguments, aggregator, onReply).start();
         }
     }
 
-    private void scan(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+    private void scan(Guest session, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         long cursor;
         try {
             cursor = ScanOptions.cursor(arguments[1]);
         } catch (CommandException e) {
-            local.reject(guest.client(), spec, reply, e.getMessage());
+            local.reject(session.client(), spec, reply, e.getMessage());
             return;
         }
-        new KeyScan(guest, arguments, place(guest.client(), spec, arguments, reply)).start(cursor);
+        new KeyScan(session, arguments, reserveReply(session.client(), spec, arguments, reply)).start(cursor);
     }
 
     /** Runs a command on the node of its first key, on a connection that no other client uses meanwhile. */
-    private void alone(Guest guest, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        Client client = guest.client();
+    private void exclusive(Guest session, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        Client client = session.client();
         byte[][] keys = spec.keys(arguments);
         if (keys == null || keys.length == 0) {
             local.request(client.connection(), arguments, reply);
             return;
         }
-        Consumer<byte[]> place =
-                advice.onCrossSlot(Dispatcher.couldCrossSlots(spec), place(client, spec, arguments, reply));
+        Consumer<byte[]> onReply = crossSlotHint.onCrossSlot(
+                Dispatcher.couldCrossSlots(spec), reserveReply(client, spec, arguments, reply));
         boolean blocks = spec.is(Flag.BLOCKING);
-        Request request = new Request(guest, arguments, KeySlot.of(keys[0]), spec.is(Flag.READONLY), late -> {
+        Request request = new Request(session, arguments, KeySlot.of(keys[0]), spec.is(Flag.READONLY), late -> {
                     if (blocks) {
                         client.blocked(null);
                         client.connection().resume(nothing -> {});
                     }
-                    place.accept(late);
+                    onReply.accept(late);
                 })
-                .alone()
+                .exclusive()
                 .of(spec);
         if (blocks) { // a client that goes away must not get an element
-            client.blocked(ELSEWHERE);
+            client.blocked(BLOCKED_REMOTELY);
             client.connection().block(request::abandon);
         }
-        guest.submit(request);
+        session.submit(request);
     }
 
     /** Subscribes here, since every node passes published messages on. Only keyspace events must be fetched. */
@@ -449,7 +453,7 @@ final class GatewayHandler implements RequestHandler {
             isForEvents |= EventFeed.concerns(arguments[i], spec.channelUse() == ChannelUse.SUBSCRIBE_PATTERN);
         }
         Connection connection = client.connection();
-        if (isForEvents && !events.isHeardBy(client)) {
+        if (isForEvents && !events.hasListener(client)) {
             connection.suspend(() -> events.remove(client));
             events.add(client, () -> connection.retry(arguments));
         } else {

@@ -8,29 +8,29 @@ import org.jspecify.annotations.Nullable;
 final class Gathered {
     private static final byte[] DROPPED = Request.error("ERR The client is closed");
 
-    private final Guest guest;
+    private final Guest session;
     private final byte[][] replies;
     private final Consumer<List<byte[]>> whenComplete;
-    private int due;
+    private int pending;
     private long heldBytes;
     private @Nullable String problem;
 
-    /** The replies count as memory of the guest until all are there. */
-    Gathered(Guest guest, int count, Consumer<List<byte[]>> whenComplete) {
-        this.guest = guest;
+    /** The replies count as memory of the session until all are there. */
+    Gathered(Guest session, int count, Consumer<List<byte[]>> whenComplete) {
+        this.session = session;
         this.replies = new byte[count][];
         this.whenComplete = whenComplete;
-        this.due = count;
+        this.pending = count;
     }
 
     /** The receiver of one reply, which must come once. */
-    Consumer<byte[]> answerOf(int index) {
+    Consumer<byte[]> callbackFor(int index) {
         return reply -> {
             heldBytes += reply.length;
-            replies[index] = guest.holds(reply.length) ? reply : DROPPED;
-            due--;
-            if (due == 0) {
-                guest.released(heldBytes);
+            replies[index] = session.retain(reply.length) ? reply : DROPPED;
+            pending--;
+            if (pending == 0) {
+                session.release(heldBytes);
                 whenComplete.accept(List.of(replies));
             }
         };

@@ -15,56 +15,56 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one client that are under way to other nodes. They are sent at once and in order. If one can't be
+ * The requests of one client that are in flight to other nodes. They are sent at once and in order. If one can't be
  * sent, or comes back because its slot has moved, all later ones wait for it. So the writes to a key keep their order.
  *
- * <p>Large requests and replies would delay the other clients of a shared link. They travel over links of their own,
+ * <p>Large requests and replies would delay the other clients of a shared link. They travel over exclusive links,
  * one after the other.
  *
  * <p>Confined to the client's event loop.
  */
 final class Guest {
     /** Maximum time for which a request looks for a node that serves its slot. A failover takes 1 to 3 seconds. */
-    static final long PATIENCE_NS = 10_000_000_000L;
+    static final long RETRY_TIMEOUT_NS = 10_000_000_000L;
 
-    private static final int LONGEST_DELAY_EXPONENT = 5;
-    /** Maximum number of requests of one client that are under way. */
-    private static final int MOST_UNDER_WAY = 1024;
-    /** Maximum for the replies that are probably under way to one client. */
-    private static final int MOST_REPLY_BYTES = 4 * 1024 * 1024;
+    private static final int MAX_BACKOFF_EXPONENT = 5;
+    /** Maximum number of requests of one client that are in flight. */
+    private static final int MAX_IN_FLIGHT = 1024;
+    /** Maximum for the replies that are probably in flight to one client. */
+    private static final int MAX_REPLY_BYTES = 4 * 1024 * 1024;
 
     /** After a large reply, a client needs so many small ones before it uses the shared links again. */
     private static final int SMALL_REPLIES_TO_SHARE = 8;
 
     /** A client is closed if its replies take more memory than this. */
-    static final long MOST_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    static final long MAX_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private final Client client;
-    private final Peers peers;
+    private final Peers router;
     private final BufferReservation reservation; // for heldBytes
-    /** Requests that are not under way, in their order. */
+    /** Requests that are not in flight, in their order. */
     private final Queue<Request> waiting = new PriorityQueue<>(2, Comparator.comparingLong(Request::number));
 
     private long submitted;
     private long pipelinedWrites;
-    private int underWay;
-    private long routes;
-    private boolean isAlone;
+    private int inFlight;
+    private long routingVersion;
+    private boolean isExclusive;
     private boolean hasSentToThisNode;
     private boolean isScheduled;
-    private boolean isCutOff;
+    private boolean isDisconnected;
     private int attempts;
     private int expectedBytes = 64 * 1024; // careful at first
     private long heldBytes;
     private @Nullable Runnable whenIdle;
-    private @Nullable Link watching;
+    private @Nullable Link watchLink;
     private byte[] watchedKey = {};
     private int smallRepliesDue;
     private byte @Nullable [] header; // names the client and its turn; null if a new one is due
 
-    Guest(Client client, Peers peers) {
+    Guest(Client client, Peers router) {
         this.client = client;
-        this.peers = peers;
+        this.router = router;
         this.reservation = client.connection().newReservation();
     }
 
@@ -72,13 +72,13 @@ final class Guest {
         return client;
     }
 
-    GatewayFigures figures() {
-        return peers.figures();
+    GatewayFigures stats() {
+        return router.stats();
     }
 
     /** Whether all requests have been answered. */
     boolean isIdle() {
-        return underWay == 0 && waiting.isEmpty();
+        return inFlight == 0 && waiting.isEmpty();
     }
 
     /**
@@ -87,16 +87,16 @@ final class Guest {
      * memory.
      */
     boolean mayPipeline() {
-        boolean hasRoom = underWay < MOST_UNDER_WAY && (long) underWay * expectedBytes < MOST_REPLY_BYTES;
-        return isIdle() || hasRoom && waiting.isEmpty() && !isAlone && routes == peers.routes();
+        boolean hasRoom = inFlight < MAX_IN_FLIGHT && (long) inFlight * expectedBytes < MAX_REPLY_BYTES;
+        return isIdle() || hasRoom && waiting.isEmpty() && !isExclusive && routingVersion == router.routingVersion();
     }
 
     /**
-     * Whether a request is under way to this node itself, for instance a part of MSET. A command that ran here at once
+     * Whether a request is in flight to this node itself, for instance a part of MSET. A command that ran here at once
      * would overtake it.
      */
     boolean waitsForThisNode() {
-        return hasSentToThisNode && underWay > 0;
+        return hasSentToThisNode && inFlight > 0;
     }
 
     /** Runs an action when all requests have been answered; null for none. */
@@ -113,25 +113,25 @@ final class Guest {
      * Counts a reply that waits for the others of its batch. Returns false if the client does not get it. The size of a
      * reply is known only when it is there, so a client can ask for far more than the node has memory.
      */
-    boolean holds(int replyBytes) {
+    boolean retain(int replyBytes) {
         expectedBytes = Math.max(replyBytes, expectedBytes - expectedBytes / 16);
-        if (heldBytes > MOST_HELD_BYTES || !reserve(heldBytes + replyBytes)) {
+        if (heldBytes > MAX_HELD_BYTES || !reserve(heldBytes + replyBytes)) {
             closeOverLimit(heldBytes);
         }
         heldBytes += replyBytes;
-        return !isCutOff;
+        return !isDisconnected;
     }
 
     /** Closes the client, because its replies take at least so much memory. */
     void closeOverLimit(long bytes) {
-        if (!isCutOff) {
-            isCutOff = true;
+        if (!isDisconnected) {
+            isDisconnected = true;
             client.connection().closeOverLimit(bytes);
         }
     }
 
     /** Called when replies go to the client's connection, which counts them from now on. */
-    void released(long replyBytes) {
+    void release(long replyBytes) {
         heldBytes -= replyBytes;
         reserve(heldBytes);
     }
@@ -142,35 +142,35 @@ final class Guest {
     }
 
     /** The connection on which the client watches keys; null if it watches none. */
-    @Nullable Link watching() {
-        return watching;
+    @Nullable Link watchLink() {
+        return watchLink;
     }
 
-    /** A watched key of the node at {@link #watching}. */
+    /** A watched key of the node at {@link #watchLink}. */
     byte[] watchedKey() {
         return watchedKey;
     }
 
     /** Must be called before a command that can change the name or the flags of the client. */
-    void mayChange() {
+    void invalidateHeader() {
         header = null;
     }
 
-    void watchesNothing() {
-        watching = null;
+    void clearWatchLink() {
+        watchLink = null;
     }
 
     /**
      * Closes the client's connection because nobody knows whether a write has taken effect. This is what clients see
      * when a plain Redis dies, so they handle it. No further reply is sent: the reply to the write would be missing.
      */
-    void cutOff() {
-        isCutOff = true;
+    void disconnect() {
+        isDisconnected = true;
         client.connection().close();
     }
 
-    boolean isCutOff() {
-        return isCutOff;
+    boolean isDisconnected() {
+        return isDisconnected;
     }
 
     // ---- requests ----
@@ -184,13 +184,13 @@ final class Guest {
      * Returns a receiver for the reply to a command that can have several slots. If the reply invites a repeat, later
      * commands for all these slots are refused. If a later write has begun already, the error gets the code ERR.
      */
-    Consumer<byte[]> keepingOrder(RequestSlots command, Consumer<byte[]> answer) {
+    Consumer<byte[]> keepingOrder(RequestSlots command, Consumer<byte[]> onReply) {
         long writesBefore = pipelinedWrites;
         return reply -> {
             String error = reply.length > 0 && Replies.isError(reply) ? Request.text(reply) : "";
             RequestOrder.fence(client, command, error);
             boolean isOvertaken = pipelinedWrites != writesBefore && Refusals.isRefusal(error);
-            answer.accept(
+            onReply.accept(
                     isOvertaken ? Request.error("ERR Later commands may have run before this error: " + error) : reply);
         };
     }
@@ -199,24 +199,24 @@ final class Guest {
     void submit(Request request) {
         if (isIdle()) {
             attempts = 0;
-            isAlone = false;
+            isExclusive = false;
         }
         request.number(submitted++);
-        if (!waiting.isEmpty() || !mayFollow(request) || !isSent(request)) {
+        if (!waiting.isEmpty() || !mayFollow(request) || !trySend(request)) {
             waiting.add(request);
-            goOn();
+            proceed();
         }
     }
 
-    private boolean isSent(Request request) {
+    private boolean trySend(Request request) {
         if (smallRepliesDue > 0) {
-            request.alone();
+            request.exclusive();
         }
-        Link link = request.isAbandoned() ? null : peers.linkFor(request, client.connection());
+        Link link = request.isAbandoned() ? null : router.linkFor(request, client.connection());
         if (link == null || !(request.isBroadcast() ? link.isReady() : mayUse(link))) {
             return false;
         }
-        isAlone |= request.letsNobodyPass();
+        isExclusive |= request.isBarrier();
         beginSending(link);
         request.send(link);
         return true;
@@ -224,44 +224,44 @@ final class Guest {
 
     /** The link must be ready. After a change of routes, all earlier requests must be answered: they may come back. */
     private boolean mayUse(Link link) {
-        return link.isReady() && (underWay == 0 || routes == peers.routes());
+        return link.isReady() && (inFlight == 0 || routingVersion == router.routingVersion());
     }
 
-    /** Counts a request as under way, and names its client to the node. */
+    /** Counts a request as in flight, and names its client to the node. */
     private void beginSending(Link link) {
-        if (underWay++ == 0) {
-            routes = peers.routes();
+        if (inFlight++ == 0) {
+            routingVersion = router.routingVersion();
             hasSentToThisNode = false;
         }
         hasSentToThisNode |= link.isToThisNode;
         if (header == null) {
-            header = LinkHeaders.from(client, peers.nextTurn());
+            header = LinkHeaders.from(client, router.nextTurn());
         }
-        link.speakFor(client, header);
-        peers.figures().forwarded.increment();
+        link.actFor(client, header);
+        router.stats().forwarded.increment();
     }
 
     /** Confirms to a node that it has sent a request for a slot back, so that it takes new ones. */
     void confirm(Link link, int slot) {
-        peers.confirm(link, slot);
+        router.confirm(link, slot);
     }
 
     /** Called when a request must be sent again. */
-    void delayed(Request request, String problem) {
+    void retry(Request request, String problem) {
         request.failed(problem, System.nanoTime());
-        peers.figures().repeated.increment();
+        router.stats().repeated.increment();
         header = null; // the node may have ended the turn
         leave(request);
-        if (request.keepsLink() && watching != null) { // WATCH begins again
-            watching.close("its keys have moved");
-            watching = null;
-            request.ownLink(null);
+        if (request.keepsLink() && watchLink != null) { // WATCH begins again
+            watchLink.close("its keys have moved");
+            watchLink = null;
+            request.exclusiveLink(null);
         }
         waiting.add(request);
-        goOn();
+        proceed();
     }
 
-    /** Called when a request has its reply. {@link #goOn} must follow. */
+    /** Called when a request has its reply. {@link #proceed} must follow. */
     void finished(Request request, int replyBytes) {
         noteSize(replyBytes);
         attempts = 0; // a reply shows progress, so waiting requests start again with the shortest delay
@@ -278,10 +278,10 @@ final class Guest {
     }
 
     private void leave(Request request) {
-        underWay--;
-        Link own = request.ownLink();
+        inFlight--;
+        Link own = request.exclusiveLink();
         if (request.keepsLink()) {
-            watching = own;
+            watchLink = own;
             watchedKey = request.arguments[1];
             if (client.isGone()) {
                 close();
@@ -289,20 +289,20 @@ final class Guest {
         } else if (request.isAbandoned()) {
             closeLinkOf(request);
         } else if (own != null) {
-            request.ownLink(null);
-            peers.giveBack(own);
+            request.exclusiveLink(null);
+            router.release(own);
         }
     }
 
     /** Sends the next requests, if there are any. */
-    void goOn() {
-        if (underWay > 0 && (waiting.isEmpty() || !waiting.element().isBroadcast())) {
+    void proceed() {
+        if (inFlight > 0 && (waiting.isEmpty() || !waiting.element().isBroadcast())) {
             return;
         }
         if (!waiting.isEmpty()) {
             if (!isScheduled) {
                 isScheduled = true;
-                long delayMs = (1L << Math.min(LONGEST_DELAY_EXPONENT, attempts++)) - 1;
+                long delayMs = (1L << Math.min(MAX_BACKOFF_EXPONENT, attempts++)) - 1;
                 client.connection().loop().schedule(this::sendWaiting, delayMs, TimeUnit.MILLISECONDS);
             }
             return;
@@ -320,44 +320,44 @@ final class Guest {
             closeLinksOfWaiting();
             waiting.removeIf(Request::endsWithClient);
         }
-        isAlone = underWay > 0 && isAlone;
+        isExclusive = inFlight > 0 && isExclusive;
         long nowNs = System.nanoTime();
         Request first = waiting.peek();
-        while (first != null && mayFollow(first) && endsWait(first, nowNs)) {
+        while (first != null && mayFollow(first) && trySendOrFail(first, nowNs)) {
             waiting.remove();
             first = waiting.peek();
         }
-        goOn();
+        proceed();
     }
 
     /**
-     * Whether a request may be sent before those under way are answered. Over other connections, it could pass them.
+     * Whether a request may be sent before those in flight are answered. Over other connections, it could pass them.
      */
     private boolean mayFollow(Request request) {
-        boolean mayShare = !isAlone && !request.letsNobodyPass() && smallRepliesDue == 0;
-        return underWay == 0 || request.isBroadcast() || mayShare && underWay < MOST_UNDER_WAY;
+        boolean mayShare = !isExclusive && !request.isBarrier() && smallRepliesDue == 0;
+        return inFlight == 0 || request.isBroadcast() || mayShare && inFlight < MAX_IN_FLIGHT;
     }
 
     /** Sends a request that waits, or answers it if waiting makes no sense. Returns false if it still waits. */
-    private boolean endsWait(Request request, long nowNs) {
+    private boolean trySendOrFail(Request request, long nowNs) {
         Member node = request.node();
-        boolean isGone = node != null && !peers.isReachable(node);
-        if (isGone || request.isAbandoned() || request.isCutOff()) {
+        boolean isGone = node != null && !router.isReachable(node);
+        if (isGone || request.isAbandoned() || request.isWatchLost()) {
             request.drop();
             closeLinkOf(request);
             return true;
         }
-        if (!request.isOutOfPatience()) {
-            if (isSent(request)) {
-                request.sentLate(nowNs);
+        if (!request.isTimedOut()) {
+            if (trySend(request)) {
+                request.resent(nowNs);
                 return true;
             }
-            request.failed(peers.problem(request), nowNs);
-            if (!peers.isLost(request, nowNs)) {
+            request.failed(router.problem(request), nowNs);
+            if (!router.isLost(request, nowNs)) {
                 return false;
             }
         }
-        peers.figures().givenUp.increment();
+        router.stats().givenUp.increment();
         closeLinkOf(request);
         request.giveUp();
         return true;
@@ -368,7 +368,7 @@ final class Guest {
     }
 
     private static void closeLinkOf(Request request) {
-        Link own = request.ownLink();
+        Link own = request.exclusiveLink();
         if (own != null) {
             own.close("its request has ended");
         }
@@ -379,9 +379,9 @@ final class Guest {
         reservation.resize(0);
         whenIdle = null;
         closeLinksOfWaiting();
-        Link link = watching;
+        Link link = watchLink;
         if (link != null) {
-            watching = null;
+            watchLink = null;
             link.close("its client is gone");
         }
     }

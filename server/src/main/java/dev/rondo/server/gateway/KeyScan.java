@@ -11,17 +11,17 @@ import java.util.function.Consumer;
  */
 final class KeyScan {
     /** Maximum number of requests of one call, as long as they find no key. */
-    private static final int MOST_STEPS = 32;
+    private static final int MAX_STEPS = 32;
 
-    private final Guest guest;
+    private final Guest session;
     private final byte[][] arguments;
-    private final Consumer<byte[]> answer;
+    private final Consumer<byte[]> onReply;
     private int steps;
 
-    KeyScan(Guest guest, byte[][] arguments, Consumer<byte[]> answer) {
-        this.guest = guest;
+    KeyScan(Guest session, byte[][] arguments, Consumer<byte[]> onReply) {
+        this.session = session;
         this.arguments = arguments;
-        this.answer = answer;
+        this.onReply = onReply;
     }
 
     /** Asks the node that serves the cursor's slot. */
@@ -29,23 +29,23 @@ final class KeyScan {
         steps++;
         byte[][] next = arguments.clone();
         next[1] = Ascii.decimal(ScanCursor.guided(cursor));
-        guest.submit(new Request(guest, next, ScanCursor.slotOf(cursor), true, this::take).alone());
+        session.submit(new Request(session, next, ScanCursor.slotOf(cursor), true, this::take).exclusive());
     }
 
     private void take(byte[] reply) {
         if (reply == Request.GONE || Replies.isError(reply)) {
-            answer.accept(reply);
+            onReply.accept(reply);
             return;
         }
         int cursorAt = Replies.lineEnd(reply, Replies.headerEnd(reply)); // its digits, behind their length
         int keysAt = Replies.lineEnd(reply, cursorAt);
         long next = ScanCursor.unguided(Replies.number(reply, cursorAt));
         boolean hasKeys = Replies.number(reply, keysAt + 1) > 0;
-        if (!hasKeys && next != 0 && steps < MOST_STEPS) {
+        if (!hasKeys && next != 0 && steps < MAX_STEPS) {
             start(next);
         } else {
             String digits = Long.toString(next);
-            answer.accept(Replies.withHead("*2\r\n$" + digits.length() + "\r\n" + digits + "\r\n", reply, keysAt));
+            onReply.accept(Replies.withHead("*2\r\n$" + digits.length() + "\r\n" + digits + "\r\n", reply, keysAt));
         }
     }
 }

@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection of the gateway to one node. It logs in with a pass, and then speaks for any client: before a request, it
+ * A connection of the gateway to one node. It logs in with a pass, and then acts for any client: before a request, it
  * names the client, its user and its protocol, if they differ from those of the request before. Confined to one event
  * loop.
  */
 final class Link implements Upstream.Events {
     /** Receives replies. */
-    interface Answer {
+    interface ReplyHandler {
         /** Takes a reply. The array is reused after the call. */
         void replied(byte[] bytes, int from, int to);
 
@@ -46,7 +46,7 @@ final class Link implements Upstream.Events {
     }
 
     /** The reply to a command that only the gateway needs. */
-    static final Answer IGNORED = new Answer() {
+    static final ReplyHandler IGNORED = new ReplyHandler() {
         @Override
         public void replied(byte[] bytes, int from, int to) {}
 
@@ -67,31 +67,31 @@ final class Link implements Upstream.Events {
 
     final Member member;
     final boolean isToThisNode;
-    private final Dialer dialer;
+    private final Dialer linkFactory;
     private final byte[] pass;
-    private final boolean isCommon;
-    private final Queue<Answer> due = new ArrayDeque<>();
-    private Answer pushes = IGNORED;
+    private final boolean isShared;
+    private final Queue<ReplyHandler> pending = new ArrayDeque<>();
+    private ReplyHandler pushes = IGNORED;
     private State state = State.CONNECTING;
     private Upstream upstream;
     private String user = "";
     private int protocol;
     private byte @Nullable [] origin; // the header that was sent last
     private String reason = ""; // why it has ended
-    private boolean isGivenUp; // by this node
+    private boolean isClosedLocally; // by this node
     private long usedAtNs = System.nanoTime();
 
     /** Only the {@link Dialer} creates links. */
-    Link(Dialer dialer, Member member, boolean isToThisNode, byte[] pass, boolean isCommon) {
-        this.dialer = dialer;
+    Link(Dialer linkFactory, Member member, boolean isToThisNode, byte[] pass, boolean isShared) {
+        this.linkFactory = linkFactory;
         this.member = member;
         this.isToThisNode = isToThisNode;
         this.pass = pass;
-        this.isCommon = isCommon;
+        this.isShared = isShared;
     }
 
     void connect(Connection near, Endpoint node) {
-        upstream = Upstream.open(near, node, (int) Math.min(Integer.MAX_VALUE, Guest.MOST_HELD_BYTES), this);
+        upstream = Upstream.open(near, node, (int) Math.min(Integer.MAX_VALUE, Guest.MAX_HELD_BYTES), this);
     }
 
     // ---- state ----
@@ -107,7 +107,7 @@ final class Link implements Upstream.Events {
 
     /** Why the link is not ready. */
     String reason() {
-        return isClosed() ? reason : dialer.problem(member);
+        return isClosed() ? reason : linkFactory.problem(member);
     }
 
     /** {@link System#nanoTime} of the last request or, if there was none, of the start. */
@@ -116,13 +116,13 @@ final class Link implements Upstream.Events {
     }
 
     void close(String why) {
-        isGivenUp = true;
+        isClosedLocally = true;
         upstream.close(why);
     }
 
     /** Ends the link as soon as the node has sent the replies that it has. The node gives up a blocked request. */
     void closeAfterReplies(String why) {
-        isGivenUp = true;
+        isClosedLocally = true;
         upstream.shutdownOutput(why);
     }
 
@@ -132,8 +132,8 @@ final class Link implements Upstream.Events {
      * Names the client for which the next requests are sent. The header ends all watches of the link, so a link of one
      * client gets it only once.
      */
-    void speakFor(Client client, byte[] header) {
-        if (origin == null || isCommon && origin != header) {
+    void actFor(Client client, byte[] header) {
+        if (origin == null || isShared && origin != header) {
             origin = header;
             upstream.prefix(header);
         }
@@ -141,14 +141,14 @@ final class Link implements Upstream.Events {
         if (protocol != client.protocol() || !user.equals(name)) {
             user = name;
             protocol = client.protocol();
-            send(new Named(), RONDO, ACT, Ascii.bytes(name), PROTOCOLS[protocol - 2]);
+            send(new ActReply(), RONDO, ACT, Ascii.bytes(name), PROTOCOLS[protocol - 2]);
         }
     }
 
     /**
-     * The reply to ACT. If the node does not know the user, it may do so later, so the next request names him again.
+     * The reply to ACT. If the node does not know the user, it may do so later, so the next request names the user again.
      */
-    private final class Named implements Answer {
+    private final class ActReply implements ReplyHandler {
         @Override
         public void replied(byte[] bytes, int from, int to) {
             if (bytes[from] == '-') {
@@ -166,17 +166,17 @@ final class Link implements Upstream.Events {
     }
 
     /** Sends a request. The link must be ready. */
-    void send(Answer answer, byte[]... arguments) {
-        due.add(answer);
+    void send(ReplyHandler onReply, byte[]... arguments) {
+        pending.add(onReply);
         upstream.send(arguments);
     }
 
     /**
      * Confirms that a request for a slot came back. Until then, the node sends back all requests for this slot, so that
-     * those already under way don't overtake the first one. Returns false if this link needs no confirmation.
+     * those already in flight don't overtake the first one. Returns false if this link needs no confirmation.
      */
     boolean again(int slot) {
-        boolean isNeeded = isCommon && state == State.READY;
+        boolean isNeeded = isShared && state == State.READY;
         if (isNeeded) {
             send(IGNORED, RONDO, AGAIN, Ascii.decimal(slot));
         }
@@ -184,7 +184,7 @@ final class Link implements Upstream.Events {
     }
 
     /** Sets the receiver of messages that are no replies. */
-    void pushes(Answer receiver) {
+    void pushes(ReplyHandler receiver) {
         pushes = receiver;
     }
 
@@ -198,13 +198,13 @@ final class Link implements Upstream.Events {
 
     @Override
     public void connected() {
-        upstream.send(RONDO, PASS, pass, isCommon ? COMMON : OWN);
+        upstream.send(RONDO, PASS, pass, isShared ? COMMON : OWN);
     }
 
     @Override
     public void replied(byte[] bytes, int from, int to) {
         if (state != State.CONNECTING) {
-            Answer next = nextAnswer();
+            ReplyHandler next = nextHandler();
             try {
                 next.replied(bytes, from, to);
             } catch (RuntimeException | Error e) {
@@ -212,7 +212,7 @@ final class Link implements Upstream.Events {
             }
         } else if (bytes[from] == '+') {
             state = State.READY;
-            dialer.admitted(this);
+            linkFactory.admitted(this);
         } else {
             upstream.close(new String(bytes, from + 1, to - from - 3, StandardCharsets.ISO_8859_1));
         }
@@ -220,7 +220,7 @@ final class Link implements Upstream.Events {
 
     @Override
     public void replyIsTooLarge() {
-        Answer next = nextAnswer();
+        ReplyHandler next = nextHandler();
         try {
             next.replyIsTooLarge();
         } catch (RuntimeException | Error e) {
@@ -228,26 +228,26 @@ final class Link implements Upstream.Events {
         }
     }
 
-    private Answer nextAnswer() {
-        Answer next = due.poll();
+    private ReplyHandler nextHandler() {
+        ReplyHandler next = pending.poll();
         return next == null ? pushes : next;
     }
 
     /** A fault concerns only one client. The link goes on for the others. */
-    private static void fail(Answer answer, Throwable cause) {
-        answer.deliveryFailed();
+    private static void fail(ReplyHandler onReply, Throwable cause) {
+        onReply.deliveryFailed();
         Guard.tell(log, "The gateway can't pass a reply on", cause);
     }
 
     @Override
     public void closed(String why, long unsent) {
-        boolean hasFailed = state == State.CONNECTING && !isGivenUp;
+        boolean hasFailed = state == State.CONNECTING && !isClosedLocally;
         state = State.CLOSED;
         reason = why;
-        dialer.closed(this, hasFailed);
-        for (@Nullable Answer next = due.poll(); next != null; next = due.poll()) {
+        linkFactory.closed(this, hasFailed);
+        for (@Nullable ReplyHandler next = pending.poll(); next != null; next = pending.poll()) {
             try {
-                next.lost(why, due.size() >= unsent);
+                next.lost(why, pending.size() >= unsent);
             } catch (RuntimeException | Error e) {
                 fail(next, e);
             }

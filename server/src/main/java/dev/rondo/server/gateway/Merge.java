@@ -31,7 +31,7 @@ record Merge(ResponsePolicy policy, boolean isWrite) {
     }
 
     /** Whether the parts change keys or the state of nodes. */
-    boolean isOfChanges() {
+    boolean changesState() {
         return isWrite || policy == ResponsePolicy.ALL_SUCCEEDED || policy == ResponsePolicy.ONE_SUCCEEDED;
     }
 
@@ -39,7 +39,7 @@ record Merge(ResponsePolicy policy, boolean isWrite) {
      * Merges replies. An error of any part is an error of the whole. It looks like a refusal only if no part has
      * changed anything.
      */
-    byte[] ofAll(List<byte[]> all) {
+    byte[] aggregate(List<byte[]> all) {
         List<byte[]> replies = policy == ResponsePolicy.ONE_SUCCEEDED ? ofBusyNodes(all) : all;
         List<String> errors =
                 replies.stream().filter(Replies::isError).map(Request::text).toList();
@@ -48,7 +48,7 @@ record Merge(ResponsePolicy policy, boolean isWrite) {
         }
         String error =
                 errors.stream().filter(PartialErrors::admitsChanges).findFirst().orElse(errors.get(0));
-        boolean isPartial = isOfChanges() && replies.stream().anyMatch(this::showsChange);
+        boolean isPartial = changesState() && replies.stream().anyMatch(this::showsChange);
         return Request.error(isPartial ? PartialErrors.ofParts(error) : error);
     }
 

@@ -25,42 +25,42 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of the cluster, as one event loop of the gateway uses them: who serves a slot, and the connections. All
- * clients of the loop share one connection to each node. Requests that can take long get connections of their own.
+ * clients of the loop share one connection to each node. Requests that can take long get exclusive links.
  * Confined to its event loop.
  */
 final class Peers {
     private static final long TICK_MS = 200;
     /** Maximum number of unused connections to one node. */
-    private static final int MOST_SPARE = 16;
+    private static final int MAX_IDLE_LINKS = 16;
 
-    private static final long SPARE_NS = 60_000_000_000L;
+    private static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
 
     private final Node node;
     private final Topology topology;
-    private final Dialer dialer;
-    private final GatewayFigures figures;
+    private final Dialer linkFactory;
+    private final GatewayFigures stats;
     private final Keyspace keyspace;
-    private final Map<NodeId, Link> common = new HashMap<>();
-    private final Map<NodeId, Deque<Link>> spare = new HashMap<>();
+    private final Map<NodeId, Link> shared = new HashMap<>();
+    private final Map<NodeId, Deque<Link>> idle = new HashMap<>();
     private final Set<Link> all = new HashSet<>();
     /** The last known node of each slot. */
     private final @Nullable Member[] owners = new Member[KeySlot.SLOTS];
 
     private final Map<Integer, Long> lostSinceNs = new HashMap<>();
-    private long routes;
+    private long routingVersion;
     private long turns;
     private boolean ticks;
 
-    Peers(Node node, Topology topology, Passes passes, GatewayFigures figures) {
+    Peers(Node node, Topology topology, Passes passes, GatewayFigures stats) {
         this.node = node;
         this.topology = topology;
-        this.dialer = new Dialer(topology, passes, figures);
-        this.figures = figures;
+        this.linkFactory = new Dialer(topology, passes, stats);
+        this.stats = stats;
         this.keyspace = node.databases().get(0);
     }
 
-    GatewayFigures figures() {
-        return figures;
+    GatewayFigures stats() {
+        return stats;
     }
 
     /** A number that no other turn on these links has; see {@link dev.rondo.server.command.LinkHeaders}. */
@@ -92,7 +92,7 @@ final class Peers {
         if (!Objects.equals(owner, before)) {
             lostSinceNs.remove(index);
             if (before != null) {
-                routes++;
+                routingVersion++;
             }
         }
         if (owner == null) {
@@ -111,7 +111,7 @@ final class Peers {
     }
 
     /** Whether this node serves a slot. The answer "no" can be outdated. */
-    boolean isHere(int index) {
+    boolean isLocal(int index) {
         Member owner = cachedOwnerOf(index);
         return owner != null && isSelf(owner);
     }
@@ -120,15 +120,15 @@ final class Peers {
      * Groups slots by their nodes. If some have no node, returns only those. So FLUSHALL does not begin while it can't
      * finish.
      */
-    List<BitSet> shares(BitSet slots) {
-        Map<NodeId, BitSet> shares = new HashMap<>();
+    List<BitSet> slotsByNode(BitSet slots) {
+        Map<NodeId, BitSet> slotsByNode = new HashMap<>();
         BitSet unserved = new BitSet();
         slots.stream().forEach(slot -> {
             Member owner = topology.ownerOf(slot);
-            BitSet share = owner == null ? unserved : shares.computeIfAbsent(owner.id(), id -> new BitSet());
+            BitSet share = owner == null ? unserved : slotsByNode.computeIfAbsent(owner.id(), id -> new BitSet());
             share.set(slot);
         });
-        return unserved.isEmpty() ? List.copyOf(shares.values()) : List.of(unserved);
+        return unserved.isEmpty() ? List.copyOf(slotsByNode.values()) : List.of(unserved);
     }
 
     private @Nullable Member elsewhere(int index) {
@@ -142,13 +142,13 @@ final class Peers {
      */
     void confirm(Link link, int slot) {
         if (link.again(slot)) {
-            routes++;
+            routingVersion++;
         }
     }
 
-    /** Changes when a request that is sent now could overtake one under way, which may come back. */
-    long routes() {
-        return routes;
+    /** Changes when a request that is sent now could overtake one in flight, which may come back. */
+    long routingVersion() {
+        return routingVersion;
     }
 
     boolean isSelf(Member member) {
@@ -166,7 +166,7 @@ final class Peers {
             return false;
         }
         Long sinceNs = lostSinceNs.get(request.slot);
-        return sinceNs != null && nowNs - sinceNs > Guest.PATIENCE_NS;
+        return sinceNs != null && nowNs - sinceNs > Guest.RETRY_TIMEOUT_NS;
     }
 
     /** Why a request can't be sent. */
@@ -175,8 +175,8 @@ final class Peers {
         if (member == null) {
             return Errors.SLOT_NOT_SERVED;
         }
-        Link own = request.ownLink();
-        Link link = own != null ? own : common.get(member.id());
+        Link own = request.exclusiveLink();
+        Link link = own != null ? own : shared.get(member.id());
         return "ERR The node " + member.address() + " can't be reached: "
                 + (link == null ? "there is no connection" : link.reason());
     }
@@ -185,49 +185,49 @@ final class Peers {
 
     /** The connection for a request, which may not be ready yet; null if no node serves its slot. */
     @Nullable Link linkFor(Request request, Connection near) {
-        Link own = request.ownLink();
-        if (own != null && (!own.isClosed() || request.isCutOff())) {
+        Link own = request.exclusiveLink();
+        if (own != null && (!own.isClosed() || request.isWatchLost())) {
             return own;
         }
-        Link usual = request.isAlone() || request.isDelayed() ? null : usualLink(request.slot);
-        if (usual != null) {
-            return usual;
+        Link cached = request.isExclusive() || request.isRetried() ? null : cachedLink(request.slot);
+        if (cached != null) {
+            return cached;
         }
         Member member = request.node() != null ? request.node() : ownerOf(request.slot);
         if (member == null) {
             return null;
         }
-        if (!request.isAlone()) {
-            return commonLink(member, near);
+        if (!request.isExclusive()) {
+            return sharedLink(member, near);
         }
-        Link link = takeSpare(member);
+        Link link = takeIdle(member);
         link = link == null ? open(member, false, near) : link;
-        request.ownLink(link);
+        request.exclusiveLink(link);
         return link;
     }
 
-    /** The open common link to the probable owner of a slot. Null if there is none, or if that node has restarted. */
-    private @Nullable Link usualLink(int slot) {
+    /** The open shared link to the cached owner of a slot. Null if there is none, or if that node has restarted. */
+    private @Nullable Link cachedLink(int slot) {
         Member owner = slot < 0 ? null : cachedOwnerOf(slot);
-        return owner == null ? null : existingCommonLink(owner);
+        return owner == null ? null : existingSharedLink(owner);
     }
 
-    private @Nullable Link existingCommonLink(Member member) {
-        Link link = common.get(member.id());
+    private @Nullable Link existingSharedLink(Member member) {
+        Link link = shared.get(member.id());
         return link != null && !link.isClosed() && link.member.incarnation() == member.incarnation() ? link : null;
     }
 
-    private Link commonLink(Member member, Connection near) {
-        Link link = existingCommonLink(member);
+    private Link sharedLink(Member member, Connection near) {
+        Link link = existingSharedLink(member);
         if (link == null) {
             link = open(member, true, near);
-            common.put(member.id(), link);
+            shared.put(member.id(), link);
         }
         return link;
     }
 
-    private @Nullable Link takeSpare(Member member) {
-        Deque<Link> links = spare.get(member.id());
+    private @Nullable Link takeIdle(Member member) {
+        Deque<Link> links = idle.get(member.id());
         Link link = links == null ? null : links.pollLast();
         while (link != null && (link.isClosed() || link.member.incarnation() != member.incarnation())) {
             link.close("the node has restarted");
@@ -236,8 +236,8 @@ final class Peers {
         return link;
     }
 
-    private Link open(Member member, boolean isCommon, Connection near) {
-        Link link = dialer.open(member, isCommon, near);
+    private Link open(Member member, boolean isShared, Connection near) {
+        Link link = linkFactory.open(member, isShared, near);
         all.add(link);
         if (!ticks) {
             ticks = true;
@@ -247,10 +247,10 @@ final class Peers {
     }
 
     /** Takes back a connection that only one request has used. */
-    void giveBack(Link link) {
+    void release(Link link) {
         link.released(System.nanoTime());
         if (!link.isClosed()) {
-            spare.computeIfAbsent(link.member.id(), id -> new ArrayDeque<>()).add(link);
+            idle.computeIfAbsent(link.member.id(), id -> new ArrayDeque<>()).add(link);
         }
     }
 
@@ -264,9 +264,9 @@ final class Peers {
                 link.close("it has left the cluster");
             }
         }
-        for (Deque<Link> links : spare.values()) {
+        for (Deque<Link> links : idle.values()) {
             while (!links.isEmpty()
-                    && (links.size() > MOST_SPARE || nowNs - links.element().usedAtNs() > SPARE_NS)) {
+                    && (links.size() > MAX_IDLE_LINKS || nowNs - links.element().usedAtNs() > IDLE_TIMEOUT_NS)) {
                 links.remove().close("nobody uses it");
             }
         }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Guest} sends the request again. A write that may have taken effect is not repeated: it ends the client's
  * connection. Confined to the event loop of its client.
  */
-final class Request implements Link.Answer {
+final class Request implements Link.ReplyHandler {
     /** Instead of a reply: the node that was asked is gone, or the client. */
     static final byte[] GONE = {};
 
@@ -38,17 +38,17 @@ final class Request implements Link.Answer {
     /** The slot that decides about the node; -1 for a certain node. */
     final int slot;
 
-    private final Guest guest;
+    private final Guest session;
     private long number;
-    private final boolean isRepeatable;
-    private final Consumer<byte[]> answer;
+    private final boolean isIdempotent;
+    private final Consumer<byte[]> onReply;
     /** Commands that must run directly before this one on the same connection. Their replies do not matter. */
     private List<byte[][]> before = List.of();
 
     private @Nullable Gathered whole; // null unless this is a part of a command
     private @Nullable Member node;
     private @Nullable BitSet scope;
-    private boolean needsOwnLink;
+    private boolean needsExclusiveLink;
     private boolean isScript;
     private @Nullable BlockTimeout timeout; // null unless the command can block
     private long blocksSinceNs;
@@ -57,28 +57,28 @@ final class Request implements Link.Answer {
     private boolean isAbandoned;
     private @Nullable Link link;
     private @Nullable Link sentOver;
-    private int repliesDue;
+    private int pendingReplies;
     private byte @Nullable [] firstError;
-    private @Nullable Delay delay; // null as long as all goes well
+    private @Nullable Delay retryState; // null as long as all goes well
 
     /**
      * Creates a request to the node that serves a slot.
      *
-     * @param isRepeatable whether it may run twice
-     * @param answer called once with the reply
+     * @param isIdempotent whether it may run twice
+     * @param onReply called once with the reply
      */
-    Request(Guest guest, byte[][] arguments, int slot, boolean isRepeatable, Consumer<byte[]> answer) {
-        this.guest = guest;
+    Request(Guest session, byte[][] arguments, int slot, boolean isIdempotent, Consumer<byte[]> onReply) {
+        this.session = session;
         this.arguments = arguments;
         this.slot = slot;
-        this.isRepeatable = isRepeatable;
-        this.answer = answer;
-        this.needsOwnLink = isLarge(sizeBytes(arguments));
+        this.isIdempotent = isIdempotent;
+        this.onReply = onReply;
+        this.needsExclusiveLink = isLarge(sizeBytes(arguments));
     }
 
     /** Creates a request to a certain node. The reply is {@link #GONE} if the node is gone. */
-    static Request to(Member node, Guest guest, byte[][] arguments, Consumer<byte[]> answer) {
-        Request request = new Request(guest, arguments, -1, true, answer);
+    static Request to(Member node, Guest session, byte[][] arguments, Consumer<byte[]> onReply) {
+        Request request = new Request(session, arguments, -1, true, onReply);
         request.node = node;
         return request;
     }
@@ -90,9 +90,10 @@ final class Request implements Link.Answer {
     }
 
     /** Adds commands that run directly before this one. */
-    Request behind(List<byte[][]> commands) {
+    Request precededBy(List<byte[][]> commands) {
         before = commands;
-        needsOwnLink |= isLarge(commands.stream().mapToLong(Request::sizeBytes).sum());
+        needsExclusiveLink |=
+                isLarge(commands.stream().mapToLong(Request::sizeBytes).sum());
         return this;
     }
 
@@ -113,7 +114,7 @@ final class Request implements Link.Answer {
     /** Limits a command on all keys to some slots. */
     Request limitedTo(BitSet slots) {
         scope = slots;
-        return alone();
+        return exclusive();
     }
 
     /** Whether this is a part of a command for all nodes or all slots. The order of such parts does not matter. */
@@ -126,9 +127,9 @@ final class Request implements Link.Answer {
         return node == null;
     }
 
-    /** Gives the request a connection of its own, because its reply can take long, or because of its state. */
-    Request alone() {
-        needsOwnLink = true;
+    /** Gives the request an exclusive link, because its reply can take long, or because of its state. */
+    Request exclusive() {
+        needsExclusiveLink = true;
         return this;
     }
 
@@ -144,8 +145,8 @@ final class Request implements Link.Answer {
      * Sends the request on this connection only, which watches keys. If the node no longer serves them, the reply is
      * null, as if a key had changed.
      */
-    Request on(Link watching) {
-        link = watching;
+    Request on(Link watchLink) {
+        link = watchLink;
         isBound = true;
         return this;
     }
@@ -161,34 +162,34 @@ final class Request implements Link.Answer {
         return number;
     }
 
-    void number(long place) {
-        number = place;
+    void number(long sequenceNumber) {
+        number = sequenceNumber;
     }
 
     boolean keepsLink() {
         return keepsLink;
     }
 
-    boolean isAlone() {
-        return needsOwnLink || isBound;
+    boolean isExclusive() {
+        return needsExclusiveLink || isBound;
     }
 
     @Nullable Member node() {
         return node;
     }
 
-    /** The connection that only this request uses; null if it uses a common one, or has none yet. */
-    @Nullable Link ownLink() {
+    /** The connection that only this request uses; null if it uses a shared one, or has none yet. */
+    @Nullable Link exclusiveLink() {
         return link;
     }
 
-    void ownLink(@Nullable Link newLink) {
+    void exclusiveLink(@Nullable Link newLink) {
         link = newLink;
     }
 
     /** Whether later requests of the client must wait for the reply. */
-    boolean letsNobodyPass() {
-        return isAlone() || !before.isEmpty();
+    boolean isBarrier() {
+        return isExclusive() || !before.isEmpty();
     }
 
     /** Sends the request. */
@@ -197,7 +198,7 @@ final class Request implements Link.Answer {
                 ? timeout.shortened(arguments, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - blocksSinceNs))
                 : arguments;
         sentOver = by;
-        repliesDue = before.size() + 1;
+        pendingReplies = before.size() + 1;
         firstError = null;
         if (scope != null) {
             by.limitTo(scope);
@@ -212,9 +213,9 @@ final class Request implements Link.Answer {
 
     @Override
     public void replied(byte[] bytes, int from, int to) {
-        repliesDue--;
+        pendingReplies--;
         boolean isError = bytes[from] == '-';
-        if (repliesDue > 0) {
+        if (pendingReplies > 0) {
             if (isError && firstError == null) {
                 firstError = Arrays.copyOfRange(bytes, from, to);
             }
@@ -227,58 +228,58 @@ final class Request implements Link.Answer {
         } else if (!(isScript ? Refusals.isOfNode(text(reply), slot) : Refusals.isRefusal(text(reply)))) {
             finish(firstError == null || keepsLink ? reply : error(Errors.execAborted(text(reply))));
         } else if (isBound) {
-            finish(nothing());
+            finish(abortedReply());
         } else {
             if (sentOver != null && !startsWith(reply, BEHIND_ANOTHER)) {
-                guest.confirm(sentOver, slot);
-                needsOwnLink |= startsWith(reply, TRY_AGAIN); // there it can wait for the slot
+                session.confirm(sentOver, slot);
+                needsExclusiveLink |= startsWith(reply, TRY_AGAIN); // there it can wait for the slot
             }
-            guest.delayed(this, text(reply));
+            session.retry(this, text(reply));
         }
     }
 
     @Override
     public void lost(String reason, boolean wasSent) {
-        if (repliesDue == 0) {
+        if (pendingReplies == 0) {
             return; // told already
         }
-        repliesDue = 0;
+        pendingReplies = 0;
         if (isAbandoned) {
             finish(GONE);
-        } else if ((isRepeatable || !wasSent) && isBound) {
-            finish(nothing());
-        } else if (isRepeatable || !wasSent) {
-            guest.delayed(this, "ERR " + reason);
+        } else if ((isIdempotent || !wasSent) && isBound) {
+            finish(abortedReply());
+        } else if (isIdempotent || !wasSent) {
+            session.retry(this, "ERR " + reason);
         } else {
-            guest.figures().uncertain.increment();
-            guest.cutOff();
+            session.stats().uncertain.increment();
+            session.disconnect();
             finish(error("ERR " + reason)); // ends what waits for the reply; the client does not get it
         }
     }
 
     @Override
     public void replyIsTooLarge() {
-        guest.closeOverLimit(Guest.MOST_HELD_BYTES);
-        Link.Answer.super.replyIsTooLarge();
+        session.closeOverLimit(Guest.MAX_HELD_BYTES);
+        Link.ReplyHandler.super.replyIsTooLarge();
     }
 
     @Override
     public void deliveryFailed() {
-        guest.cutOff();
+        session.disconnect();
         if (link != null) {
             link.close("its request has failed");
         }
     }
 
     private void finish(byte[] reply) {
-        guest.finished(this, reply.length);
-        answer.accept(reply);
-        guest.goOn();
+        session.finished(this, reply.length);
+        onReply.accept(reply);
+        session.proceed();
     }
 
     /** The reply to EXEC if a watched key has changed. */
-    byte[] nothing() {
-        return guest.client().isResp3() ? NULL_RESP3 : NULL_ARRAY;
+    byte[] abortedReply() {
+        return session.client().isResp3() ? NULL_RESP3 : NULL_ARRAY;
     }
 
     /**
@@ -287,36 +288,36 @@ final class Request implements Link.Answer {
      */
     void abandon() {
         isAbandoned = true;
-        if (link != null && repliesDue > 0) {
+        if (link != null && pendingReplies > 0) {
             link.closeAfterReplies("its client is gone");
         } else if (link != null) {
             link.close("its client is gone");
         }
     }
 
-    /** Answers the request, which is not under way, with an error. */
+    /** Answers the request, which is not in flight, with an error. */
     void giveUp() {
         String problem = earlierProblem();
         if (problem == null) {
-            problem = Objects.requireNonNull(delay).problem();
+            problem = Objects.requireNonNull(retryState).problem();
         }
         if (whole != null) {
             whole.giveUp(problem);
         }
         if (slot >= 0 && Refusals.isRefusal(problem)) {
-            guest.client().fence().raise(slot, problem);
+            session.client().fence().raise(slot, problem);
         }
-        answer.accept(error(problem));
+        onReply.accept(error(problem));
     }
 
     /** Why another part of the command was given up, or an earlier request for the slot; null if none was. */
     private @Nullable String earlierProblem() {
         String ofPart = whole == null ? null : whole.problem();
-        return ofPart == null && slot >= 0 ? guest.client().fence().error(slot) : ofPart;
+        return ofPart == null && slot >= 0 ? session.client().fence().error(slot) : ofPart;
     }
 
     /** Whether the connection that watches keys has ended. Then the request must not run on another one. */
-    boolean isCutOff() {
+    boolean isWatchLost() {
         return isBound && link != null && link.isClosed();
     }
 
@@ -324,38 +325,38 @@ final class Request implements Link.Answer {
         return isAbandoned;
     }
 
-    /** Answers the request, which is not under way, because its node, its client or its watched keys are gone. */
+    /** Answers the request, which is not in flight, because its node, its client or its watched keys are gone. */
     void drop() {
-        answer.accept(isCutOff() ? nothing() : GONE);
+        onReply.accept(isWatchLost() ? abortedReply() : GONE);
     }
 
     // ---- delays ----
 
     /** Whether the request could not be sent at first, or came back. */
-    boolean isDelayed() {
-        return delay != null;
+    boolean isRetried() {
+        return retryState != null;
     }
 
     /** Notes that the request could not be sent, or came back. */
     void failed(String why, long nowNs) {
         String problem = Errors.isMoved(why) ? Errors.SLOT_NOT_SERVED : why; // the client knows no clusters
-        if (delay == null) {
-            delay = new Delay(problem, nowNs);
+        if (retryState == null) {
+            retryState = new Delay(problem, nowNs);
         } else {
-            delay.failed(problem, nowNs);
+            retryState.failed(problem, nowNs);
         }
     }
 
-    /** Notes that a request that had to wait is under way. */
-    void sentLate(long nowNs) {
-        if (timeout != null && delay != null) {
-            delay.pause(nowNs);
+    /** Notes that a request that had to wait is in flight. */
+    void resent(long nowNs) {
+        if (timeout != null && retryState != null) {
+            retryState.pause(nowNs);
         }
     }
 
     /** Whether it has failed for so long that its client gets an error, or another part was given up. */
-    boolean isOutOfPatience() {
-        return earlierProblem() != null || delay != null && delay.lastedNs() >= Guest.PATIENCE_NS;
+    boolean isTimedOut() {
+        return earlierProblem() != null || retryState != null && retryState.lastedNs() >= Guest.RETRY_TIMEOUT_NS;
     }
 
     // ---- replies ----

@@ -8,15 +8,15 @@ import dev.rondo.server.security.ChannelUse;
 /** Where the gateway runs a command. This follows from the declaration of the command alone. */
 enum Route {
     /** On this node, whatever the command does. */
-    HERE,
+    LOCAL,
     /** On the node of its keys. */
     BY_KEYS,
-    /** As {@link #BY_KEYS}, on a connection of its own: it can take long, or depends on the connection. */
-    ALONE,
+    /** As {@link #BY_KEYS}, on an exclusive link: it can take long, or depends on the connection. */
+    EXCLUSIVE,
     /** On the nodes of its keys, one command for each slot, unless a command can cross slots. */
-    SPLIT,
+    MULTI_SHARD,
     /** On all nodes. */
-    EVERYWHERE,
+    ALL_NODES,
     /** On the nodes of all slots. */
     ALL_SLOTS,
     SCAN,
@@ -25,7 +25,7 @@ enum Route {
     EXEC,
     SUBSCRIBE,
     /** Nowhere: it is about a cluster, or about one node. */
-    REFUSED;
+    UNSUPPORTED;
 
     static Route of(CommandSpec spec) {
         return switch (spec.transactionRole()) {
@@ -38,13 +38,13 @@ enum Route {
 
     private static Route byPolicy(CommandSpec spec) {
         return switch (spec.routing().request()) {
-            case LOCAL, ANY_NODE -> subscribes(spec) ? SUBSCRIBE : HERE;
-            case BY_KEYS -> mayTakeLong(spec) ? ALONE : BY_KEYS;
+            case LOCAL, ANY_NODE -> subscribes(spec) ? SUBSCRIBE : LOCAL;
+            case BY_KEYS -> mayTakeLong(spec) ? EXCLUSIVE : BY_KEYS;
             case BY_CURSOR -> SCAN;
-            case MULTI_SHARD -> SPLIT;
-            case ALL_SHARDS -> spec.isWholeKeyspace() ? ALL_SLOTS : EVERYWHERE;
-            case ALL_NODES -> EVERYWHERE;
-            case UNSUPPORTED -> REFUSED;
+            case MULTI_SHARD -> MULTI_SHARD;
+            case ALL_SHARDS -> spec.isWholeKeyspace() ? ALL_SLOTS : ALL_NODES;
+            case ALL_NODES -> ALL_NODES;
+            case UNSUPPORTED -> UNSUPPORTED;
         };
     }
 

@@ -59,7 +59,7 @@ record Split(List<Part> parts, Merge aggregator) {
     byte[] merge(List<byte[]> replies) {
         boolean hasValues = aggregator.policy() == ResponsePolicy.DEFAULT
                 && replies.stream().noneMatch(Replies::isError);
-        return hasValues ? inKeyOrder(replies) : aggregator.ofAll(replies);
+        return hasValues ? inKeyOrder(replies) : aggregator.aggregate(replies);
     }
 
     private byte[] inKeyOrder(List<byte[]> replies) {

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /**
  * WATCH and EXEC through the gateway. MULTI and the queue are on this node. EXEC sends the whole transaction to the
  * node of its keys at once. If that node no longer serves them, nothing was executed, and the transaction goes to the
- * next one. A client that watches keys has a connection of its own to their node. Confined to one event loop.
+ * next one. A client that watches keys has an exclusive link to their node. Confined to one event loop.
  */
 final class Transactions {
     private static final int NONE = -1;
@@ -24,57 +24,59 @@ final class Transactions {
     private static final byte[] WATCH = Ascii.bytes("WATCH");
     private static final byte[] UNWATCH = Ascii.bytes("UNWATCH");
 
-    private final Peers peers;
-    private final Advice advice;
+    private final Peers router;
+    private final Advice crossSlotHint;
 
-    Transactions(Peers peers, Advice advice) {
-        this.peers = peers;
-        this.advice = advice;
+    Transactions(Peers router, Advice crossSlotHint) {
+        this.router = router;
+        this.crossSlotHint = crossSlotHint;
     }
 
     // ---- WATCH ----
 
     /** Runs WATCH, on the connection that watches keys already if there is one. */
-    void watch(Guest guest, byte[][] arguments, Consumer<byte[]> answer) {
-        Link present = guest.watching();
-        List<byte[][]> commands =
-                peers.mayCrossSlots() ? List.<byte[][]>of(acrossSlots(guest, arguments)) : onOneNode(guest, arguments);
+    void watch(Guest session, byte[][] arguments, Consumer<byte[]> onReply) {
+        Link present = session.watchLink();
+        List<byte[][]> commands = router.mayCrossSlots()
+                ? List.<byte[][]>of(acrossSlots(session, arguments))
+                : onOneNode(session, arguments);
         if (commands.isEmpty()) {
-            answer.accept(advice.crossSlot(true));
+            onReply.accept(crossSlotHint.crossSlot(true));
             return;
         }
         byte[][] last = commands.get(commands.size() - 1);
         Consumer<byte[]> watched = reply -> {
-            Link link = guest.watching();
+            Link link = session.watchLink();
             boolean hasMoved = Replies.isNull(reply);
             if (hasMoved && link != null) {
                 link.close("the watched keys have moved"); // so EXEC will be told that they have changed
             } else if (present == null && Replies.isError(reply)) {
-                unwatch(guest);
+                unwatch(session);
             }
-            answer.accept(hasMoved ? OK : reply);
+            onReply.accept(hasMoved ? OK : reply);
         };
-        Request request = new Request(guest, last, KeySlot.of(last[1]), true, advice.onCrossSlot(true, watched))
-                .behind(commands.subList(0, commands.size() - 1))
+        Request request = new Request(
+                        session, last, KeySlot.of(last[1]), true, crossSlotHint.onCrossSlot(true, watched))
+                .precededBy(commands.subList(0, commands.size() - 1))
                 .keepingLink();
-        guest.submit(present == null ? request.alone() : request.on(present));
+        session.submit(present == null ? request.exclusive() : request.on(present));
     }
 
     /** A node watches any keys if it serves the first one. So a further WATCH begins with a key that it has already. */
-    private static byte[][] acrossSlots(Guest guest, byte[][] arguments) {
+    private static byte[][] acrossSlots(Guest session, byte[][] arguments) {
         List<byte[]> words = new ArrayList<>(List.of(arguments));
-        if (guest.watching() != null) {
-            words.add(1, guest.watchedKey());
+        if (session.watchLink() != null) {
+            words.add(1, session.watchedKey());
         }
         return words.toArray(byte[][]::new);
     }
 
     /** One command for each key, since keys on one node can have different slots. Empty if they have several nodes. */
-    private List<byte[][]> onOneNode(Guest guest, byte[][] arguments) {
-        Member owner = peers.ownerOf(KeySlot.of(guest.watching() == null ? arguments[1] : guest.watchedKey()));
+    private List<byte[][]> onOneNode(Guest session, byte[][] arguments) {
+        Member owner = router.ownerOf(KeySlot.of(session.watchLink() == null ? arguments[1] : session.watchedKey()));
         List<byte[][]> commands = new ArrayList<>();
         for (int i = 1; i < arguments.length; i++) {
-            Member other = peers.ownerOf(KeySlot.of(arguments[i]));
+            Member other = router.ownerOf(KeySlot.of(arguments[i]));
             if (owner != null && other != null && !owner.id().equals(other.id())) {
                 return List.of();
             }
@@ -84,30 +86,30 @@ final class Transactions {
     }
 
     /** Ends the watches of a client. */
-    void unwatch(Guest guest) {
-        Link link = guest.watching();
-        guest.watchesNothing();
+    void unwatch(Guest session) {
+        Link link = session.watchLink();
+        session.clearWatchLink();
         if (link != null && !link.isClosed()) {
             link.send(Link.IGNORED, UNWATCH);
-            peers.giveBack(link);
+            router.release(link);
         }
     }
 
     // ---- EXEC ----
 
     /** Whether the transaction of a client has keys. If not, this node can run or refuse it. */
-    boolean isForOtherNodes(Guest guest) {
-        Transaction transaction = guest.client().transaction();
+    boolean isForOtherNodes(Guest session) {
+        Transaction transaction = session.client().transaction();
         return transaction.isOpen()
                 && !transaction.isBroken()
-                && (guest.watching() != null || !transaction.slots().isEmpty());
+                && (session.watchLink() != null || !transaction.slots().isEmpty());
     }
 
     /** Sends a transaction to the node of its first key. This ends it for the client. */
-    void exec(Guest guest, byte[][] arguments, Consumer<byte[]> place) {
-        Client client = guest.client();
+    void exec(Guest session, byte[][] arguments, Consumer<byte[]> toClient) {
+        Client client = session.client();
         Transaction transaction = client.transaction();
-        Consumer<byte[]> answer = advice.onCrossSlot(Dispatcher.couldCrossSlots(transaction), place);
+        Consumer<byte[]> onReply = crossSlotHint.onCrossSlot(Dispatcher.couldCrossSlots(transaction), toClient);
         List<Integer> slots = transaction.slots();
         int slot = slots.isEmpty() ? NONE : slots.get(0);
         boolean crossesSlots = slots.size() > 1;
@@ -115,34 +117,34 @@ final class Transactions {
         List<byte[][]> commands = new ArrayList<>();
         commands.add(new byte[][] {MULTI});
         transaction.queue().forEach(queued -> commands.add(queued.arguments()));
-        Request request = new Request(guest, arguments, slot, !transaction.writes(), answer).behind(commands);
+        Request request = new Request(session, arguments, slot, !transaction.writes(), onReply).precededBy(commands);
         transaction.close();
-        if (crossesSlots && !peers.mayCrossSlots()) {
-            unwatch(guest);
-            answer.accept(Request.error(Errors.CROSS_SLOT));
+        if (crossesSlots && !router.mayCrossSlots()) {
+            unwatch(session);
+            onReply.accept(Request.error(Errors.CROSS_SLOT));
             return;
         }
-        Link watching = guest.watching();
-        guest.watchesNothing();
-        if (watching != null) {
-            execWatched(guest, request, watching, slot, answer);
+        Link watchLink = session.watchLink();
+        session.clearWatchLink();
+        if (watchLink != null) {
+            execWatched(session, request, watchLink, slot, onReply);
         } else {
-            guest.submit(takesLong ? request.alone() : request);
+            session.submit(takesLong ? request.exclusive() : request);
         }
     }
 
-    private void execWatched(Guest guest, Request request, Link watching, int slot, Consumer<byte[]> answer) {
-        if (!watching.isClosed() && (slot == NONE || peers.mayCrossSlots() || isServedBy(watching.member, slot))) {
-            guest.submit(request.on(watching));
+    private void execWatched(Guest session, Request request, Link watchLink, int slot, Consumer<byte[]> onReply) {
+        if (!watchLink.isClosed() && (slot == NONE || router.mayCrossSlots() || isServedBy(watchLink.member, slot))) {
+            session.submit(request.on(watchLink));
             return;
         }
-        boolean hasMoved = watching.isClosed() || !isServedBy(watching.member, KeySlot.of(guest.watchedKey()));
-        watching.close("the transaction runs on another node");
-        answer.accept(hasMoved ? request.nothing() : Request.error(Errors.CROSS_SLOT));
+        boolean hasMoved = watchLink.isClosed() || !isServedBy(watchLink.member, KeySlot.of(session.watchedKey()));
+        watchLink.close("the transaction runs on another node");
+        onReply.accept(hasMoved ? request.abortedReply() : Request.error(Errors.CROSS_SLOT));
     }
 
     private boolean isServedBy(Member member, int slot) {
-        Member owner = peers.ownerOf(slot);
+        Member owner = router.ownerOf(slot);
         return owner != null && owner.id().equals(member.id());
     }
 }

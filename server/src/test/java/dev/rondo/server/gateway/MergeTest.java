@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MergeTest {
     private static String merge(Merge merge, String... replies) {
-        return Ascii.string(merge.ofAll(Stream.of(replies).map(Ascii::bytes).toList()));
+        return Ascii.string(merge.aggregate(Stream.of(replies).map(Ascii::bytes).toList()));
     }
 
     @Test

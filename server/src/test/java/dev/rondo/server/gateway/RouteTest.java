@@ -14,12 +14,12 @@ class RouteTest {
     @Test
     void aNewCommandIsRoutedByItsDeclaration() {
         assertEquals(Route.BY_KEYS, route(toy().keys(1, 1, 1)));
-        assertEquals(Route.ALONE, route(toy().keys(1, 1, 1).blocks(BlockTimeout.secondsAt(-1))));
-        assertEquals(Route.SPLIT, route(toy().keys(1, -1, 3).tips("request_policy:multi_shard")));
-        assertEquals(Route.EVERYWHERE, route(toy().tips("request_policy:all_shards")));
+        assertEquals(Route.EXCLUSIVE, route(toy().keys(1, 1, 1).blocks(BlockTimeout.secondsAt(-1))));
+        assertEquals(Route.MULTI_SHARD, route(toy().keys(1, -1, 3).tips("request_policy:multi_shard")));
+        assertEquals(Route.ALL_NODES, route(toy().tips("request_policy:all_shards")));
         assertEquals(
                 Route.ALL_SLOTS, route(toy().tips("request_policy:all_shards").wholeKeyspace()));
-        assertEquals(Route.HERE, route(toy().tips("request_policy:all_nodes").routing(Routing.LOCAL)));
+        assertEquals(Route.LOCAL, route(toy().tips("request_policy:all_nodes").routing(Routing.LOCAL)));
     }
 
     @Test

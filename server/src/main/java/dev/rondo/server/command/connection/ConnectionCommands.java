@@ -187,7 +187,7 @@ public final class ConnectionCommands {
         reply.bulk("id");
         reply.integer(client.id());
         reply.bulk("mode");
-        boolean seesCluster = parts.node().get().ownership().isCluster() && client.guest() == null;
+        boolean seesCluster = parts.node().get().ownership().isCluster() && client.proxySession() == null;
         reply.bulk(seesCluster ? "cluster" : "standalone");
         reply.bulk("role");
         reply.bulk(client.isAtReplicaPort() ? "replica" : "master");

@@ -68,6 +68,7 @@ import dev.rondo.server.stats.ErrorStats;
 import dev.rondo.server.stats.Info;
 import dev.rondo.server.stats.Metrics;
 import dev.rondo.server.stats.Watchdog;
+import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -153,7 +154,7 @@ final class Assembly {
         Info info = new Info();
         ConfiguredTls tls = new ConfiguredTls();
         NodeParts parts = nodeParts(info, network, tls);
-        this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster, tls), parts);
+        this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
         node.set(newNode(databases, parts, users, clients, observers));
         this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node.get()), network);
         rollback.add(listener, Listener::close);
@@ -268,7 +269,7 @@ final class Assembly {
     }
 
     private Console newConsole(ConfiguredTls tls, Users users, Rollback rollback) {
-        ConsoleNodes nodes = new ConsoleNodes(cluster, gateway, tls, addresses.forLocalClients(), config);
+        ConsoleNodes nodes = new ConsoleNodes(cluster, tls, addresses.forLocalClients(), config);
         return rollback.add(new Console(nodes, users, node.get().commands()), Console::close);
     }
 
@@ -338,7 +339,7 @@ final class Assembly {
 
     /** Lets in the gateways of other nodes, and opens the port of this node's own one if it has one. */
     private void open(Gateway own, Info info) {
-        cluster.directMessages().whenToldByGateway(own::announced);
+        cluster.transport().accept(Purpose.GATEWAY, listener.loops(), (caller, link) -> listener.acceptFromNode(link));
         int port = config.get(Config.GATEWAY_PORT);
         if (port > 0) {
             listener.alsoOn(port, own::newHandler);

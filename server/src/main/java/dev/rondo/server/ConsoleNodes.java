@@ -5,7 +5,6 @@ import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.console.NodeAddress;
 import dev.rondo.server.console.Nodes;
-import dev.rondo.server.gateway.Gateway;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.settings.ConfiguredTls;
 import java.util.ArrayList;
@@ -24,7 +23,6 @@ final class ConsoleNodes implements Nodes {
     private static final int MAX_FORMER_MEMBERS = 16;
 
     private final @Nullable ClusterService cluster;
-    private final @Nullable Gateway gateway;
     private final ConfiguredTls tls;
     private final Config config;
     private final String host;
@@ -33,18 +31,13 @@ final class ConsoleNodes implements Nodes {
     private final Map<String, Member> others = new LinkedHashMap<>();
 
     /**
-     * Without a cluster, {@code cluster} and {@code gateway} are null.
+     * Without a cluster, {@code cluster} is null.
      *
      * @param host the address at which the console reaches this node
      */
-    ConsoleNodes(
-            @Nullable ClusterService cluster,
-            @Nullable Gateway gateway,
-            ConfiguredTls tls,
-            String host,
-            Config config) {
+    ConsoleNodes(@Nullable ClusterService cluster, ConfiguredTls tls, String host, Config config) {
+
         this.cluster = cluster;
-        this.gateway = gateway;
         this.tls = tls;
         this.config = config;
         this.port = config.get(config.get(Config.TLS_CLUSTER) ? Config.TLS_PORT : Config.PORT);
@@ -55,7 +48,7 @@ final class ConsoleNodes implements Nodes {
     public List<NodeAddress> all() {
         Endpoint own = new Endpoint(host, port, tls.outgoing());
         if (cluster == null) {
-            return List.of(new NodeAddress(host + ":" + port, own, true));
+            return List.of(new NodeAddress(host + ":" + port, own, null));
         }
         String self = cluster.self().address();
         List<Member> members = new ArrayList<>(cluster.known());
@@ -68,8 +61,10 @@ final class ConsoleNodes implements Nodes {
             others.remove(others.keySet().iterator().next());
         }
         List<NodeAddress> nodes = new ArrayList<>();
-        nodes.add(new NodeAddress(self, own, true));
-        others.forEach((name, member) -> nodes.add(new NodeAddress(name, tls.endpointOf(member), false)));
+        nodes.add(new NodeAddress(self, own, null));
+        GatewayTopology topology = new GatewayTopology(cluster);
+        others.forEach((name, member) ->
+                nodes.add(new NodeAddress(name, tls.endpointOf(member), topology.transportTo(member))));
         return nodes;
     }
 
@@ -82,13 +77,5 @@ final class ConsoleNodes implements Nodes {
     public boolean demandCertificates() {
         return config.get(Config.TLS_CLUSTER)
                 && config.get(Config.TLS_AUTH_CLIENTS).equals("yes");
-    }
-
-    @Override
-    public byte[] passFor(NodeAddress node) {
-        all(); // brings back a member that was lost
-        Member member = others.get(node.name());
-        // Without a member, the node has just left. Nobody accepts an empty pass.
-        return member == null || gateway == null ? new byte[0] : gateway.passFor(member);
     }
 }

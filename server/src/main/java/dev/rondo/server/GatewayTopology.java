@@ -1,15 +1,16 @@
 package dev.rondo.server;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.gateway.Topology;
-import dev.rondo.server.net.Endpoint;
-import dev.rondo.server.settings.ConfiguredTls;
+import dev.rondo.server.net.ChannelOpener;
+import dev.rondo.server.transport.Purpose;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster of this node, as its gateway sees it. */
-record GatewayTopology(ClusterService cluster, ConfiguredTls tls) implements Topology {
+record GatewayTopology(ClusterService cluster) implements Topology {
     @Override
     public Member self() {
         return cluster.self();
@@ -26,12 +27,7 @@ record GatewayTopology(ClusterService cluster, ConfiguredTls tls) implements Top
     }
 
     @Override
-    public void send(Member to, byte[] pass) {
-        cluster.directMessages().toGateway(to.id(), pass);
-    }
-
-    @Override
-    public Endpoint endpointOf(Member member) {
-        return tls.endpointOf(member);
+    public ChannelOpener transportTo(Member member) {
+        return loop -> cluster.transport().connect(Identity.of(member), Purpose.GATEWAY, loop);
     }
 }

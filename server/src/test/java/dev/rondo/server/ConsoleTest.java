@@ -194,7 +194,7 @@ class ConsoleTest {
             String received = String.valueOf(there.call("INFO", "commandstats"));
             assertFalse(received.contains("cmdstat_auth"), received);
 
-            // The pass gives the user no further rights.
+            // The link gives the user no further rights.
             assertTrue(commands(other, "DBSIZE\r\n", session).contains("-NOPERM "));
             assertStatus(422, commands(other, "RONDO-FROM 1 10.0.0.1:1 name L\r\nDBSIZE\r\n", session));
             assertStatus(422, commands(other, "rondo Act default 2\r\nDBSIZE\r\n", session));

@@ -241,6 +241,20 @@ class GatewayLinksTest {
     }
 
     @Test
+    void moreClientsThanANodeHasHandshakesCanBlockAtOnce() {
+        long linksBefore = figure(cluster.near, "gateway_links");
+        long failedBefore = figure(cluster.near, "gateway_links_failed");
+        List<WireClient> workers = Stream.generate(cluster::connect).limit(300).toList();
+        workers.forEach(worker -> worker.send("BLPOP", far, "0"));
+
+        eventually(() -> figure(cluster.far, "blocked_clients") == workers.size());
+        assertEquals(failedBefore, figure(cluster.near, "gateway_links_failed"));
+        workers.forEach(WireClient::close);
+        eventually(() ->
+                figure(cluster.far, "blocked_clients") == 0 && figure(cluster.near, "gateway_links") <= linksBefore);
+    }
+
+    @Test
     void onlyAGatewayCanSendHeaders() {
         for (String header : List.of("RONDO-FROM 1 10.0.0.1:1 name L", "RONDO-SLOTS x")) {
             expectError("ERR unknown command", client.call(words(header)));

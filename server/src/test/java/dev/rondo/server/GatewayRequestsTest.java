@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plain clients of a gateway in front of two nodes, each with half of the slots. */
 class GatewayRequestsTest {
+
     private static final int KEYS = 200;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static PlainNode node;
@@ -362,7 +364,7 @@ class GatewayRequestsTest {
             assertTrue(text(client.call("EXEC")).startsWith("EXECABORT"));
         }
         assertTrue(text(client.call("RONDO", "ACT", "default", "2")).contains("Only the gateway"));
-        assertTrue(text(client.call("RONDO", "PASS", "x", "OWN")).contains("unknown pass"));
+        assertTrue(text(client.call("RONDO", "LINK", "SHARED")).contains("Only the gateway"));
     }
 
     @Test
@@ -445,11 +447,22 @@ class GatewayRequestsTest {
 
     @Test
     void anElementIsNotLostWhenItsClientClosesItsSide() {
-        String key = keyOfOtherNode("queue");
+        expectNoLossAtHalfClose(() -> WireClient.to(port), client, keyOfOtherNode("queue"));
+    }
+
+    @Test
+    void anElementIsNotLostOnALinkWithTlsWhileItsReplyWaitsForReplicas() {
+        try (GatewayCluster secure =
+                new GatewayCluster("commit-mode", "replica", "cluster-secret", "5f1c0b7e9a3d48c6b2e7f0a19d84c35e")) {
+            expectNoLossAtHalfClose(secure::connect, secure.connect(), GatewayCluster.keyOf(secure.far, "queue"));
+        }
+    }
+
+    private static void expectNoLossAtHalfClose(Supplier<WireClient> gateway, WireClient client, String key) {
         for (int i = 0; i < 50; i++) {
             client.call("RPUSH", key, "x", "x");
             client.call("BLPOP", key, "0"); // leaves a spare link, so that the next request can leave at once
-            try (WireClient once = WireClient.to(port)) {
+            try (WireClient once = gateway.get()) {
                 once.send("BLPOP", key, "0");
                 LockSupport.parkNanos(i * 10_000L); // the end of its input meets the request at different stages
                 once.shutdownOutput();

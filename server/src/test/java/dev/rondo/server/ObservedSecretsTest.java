@@ -27,9 +27,9 @@ class ObservedSecretsTest {
                 "requirepass",
                 SECRET,
                 "cluster-secret",
-                SECRET + "-new",
+                SECRET + "-of-this-year",
                 "cluster-old-secret",
-                SECRET + "-old"));
+                SECRET + "-of-last-year"));
         assertEquals("OK", admin().call("CONFIG", "SET", "slowlog-log-slower-than", "0", "masterauth", SECRET));
         assertEquals("OK", admin().call("CONFIG", "SET", "commandlog-request-larger-than", "0"));
     }
@@ -90,8 +90,7 @@ class ObservedSecretsTest {
                 "ACL DRYRUN default CONFIG SET requirepass s3cret",
                 "ACL SETUSER alice >s3cret",
                 "CONFIG SET cluster-secret s3cret",
-                "CONFIG SET hz requirepass s3cret",
-                "RONDO PASS s3cret OWN"
+                "CONFIG SET hz requirepass s3cret"
             })
     void noObserverSeesTheSecretOfARequest(String request) {
         String seen = observe(() -> admin().call(request.split(" ")));
@@ -101,7 +100,7 @@ class ObservedSecretsTest {
     }
 
     @Test
-    void noObserverSeesThePassOfAGateway() {
+    void noObserverSeesASecretWhenAGatewayOpensALink() {
         String seen = observe(() -> {
             try (WireClient client = WireClient.to(gatewayPort)) {
                 client.call("AUTH", SECRET);
@@ -109,8 +108,8 @@ class ObservedSecretsTest {
             }
         });
 
-        assertTrue(seen.contains("\"RONDO\" \"PASS\" \"(redacted)\""), "MONITOR");
-        assertTrue(seen.contains("RONDO, PASS, (redacted)"), "SLOWLOG");
+        assertTrue(seen.contains("\"RONDO\" \"LINK\""), seen);
+        assertFalse(seen.contains(SECRET), seen);
     }
 
     @Test

@@ -64,7 +64,7 @@ class PortAccessTest {
     @ValueSource(strings = {"port", "gateway-port", "replica-port"})
     void everyPortForClientsNeedsThePassword(String port) {
         try (WireClient client = WireClient.to(ports.get(port))) {
-            for (String login : List.of("AUTH wrong", "RONDO PASS guess OWN", "RONDO ACT default 2", "RONDO EVENTS")) {
+            for (String login : List.of("AUTH wrong", "RONDO LINK SHARED", "RONDO ACT default 2", "RONDO EVENTS")) {
                 assertInstanceOf(Err.class, client.call(login.split(" ")), login);
             }
             for (String request : List.of("GET a", "MSET a 1 b 1", "KEYS *", "SCAN 0", "WATCH a", "MULTI", "MONITOR")) {

@@ -2,15 +2,14 @@ package dev.rondo.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.net.tls.TestAuthority;
-import dev.rondo.server.net.tls.TlsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The directive tls-cluster. These nodes have no port without TLS, and demand certificates. */
 @Timeout(120)
 class TlsBetweenNodesTest {
+    private static final String SECRET = "5f1c0b7e9a3d48c6b2e7f0a19d84c35e";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
@@ -41,7 +41,7 @@ class TlsBetweenNodesTest {
 
     @BeforeAll
     static void sign() throws IOException {
-        authority = new TestAuthority(folder).sign("node").sign("client");
+        authority = new TestAuthority(folder).sign("node").sign("client").sign("expired", -1);
         stranger = new TestAuthority(Files.createDirectory(folder.resolve("stranger"))).sign("node");
     }
 
@@ -63,9 +63,10 @@ class TlsBetweenNodesTest {
     @Test
     void theGatewayServesTheKeysOfAllNodes() {
         int port = PlainNode.freePort();
-        String[] first = PlainNode.clusterOfOne("gateway-port", Integer.toString(port));
+        String[] first = PlainNode.clusterOfOne("cluster-secret", SECRET, "gateway-port", Integer.toString(port));
         try (PlainNode node = new PlainNode(directives(first));
-                PlainNode other = new PlainNode(directives(PlainNode.clusterOfOne("join", "127.0.0.1:" + first[3])));
+                PlainNode other = new PlainNode(
+                        directives(PlainNode.clusterOfOne("cluster-secret", SECRET, "join", "127.0.0.1:" + first[3])));
                 WireClient own = connect(node.port());
                 WireClient direct = connect(other.port());
                 WireClient client = connect(port)) {
@@ -85,20 +86,15 @@ class TlsBetweenNodesTest {
     }
 
     @Test
-    void theGatewayTellsWhyItDoesNotTrustANodeAndSeldomTriesAgain() throws TlsException {
+    void theGatewayTellsWhyANodeRefusesItsLinksAndSeldomTriesAgain() {
         int port = PlainNode.freePort();
-        String[] first = PlainNode.clusterOfOne("gateway-port", Integer.toString(port));
-        String[] second = PlainNode.clusterOfOne(
-                "join", "127.0.0.1:" + first[3],
-                "tls-cert-file", stranger.file("node.crt").toString(),
-                "tls-key-file", stranger.file("node.key").toString());
+        String[] first = PlainNode.clusterOfOne("cluster-secret", SECRET, "gateway-port", Integer.toString(port));
+        String[] second =
+                PlainNode.clusterOfOne("cluster-secret", SECRET, "join", "127.0.0.1:" + first[3], "maxclients", "1");
         try (PlainNode node = new PlainNode(directives(first));
-                PlainNode impostor = new PlainNode(directives(second));
+                PlainNode full = new PlainNode(directives(second));
                 WireClient own = connect(node.port());
-                WireClient there = new WireClient(
-                        impostor.port(),
-                        ClientTls.of(
-                                stranger.text("ca.crt"), authority.text("client.crt"), authority.text("client.key")));
+                WireClient there = connect(full.port());
                 WireClient client = connect(port)) {
             await().atMost(PATIENCE)
                     .until(() -> ((String) own.call("INFO", "cluster")).contains("cluster_slots_primary:8192"));
@@ -111,13 +107,46 @@ class TlsBetweenNodesTest {
                     .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                     .until(client::read, Objects::nonNull);
             String reason = assertInstanceOf(Err.class, reply).text();
-            assertTrue(reason.contains("the TLS handshake has failed"), reason);
+            assertTrue(reason.contains("max number of clients"), reason);
             long attempts = ((String) there.call("INFO", "stats"))
                     .lines()
                     .filter(line -> line.startsWith("total_connections_received:"))
                     .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1)))
                     .sum();
             assertTrue(attempts > 3 && attempts < 30, attempts + " attempts in 10 s");
+            assertFalse(((String) own.call("INFO", "gateway")).contains("gateway_links_failed:0"));
+        }
+    }
+
+    @Test
+    void theCertificateOfANodeDoesNotMakeALink() {
+        try (PlainNode node = new PlainNode(directives(PlainNode.clusterOfOne("cluster-secret", SECRET)));
+                WireClient client = new WireClient(node.port(), authority.client("node"))) {
+            GatewayCluster.expectError("ERR Only the gateway", client.call("RONDO", "LINK", "SHARED"));
+            GatewayCluster.expectError("ERR Only the gateway", client.call("RONDO", "ACT", "default", "2"));
+        }
+    }
+
+    @Test
+    void anExpiredCertificateIsNamedAndCountedAndDoesNotStopLinks() throws IOException {
+        int console = PlainNode.freePort();
+        int gateway = PlainNode.freePort();
+        String[] more = PlainNode.clusterOfOne(
+                "cluster-secret", SECRET, "console-port", "" + console, "gateway-port", "" + gateway);
+        try (PlainNode node = new PlainNode(directives(more));
+                WireClient admin = connect(node.port());
+                WireClient client = connect(gateway)) {
+            assertEquals("PONG", client.call("PING"));
+            String session = logIn(console, admin);
+            String crt = authority.file("expired.crt").toString();
+            String key = authority.file("expired.key").toString();
+            assertEquals("OK", admin.call("CONFIG", "SET", "tls-cert-file", crt, "tls-key-file", key));
+
+            String answer = ping(console, node, session);
+            assertTrue(answer.contains("its certificate has expired"), answer);
+            await().atMost(PATIENCE)
+                    .until(() -> ((String) admin.call("INFO", "stats")).contains("tls_handshakes_failed:1"));
+            assertEquals(0L, client.call("DBSIZE")); // over a new link
         }
     }
 
@@ -219,6 +248,7 @@ class TlsBetweenNodesTest {
     void aNodeSaysWhatIsMissing() {
         String console = Integer.toString(PlainNode.freePort());
         assertRefused("tls-cluster needs tls-port", "port", console, "tls-port", "0");
+        assertRefused("tls-cluster needs cluster-secret", PlainNode.clusterOfOne());
         assertRefused("nothing says who signs them", "tls-auth-clients", "no", "tls-ca-cert-file", "");
         assertRefused("console-port needs port, or tls-cluster yes", "tls-cluster", "no", "console-port", console);
         assertRefused(

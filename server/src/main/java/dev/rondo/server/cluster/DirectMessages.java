@@ -7,26 +7,21 @@ import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Carries messages between the {@link SlotAuthority authorities} of two nodes, their gateways, and their {@link
+ * Carries messages between the {@link SlotAuthority authorities} of two nodes, and between their {@link
  * WriteAllowances}. The first byte of a message tells them apart. Thread-safe.
  */
 public final class DirectMessages {
     /** First byte of a message between authorities. */
     private static final byte FOR_AUTHORITY = 100;
-    /** First byte of a message between gateways. */
-    private static final byte FOR_GATEWAY = 101;
     /** First byte of a report of {@link WriteAllowances}. */
     private static final byte FOR_ALLOWANCES = 110;
 
     private final Transport transport;
     private final Supplier<SlotAuthority> authority;
-    private volatile Consumer<byte[]> gateway = message -> {};
     private volatile BiConsumer<NodeId, Report> allowances = (from, message) -> {};
 
     DirectMessages(Transport transport, Supplier<SlotAuthority> authority) {
@@ -34,11 +29,6 @@ public final class DirectMessages {
         this.transport = transport;
         transport.receive(Purpose.CONTROL, this::received);
         transport.receive(Purpose.BULK, this::received);
-    }
-
-    /** Sets the receiver of the messages that other nodes send with {@link #toGateway}. It must not block. */
-    public void whenToldByGateway(Consumer<byte[]> receiver) {
-        gateway = receiver;
     }
 
     /**
@@ -50,11 +40,6 @@ public final class DirectMessages {
      */
     public void toAuthority(NodeId to, Purpose purpose, ByteBuffer head, long sizeBytes, Supplier<ByteBuffer> body) {
         transport.send(to, purpose, sizeBytes, () -> new ByteBuffer[] {mark(FOR_AUTHORITY), head, body.get()});
-    }
-
-    /** Sends a short message to the gateway of another node. Does not wait. The message may get lost. */
-    public void toGateway(NodeId to, byte[] message) {
-        send(to, FOR_GATEWAY, ByteBuffer.wrap(message));
     }
 
     /** Sets the receiver of the messages that other nodes send with {@link #toAllowances}. It must not block. */
@@ -79,7 +64,6 @@ public final class DirectMessages {
         switch (message[0]) {
             case FOR_AUTHORITY -> authority.get().received(from.id(), message, 1, length - 1);
             case FOR_ALLOWANCES -> allowances.accept(from.id(), Report.parser().parseFrom(message, 1, length - 1));
-            case FOR_GATEWAY -> gateway.accept(Arrays.copyOfRange(message, 1, length));
             default -> throw new IOException("unknown message " + message[0]);
         }
     }

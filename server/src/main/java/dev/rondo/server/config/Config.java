@@ -165,7 +165,7 @@ public final class Config {
     /** Seconds for which a session is cached. */
     public static final Directive<Integer> TLS_SESSION_CACHE_TIMEOUT =
             add(tls("tls-session-cache-timeout", 300, integer(0, MOST)));
-    /** Whether the gateway, the console and MIGRATE connect with TLS. The bus has its own encryption. */
+    /** Whether MIGRATE and the console use TLS at ports for clients. A cluster then needs {@code cluster-secret}. */
     public static final Directive<Boolean> TLS_CLUSTER = add(atStart("tls-cluster", false, yesNo()));
     /** The certificate for outgoing connections; empty = {@code tls-cert-file}. */
     public static final Directive<String> TLS_CLIENT_CERT_FILE = add(tls("tls-client-cert-file", "", string()));

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Sends a group of requests to a node, on a connection of their own, and collects the replies. So nothing that a
@@ -33,7 +32,7 @@ final class Exchange implements Upstream.Events {
     record Failure(String reason) implements Outcome {}
 
     private final NodeAddress node;
-    private final Supplier<List<byte[][]>> login;
+    private final Logins.Handshake login;
     private final List<byte[][]> requests;
     private final Consumer<Outcome> whenDone;
     private final ByteArrayOutputStream replies = new ByteArrayOutputStream();
@@ -46,7 +45,7 @@ final class Exchange implements Upstream.Events {
     private Exchange(
             EventLoop loop,
             NodeAddress node,
-            Supplier<List<byte[][]>> login,
+            Logins.Handshake login,
             List<byte[][]> requests,
             Consumer<Outcome> whenDone) {
         this.node = node;
@@ -54,7 +53,7 @@ final class Exchange implements Upstream.Events {
         this.requests = requests;
         this.whenDone = whenDone;
         this.missing = requests.size();
-        this.upstream = Upstream.open(loop, node.endpoint(), MAX_REPLY_BYTES, this);
+        this.upstream = Upstream.open(loop, login.opener(), MAX_REPLY_BYTES, this);
         this.deadline = loop.schedule(
                 () -> end(new Failure(node.name() + " has not answered in " + TIMEOUT_S + " s.")),
                 TIMEOUT_S,
@@ -64,13 +63,12 @@ final class Exchange implements Upstream.Events {
     /**
      * Begins an exchange.
      *
-     * @param login returns the requests that log in, see {@link Logins#requests}
      * @param whenDone gets the outcome once, on the event loop
      */
     static void begin(
             EventLoop loop,
             NodeAddress node,
-            Supplier<List<byte[][]>> login,
+            Logins.Handshake login,
             List<byte[][]> requests,
             Consumer<Outcome> whenDone) {
         new Exchange(loop, node, login, requests, whenDone);
@@ -78,7 +76,7 @@ final class Exchange implements Upstream.Events {
 
     @Override
     public void connected() {
-        List<byte[][]> first = login.get();
+        List<byte[][]> first = login.requests();
         missingForLogin = first.size();
         first.forEach(upstream::send);
         sendIfLoggedIn();

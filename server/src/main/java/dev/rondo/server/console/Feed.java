@@ -84,7 +84,7 @@ final class Feed implements Watch.Events {
                     watch.end();
                 }
                 send("member", node.name());
-                watches.put(node.name(), new Watch(page.eventLoop(), node, () -> logins.requests(login, node), this));
+                watches.put(node.name(), new Watch(page.eventLoop(), node, () -> logins.handshake(login, node), this));
             }
         }
         watches.values().removeIf(watch -> {

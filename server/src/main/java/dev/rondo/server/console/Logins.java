@@ -1,5 +1,6 @@
 package dev.rondo.server.console;
 
+import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.security.Account;
 import dev.rondo.server.security.Users;
@@ -11,17 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The console's own node gets the password.
- *   <li>Another node gets a one-time pass and the name of the user, as from a gateway. With the pass, this node vouches
- *       for the user.
- *   <li>If the user needs no password here, this node has checked nothing. Then the other node gets no pass, and
- *       decides by its own rules.
+ *   <li>Another node gets the name of the user over a link, as from a gateway. So this node vouches for the user.
+ *   <li>If the user needs no password here, this node has checked nothing. Then the console is an ordinary client of
+ *       the other node, which decides by its own rules.
  * </ul>
  */
 final class Logins {
     private static final byte[] AUTH = Ascii.bytes("AUTH");
     private static final byte[] RONDO = Ascii.bytes("RONDO");
-    private static final byte[] PASS = Ascii.bytes("PASS");
-    private static final byte[] OWN = Ascii.bytes("OWN");
+    private static final byte[] LINK = Ascii.bytes("LINK");
+    private static final byte[] EXCLUSIVE = Ascii.bytes("EXCLUSIVE");
     private static final byte[] ACT = Ascii.bytes("ACT");
     private static final byte[] RESP2 = Ascii.bytes("2");
     private static final byte[] NO_PASSWORD = {};
@@ -56,21 +56,24 @@ final class Logins {
     }
 
     /**
-     * The first requests of a connection that has just been opened. Further requests must wait until all of these have
-     * succeeded, because they would run as "default" otherwise.
+     * How to open one connection and log it in.
      *
-     * @param login null for the user of clients that don't log in
+     * @param requests further requests must wait until these have succeeded, or they would run as "default"
      */
-    List<byte[][]> requests(@Nullable Login login, NodeAddress node) {
+    record Handshake(ChannelOpener opener, List<byte[][]> requests) {}
+
+    /** @param login null for the user of clients that don't log in */
+    Handshake handshake(@Nullable Login login, NodeAddress node) {
         if (login == null) {
-            return List.of();
+            return new Handshake(node.endpoint(), List.of());
         }
-        if (node.isOwn() || !isProven(login)) {
+        ChannelOpener transport = node.transport();
+        if (transport == null || !isProven(login)) {
             byte[][] auth = {AUTH, login.user(), node.isOwn() ? login.password() : NO_PASSWORD};
-            return List.<byte[][]>of(auth);
+            return new Handshake(node.endpoint(), List.<byte[][]>of(auth));
         }
-        byte[][] pass = {RONDO, PASS, nodes.passFor(node), OWN};
+        byte[][] link = {RONDO, LINK, EXCLUSIVE};
         byte[][] act = {RONDO, ACT, login.user(), RESP2};
-        return List.of(pass, act);
+        return new Handshake(transport, List.of(link, act));
     }
 }

@@ -12,7 +12,4 @@ public interface Nodes {
 
     /** Whether the nodes demand certificates from clients. The console then presents the certificate of its node. */
     boolean demandCertificates();
-
-    /** Announces a pass to another node over the cluster bus, and returns it. It is good for one RONDO PASS. */
-    byte[] passFor(NodeAddress node);
 }

@@ -23,7 +23,7 @@ final class Refusals {
     /** Why the console does not send a request, as a sentence; null if it does. */
     @Nullable String refusal(byte[][] request) {
         CommandSpec spec = commands.named(request);
-        if (LinkHeaders.isHeader(request)) { // after a pass, a node would believe it
+        if (LinkHeaders.isHeader(request)) { // on a link, a node would believe it
             return "Only the gateway of a node may send this.";
         }
         if (spec == null) {
@@ -33,7 +33,7 @@ final class Refusals {
         if (spec.is(Flag.ENDLESS_REPLY)) {
             return shown + " goes on for ever, which the console can't show. Use redis-cli.";
         }
-        // The commands that need no login change who is logged in. After a pass, RONDO ACT could name any user.
+        // The commands that need no login change who is logged in. On a link, RONDO ACT could name any user.
         if (spec.is(Flag.CONNECTION_STATE) || spec.is(Flag.NO_AUTH)) {
             return shown + " concerns a connection, but each command of the console has its own. Use redis-cli.";
         }

@@ -267,7 +267,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
             List<byte[][]> requests,
             Consumer<Exchange.Outcome> whenDone) {
         Exchange.begin(
-                context.channel().eventLoop(), node, () -> console.logins().requests(login, node), requests, whenDone);
+                context.channel().eventLoop(), node, console.logins().handshake(login, node), requests, whenDone);
     }
 
     private void follow(ChannelHandlerContext context, @Nullable String session) throws RefusedException {

@@ -56,7 +56,7 @@ final class Watch implements Upstream.Events {
 
     private final EventLoop loop;
     private final NodeAddress node;
-    private final Supplier<List<byte[][]>> login;
+    private final Supplier<Logins.Handshake> login;
     private final Events events;
     /** What is asked in each round, in this order. */
     private final Map<String, byte[][]> requests;
@@ -66,13 +66,14 @@ final class Watch implements Upstream.Events {
     private final Map<String, byte[]> latest = new HashMap<>();
 
     private @Nullable Upstream upstream;
+    private List<byte[][]> loginRequests = List.of();
     private boolean isConnected;
     private int missingForLogin;
     private int roundsToPause;
     private boolean isEnded;
 
-    /** {@code login} returns the requests that log in, see {@link Logins#requests}. */
-    Watch(EventLoop loop, NodeAddress node, Supplier<List<byte[][]>> login, Events events) {
+    /** {@code login} is asked for each new connection. */
+    Watch(EventLoop loop, NodeAddress node, Supplier<Logins.Handshake> login, Events events) {
         this.loop = loop;
         this.node = node;
         this.login = login;
@@ -96,7 +97,9 @@ final class Watch implements Upstream.Events {
         if (roundsToPause > 0) {
             roundsToPause--;
         } else if (upstream == null) {
-            upstream = Upstream.open(loop, node.endpoint(), MAX_REPLY_BYTES, this);
+            Logins.Handshake handshake = login.get();
+            loginRequests = handshake.requests();
+            upstream = Upstream.open(loop, handshake.opener(), MAX_REPLY_BYTES, this);
         } else if (isConnected && missingForLogin == 0 && awaited.isEmpty()) {
             awaited.addAll(requests.keySet());
             for (Map.Entry<String, byte[][]> each : requests.entrySet()) {
@@ -114,10 +117,9 @@ final class Watch implements Upstream.Events {
     @Override
     public void connected() {
         isConnected = true;
-        List<byte[][]> first = login.get();
-        missingForLogin = first.size();
+        missingForLogin = loginRequests.size();
         if (upstream != null) {
-            first.forEach(upstream::send);
+            loginRequests.forEach(upstream::send);
         }
         ask();
     }

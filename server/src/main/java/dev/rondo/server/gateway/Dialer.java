@@ -3,13 +3,15 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Member;
 import dev.rondo.server.net.Connection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens links, and pauses after those that a node has not let in. The pause doubles with each failure. So an expired
- * certificate does not keep both nodes busy with handshakes. Confined to one event loop at a time.
+ * Opens links, and pauses after those that a node has not let in. The pause doubles with each failure. So a lasting
+ * refusal does not keep both nodes busy with handshakes. Confined to one event loop at a time.
  */
 final class Dialer {
     private static final Logger log = LoggerFactory.getLogger(Dialer.class);
@@ -17,6 +19,9 @@ final class Dialer {
     private static final int MAX_DOUBLINGS = 5;
     /** A node that dies leaves the cluster before there are this many failures. */
     private static final int FAILURES_TO_LOG = 10;
+
+    /** A node drops its oldest handshakes if it has too many. Hundreds of clients can need a link at once. */
+    private static final int MAX_HANDSHAKES_PER_NODE = 8;
 
     /** The last of {@code count} links to one node that have failed in a row. */
     private record Failure(Link link, int count, long atNs) {
@@ -26,13 +31,12 @@ final class Dialer {
     }
 
     private final Topology topology;
-    private final Passes passes;
     private final GatewayFigures stats;
     private final Map<Member, Failure> failures = new HashMap<>();
+    private final Set<Link> connecting = new HashSet<>();
 
-    Dialer(Topology topology, Passes passes, GatewayFigures stats) {
+    Dialer(Topology topology, GatewayFigures stats) {
         this.topology = topology;
-        this.passes = passes;
         this.stats = stats;
     }
 
@@ -48,16 +52,16 @@ final class Dialer {
             return last.link;
         }
         boolean isToThisNode = member.id().equals(topology.self().id());
-        byte[] pass = passes.create();
-        if (isToThisNode) {
-            passes.announced(pass);
-        } else {
-            topology.send(member, pass);
-        }
-        Link link = new Link(this, member, isToThisNode, pass, isShared);
-        link.connect(near, topology.endpointOf(member));
+        Link link = new Link(this, member, isToThisNode, isShared);
+        link.connect(near, topology.transportTo(member));
+        connecting.add(link);
         stats.links.increment();
         return link;
+    }
+
+    /** Whether further exclusive links to a node must wait. */
+    boolean isSaturated(Member member) {
+        return connecting.stream().filter(link -> link.member.equals(member)).count() >= MAX_HANDSHAKES_PER_NODE;
     }
 
     /** Why a node has not let a link in yet. */
@@ -68,12 +72,17 @@ final class Dialer {
 
     /** Called when a node has let a link in. */
     void admitted(Link link) {
+        connecting.remove(link);
         failures.remove(link.member);
     }
 
     /** Called when a link has ended. {@code hasFailed} means that its node has not let it in. */
     void closed(Link link, boolean hasFailed) {
+        connecting.remove(link);
         stats.links.decrement();
+        if (hasFailed) {
+            stats.failedLinks.increment();
+        }
         Failure last = failures.get(link.member);
         if (!hasFailed || last != null && last.isRecent()) { // links that were opened together count once
             return;

@@ -45,9 +45,9 @@ final class EventFeed {
     /** The connections, and whether the node sends its events. Confined to the event loop of the feed. */
     private final Map<NodeId, Source> sources = new HashMap<>();
 
-    EventFeed(Topology topology, Passes passes, GatewayFigures stats, Broker broker) {
+    EventFeed(Topology topology, GatewayFigures stats, Broker broker) {
         this.topology = topology;
-        this.linkFactory = new Dialer(topology, passes, stats);
+        this.linkFactory = new Dialer(topology, stats);
         this.broker = broker;
     }
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.membership.Member;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Node;
@@ -17,31 +16,18 @@ import java.util.List;
 public final class Gateway {
     private final Topology topology;
     private final NodeParts parts;
-    private final Passes passes = new Passes(System::nanoTime);
     private final GatewayFigures stats = new GatewayFigures();
     private final EventFeed events;
 
     public Gateway(Topology topology, NodeParts parts) {
         this.topology = topology;
         this.parts = parts;
-        this.events = new EventFeed(topology, passes, stats, parts.broker());
+        this.events = new EventFeed(topology, stats, parts.broker());
     }
 
     /** The subcommands of RONDO for the gateways of other nodes. */
     public List<CommandSpec> subcommands() {
-        return new GatewayCommands(passes, parts).subcommands();
-    }
-
-    /** Called when another node has sent a pass. */
-    public void announced(byte[] pass) {
-        passes.announced(pass);
-    }
-
-    /** Creates a pass for one connection to another node, and announces it there. Whoever has it can be any user. */
-    public byte[] passFor(Member other) {
-        byte[] pass = passes.create();
-        topology.send(other, pass);
-        return pass;
+        return new GatewayCommands(parts).subcommands();
     }
 
     /** Creates the handler of one event loop for the clients of the gateway. */
@@ -49,7 +35,7 @@ public final class Gateway {
         Node node = parts.node().get();
         return new GatewayHandler(
                 node,
-                new Peers(node, topology, passes, stats),
+                new Peers(node, topology, stats),
                 events,
                 new Advice(parts.config().get(Config.COMMIT_MODE)));
     }

@@ -8,41 +8,32 @@ import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.command.Redaction;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.keyspace.KeySlot;
-import dev.rondo.server.net.Connection;
 import dev.rondo.server.pubsub.Kind;
 import dev.rondo.server.pubsub.Subscriber;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.security.Account;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
- * The subcommands of RONDO that the gateways of other nodes use. They need no permission, but a pass, which only a node
- * of this cluster can have.
+ * The subcommands of RONDO that the gateways of other nodes use. They need no permission, but work only on a
+ * connection that the transport between nodes has authenticated.
  */
 final class GatewayCommands {
-    private static final String UNKNOWN_PASS = "ERR unknown pass";
-    /** How long a gateway waits for the announcement of its pass. */
-    private static final long PATIENCE_MS = 500;
 
     private static final String NO_GATEWAY = "ERR Only the gateway of a node may use this command";
 
-    private final Passes passes;
     private final NodeParts parts;
 
-    GatewayCommands(Passes passes, NodeParts parts) {
-        this.passes = passes;
+    GatewayCommands(NodeParts parts) {
         this.parts = parts;
     }
 
     List<CommandSpec> subcommands() {
         return List.of(
-                sub("pass", 4, this::pass).redacts(Redaction.from(2)),
+                sub("link", 3, this::link),
                 sub("act", 4, this::act),
                 sub("again", 3, this::again),
                 sub("events", 2, this::events));
@@ -55,31 +46,14 @@ final class GatewayCommands {
                 .runs(body);
     }
 
-    /** RONDO PASS pass COMMON|OWN: logs in the gateway of a node, for requests of many clients or of one at a time. */
-    private void pass(Call call) {
-        byte[] pass = call.argument(2);
+    /** RONDO LINK SHARED|EXCLUSIVE: the connection carries the requests of many clients, or of one at a time. */
+    private void link(Call call) {
         Client client = Client.of(call);
-        boolean isCommon = Arguments.is(call.argument(3), "common");
-        Consumer<ReplyWriter> letIn = reply -> {
-            client.becomesGateway(isCommon);
-            reply.ok();
-        };
-        if (passes.take(pass)) {
-            letIn.accept(call.reply());
-            return;
+        if (!client.connection().isFromNode()) {
+            throw new CommandException(NO_GATEWAY);
         }
-        Connection connection = client.connection();
-        connection.suspend(() -> passes.forget(pass));
-        // The announcement can come at any moment, so it must find a suspended connection.
-        if (!passes.await(pass, () -> connection.resume(letIn))) {
-            connection.resume(reply -> reply.error(UNKNOWN_PASS));
-            return;
-        }
-        parts.timer().after(PATIENCE_MS, () -> {
-            if (passes.forget(pass)) {
-                connection.resume(reply -> reply.error(UNKNOWN_PASS));
-            }
-        });
+        client.becomesGateway(Arguments.is(call.argument(2), "shared"));
+        call.reply().ok();
     }
 
     private static Client gateway(Call call) {

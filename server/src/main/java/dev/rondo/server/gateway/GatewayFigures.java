@@ -7,6 +7,9 @@ import java.util.concurrent.atomic.LongAdder;
 final class GatewayFigures {
     final LongAdder clients = new LongAdder();
     final LongAdder links = new LongAdder();
+    /** Links that could not be established. */
+    final LongAdder failedLinks = new LongAdder();
+
     final LongAdder forwarded = new LongAdder();
     /** Requests that were sent again, because the first node did not serve the slot or was gone. */
     final LongAdder repeated = new LongAdder();
@@ -18,6 +21,7 @@ final class GatewayFigures {
     void write(InfoText text) {
         text.field("gateway_clients", clients.sum())
                 .field("gateway_links", links.sum())
+                .field("gateway_links_failed", failedLinks.sum())
                 .field("gateway_forwarded", forwarded.sum())
                 .field("gateway_repeated", repeated.sum())
                 .field("gateway_uncertain", uncertain.sum())

@@ -3,8 +3,8 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.LinkHeaders;
+import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.Connection;
-import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.net.Upstream;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.stats.Guard;
@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection of the gateway to one node. It logs in with a pass, and then acts for any client: before a request, it
+ * A connection of the gateway to one node, over the transport. It acts for any client: before a request, it
  * names the client, its user and its protocol, if they differ from those of the request before. Confined to one event
  * loop.
  */
@@ -60,15 +60,14 @@ final class Link implements Upstream.Events {
     static final byte[] RONDO = Ascii.bytes("RONDO");
     private static final byte[] ACT = Ascii.bytes("ACT");
     private static final byte[] AGAIN = Ascii.bytes("AGAIN");
-    private static final byte[] PASS = Ascii.bytes("PASS");
-    private static final byte[] COMMON = Ascii.bytes("COMMON");
-    private static final byte[] OWN = Ascii.bytes("OWN");
+    private static final byte[] LINK = Ascii.bytes("LINK");
+    private static final byte[] SHARED = Ascii.bytes("SHARED");
+    private static final byte[] EXCLUSIVE = Ascii.bytes("EXCLUSIVE");
     private static final byte[][] PROTOCOLS = {Ascii.bytes("2"), Ascii.bytes("3")};
 
     final Member member;
     final boolean isToThisNode;
     private final Dialer linkFactory;
-    private final byte[] pass;
     private final boolean isShared;
     private final Queue<ReplyHandler> pending = new ArrayDeque<>();
     private ReplyHandler pushes = IGNORED;
@@ -82,15 +81,14 @@ final class Link implements Upstream.Events {
     private long usedAtNs = System.nanoTime();
 
     /** Only the {@link Dialer} creates links. */
-    Link(Dialer linkFactory, Member member, boolean isToThisNode, byte[] pass, boolean isShared) {
+    Link(Dialer linkFactory, Member member, boolean isToThisNode, boolean isShared) {
         this.linkFactory = linkFactory;
         this.member = member;
         this.isToThisNode = isToThisNode;
-        this.pass = pass;
         this.isShared = isShared;
     }
 
-    void connect(Connection near, Endpoint node) {
+    void connect(Connection near, ChannelOpener node) {
         upstream = Upstream.open(near, node, (int) Math.min(Integer.MAX_VALUE, Guest.MAX_HELD_BYTES), this);
     }
 
@@ -145,9 +143,7 @@ final class Link implements Upstream.Events {
         }
     }
 
-    /**
-     * The reply to ACT. If the node does not know the user, it may do so later, so the next request names the user again.
-     */
+    /** A user that the node does not know may be created later. So the next request sends ACT again. */
     private final class ActReply implements ReplyHandler {
         @Override
         public void replied(byte[] bytes, int from, int to) {
@@ -198,7 +194,7 @@ final class Link implements Upstream.Events {
 
     @Override
     public void connected() {
-        upstream.send(RONDO, PASS, pass, isShared ? COMMON : OWN);
+        upstream.send(RONDO, LINK, isShared ? SHARED : EXCLUSIVE);
     }
 
     @Override

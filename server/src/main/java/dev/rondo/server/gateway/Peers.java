@@ -30,10 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Peers {
     private static final long TICK_MS = 200;
-    /** Maximum number of unused connections to one node. */
+    /** Number of unused links to one node that may stay for long. */
     private static final int MAX_IDLE_LINKS = 16;
 
     private static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
+    /** Further links stay this long, so that a varying load does not cause a TLS handshake for each request. */
+    private static final long SURPLUS_TIMEOUT_NS = 5_000_000_000L;
 
     private final Node node;
     private final Topology topology;
@@ -51,10 +53,10 @@ final class Peers {
     private long turns;
     private boolean ticks;
 
-    Peers(Node node, Topology topology, Passes passes, GatewayFigures stats) {
+    Peers(Node node, Topology topology, GatewayFigures stats) {
         this.node = node;
         this.topology = topology;
-        this.linkFactory = new Dialer(topology, passes, stats);
+        this.linkFactory = new Dialer(topology, stats);
         this.stats = stats;
         this.keyspace = node.databases().get(0);
     }
@@ -183,7 +185,7 @@ final class Peers {
 
     // ---- connections ----
 
-    /** The connection for a request, which may not be ready yet; null if no node serves its slot. */
+    /** The connection for a request, which may not be ready yet; null if there can be none now. */
     @Nullable Link linkFor(Request request, Connection near) {
         Link own = request.exclusiveLink();
         if (own != null && (!own.isClosed() || request.isWatchLost())) {
@@ -201,7 +203,9 @@ final class Peers {
             return sharedLink(member, near);
         }
         Link link = takeIdle(member);
-        link = link == null ? open(member, false, near) : link;
+        if (link == null && !linkFactory.isSaturated(member)) {
+            link = open(member, false, near);
+        }
         request.exclusiveLink(link);
         return link;
     }
@@ -266,7 +270,8 @@ final class Peers {
         }
         for (Deque<Link> links : idle.values()) {
             while (!links.isEmpty()
-                    && (links.size() > MAX_IDLE_LINKS || nowNs - links.element().usedAtNs() > IDLE_TIMEOUT_NS)) {
+                    && nowNs - links.element().usedAtNs()
+                            > (links.size() > MAX_IDLE_LINKS ? SURPLUS_TIMEOUT_NS : IDLE_TIMEOUT_NS)) {
                 links.remove().close("nobody uses it");
             }
         }

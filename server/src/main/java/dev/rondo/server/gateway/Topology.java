@@ -1,7 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
-import dev.rondo.server.net.Endpoint;
+import dev.rondo.server.net.ChannelOpener;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +16,6 @@ public interface Topology {
     /** The nodes that this one reaches, itself included. */
     List<Member> members();
 
-    /** Sends a pass to another node, over the cluster bus. It may get lost. */
-    void send(Member to, byte[] pass);
-
-    /** Where and how this node connects to another one. */
-    Endpoint endpointOf(Member member);
+    /** Opens authenticated channels to a node, which can be this one. */
+    ChannelOpener transportTo(Member member);
 }

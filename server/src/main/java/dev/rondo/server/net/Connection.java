@@ -11,6 +11,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>The class is long because commands reach a connection only through it, so it has a short method for each need.
  */
 public final class Connection extends ChannelInboundHandlerAdapter {
+    static final AttributeKey<Boolean> FROM_NODE = AttributeKey.valueOf(Connection.class, "fromNode");
+
     /** About what an argument takes besides its bytes. */
     private static final int WAITING_ARGUMENT_BYTES = 24;
     /** A suspended request up to this size is not worth a new measurement of its client. */
@@ -82,7 +85,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return localAddress;
     }
 
-    /** Whether the client uses TLS. */
+    /** Whether the transport between nodes has opened this connection. Nothing that a client sends changes this. */
+    public boolean isFromNode() {
+        return context.channel().hasAttr(FROM_NODE);
+    }
+
+    /** Whether the client uses TLS, and so needs redirections to TLS ports. A node counts as using the main port. */
     public boolean usesTls() {
         return usesTls;
     }
@@ -183,7 +191,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
-        usesTls = ctx.pipeline().get(SslHandler.class) != null;
+        usesTls = isFromNode() ? listener.isTlsOnly() : ctx.pipeline().get(SslHandler.class) != null;
         output = new ClientOutput(ctx, listener.stats(), () -> executeAfterOthers(this::chunkSent));
         input = new ClientInput(this, output, ctx, listener, worker);
         remoteAddress = Addresses.text(ctx.channel().remoteAddress());

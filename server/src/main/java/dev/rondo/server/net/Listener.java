@@ -8,6 +8,8 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -49,6 +51,8 @@ import org.slf4j.LoggerFactory;
 public final class Listener implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Listener.class);
     private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NOT_SERVING =
+            "-ERR the node is starting or stopping\r\n".getBytes(StandardCharsets.US_ASCII);
     /** The text of Redis, which clients and operators know. */
     private static final byte[] DENIED = ("-DENIED Redis is running in protected mode because protected mode is enabled"
                     + " and no password is set for the default user. In this mode connections are only accepted from the"
@@ -71,7 +75,7 @@ public final class Listener implements AutoCloseable {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
     /** A port, and the objects that the connections to it share on each event loop. */
-    private final class Door {
+    private static final class Door {
         final int port;
         private final Supplier<RequestHandler> handlers;
         private final Map<EventLoop, Worker> workers = new ConcurrentHashMap<>();
@@ -100,6 +104,7 @@ public final class Listener implements AutoCloseable {
     private @Nullable TlsEntrance tlsEntrance; // set before the first connection
     private volatile ListenerSettings settings;
     private volatile BooleanSupplier isProtected = () -> false;
+    private volatile boolean isServing;
     private volatile boolean isFinishing;
 
     /** Prepares the event loops; {@link #open} starts to accept. Each loop takes one handler from {@code handlers}. */
@@ -197,17 +202,10 @@ public final class Listener implements AutoCloseable {
                 .option(ChannelOption.SO_BACKLOG, settings.backlog())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES)
-                                .maxMessagesPerRead(1))
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        configure(channel.config());
                         accept.accept(channel);
                     }
                 });
@@ -216,9 +214,61 @@ public final class Listener implements AutoCloseable {
         }
     }
 
+    private static void configure(ChannelConfig config) {
+        config.setOption(ChannelOption.TCP_NODELAY, true);
+        config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        config.setOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT);
+        config.setOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES).maxMessagesPerRead(1));
+        config.setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
+    }
+
     /** Accepts the connections that wait, and all later ones. */
     public void serve() {
+        isServing = true;
         channels.forEach(channel -> channel.config().setAutoRead(true));
+    }
+
+    /** The event loops of the clients. */
+    public EventLoopGroup loops() {
+        return loops;
+    }
+
+    /**
+     * Serves an active channel on one of the {@link #loops}, like a client of the main port. The caller has proven that
+     * the other end is a node of this cluster: see {@link Connection#isFromNode}.
+     */
+    public void acceptFromNode(Channel channel) {
+        configure(channel.config());
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false); // until a Connection handles it
+        channel.attr(Connection.FROM_NODE).set(true);
+        // The node speaks first. An earlier refusal could get lost in the end of its handshake.
+        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object firstRequest) {
+                if (isServing) {
+                    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+                    accept(channel);
+                } else {
+                    reject(channel, NOT_SERVING);
+                }
+                context.fireChannelActive()
+                        .fireChannelRead(firstRequest)
+                        .pipeline()
+                        .remove(this);
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                context.close(); // the other node reports its failed link
+            }
+        });
+    }
+
+    /** Whether all ports for clients use TLS. */
+    boolean isTlsOnly() {
+        return tlsEntrance != null && doors.get(0).port == 0;
     }
 
     void accept(Channel channel) {
@@ -330,6 +380,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private void stopAccepting() {
+        isServing = false;
         channels.forEach(channel -> channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS));
     }
 

@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -141,6 +142,9 @@ final class TlsEntrance implements AutoCloseable {
             return "it took longer than " + HANDSHAKE_MS + " ms";
         }
         Throwable cause = root(failure);
+        if (cause instanceof CertificateExpiredException) {
+            return "its certificate has expired (" + cause.getMessage() + ")";
+        }
         String message = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         String text = message.replaceAll("\\p{Cntrl}", " ");
         return text.substring(0, Math.min(MAX_REASON_CHARS, text.length()));

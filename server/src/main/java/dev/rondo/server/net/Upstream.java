@@ -1,31 +1,22 @@
 package dev.rondo.server.net;
 
-import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.resp.BufferReservation;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyScanner;
 import dev.rondo.server.resp.ReplyWriter;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import java.net.InetSocketAddress;
+import io.netty.util.concurrent.Future;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +59,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
         void closed(String reason, long unsent);
     }
 
-    private static final int CONNECT_TIMEOUT_MS = 1000;
     private static final int SPILL_BYTES = 64 * 1024;
     /** Measured with the gateway: smaller groups cost too many system calls, and larger ones leave cores idle. */
     static final int GROUP_REQUESTS = 128;
@@ -113,65 +103,38 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     }
 
     /** Begins to connect to a server. {@code near} is any client of the event loop that shall own the connection. */
-    public static Upstream open(Connection near, Endpoint server, int maxReplyBytes, Events events) {
+    public static Upstream open(Connection near, ChannelOpener server, int maxReplyBytes, Events events) {
         return near.newUpstream(events).open(server, maxReplyBytes);
     }
 
     /** Begins to connect to a server without being near a client. */
-    public static Upstream open(EventLoop loop, Endpoint server, int maxReplyBytes, Events events) {
+    public static Upstream open(EventLoop loop, ChannelOpener server, int maxReplyBytes, Events events) {
         return new Upstream(byte[]::new, loop, new SharedBytes(), new BufferReservation(null), events)
                 .open(server, maxReplyBytes);
     }
 
-    private Upstream open(Endpoint server, int newMaxReplyBytes) {
+    private Upstream open(ChannelOpener server, int newMaxReplyBytes) {
         maxReplyBytes = newMaxReplyBytes;
-        // The look-up of a name can take long, so no event loop may do it.
-        CompletableFuture.supplyAsync(() -> new InetSocketAddress(server.host(), server.port()))
-                .whenCompleteAsync((address, failure) -> connect(server, address, failure), loop);
+        loop.execute(
+                () -> { // no event is reported during this call
+                    Future<Channel> opening = server.open(loop);
+                    opening.addListener(done -> opened(opening));
+                });
         return this;
     }
 
-    private void connect(Endpoint server, @Nullable InetSocketAddress address, @Nullable Throwable failure) {
-        if (closed) {
-            return;
+    private void opened(Future<Channel> opening) {
+        Channel open = opening.getNow();
+        if (open == null) {
+            end(String.valueOf(opening.cause().getMessage()));
+        } else if (closed) {
+            open.close();
+        } else {
+            channel = open;
+            open.config().setWriteBufferWaterMark(WATER_MARK);
+            open.pipeline().addLast(this);
+            events.connected();
         }
-        if (server.port() == 0) {
-            end(server.tls() == null ? "it has no port without TLS; see tls-cluster" : "it has no tls-port");
-            return;
-        }
-        if (address == null || address.isUnresolved()) {
-            end(failure == null ? "unknown host" : failure.toString());
-            return;
-        }
-        ChannelFuture opening = new Bootstrap()
-                .group(loop)
-                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-                .handler(pipeline(server))
-                .connect(address);
-        channel = opening.channel();
-        opening.addListener(done -> {
-            if (!done.isSuccess()) {
-                end(String.valueOf(done.cause().getMessage()));
-            }
-        });
-    }
-
-    private ChannelHandler pipeline(Endpoint server) {
-        ClientTls tls = server.tls();
-        if (tls == null) {
-            return this;
-        }
-        return new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel created) {
-                created.pipeline()
-                        .addLast(tls.newHandler(created.alloc(), server.host(), server.port()), Upstream.this);
-            }
-        };
     }
 
     // ---- requests ----
@@ -277,11 +240,6 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     // ---- replies ----
 
     @Override
-    public void channelActive(ChannelHandlerContext context) {
-        events.connected();
-    }
-
-    @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws ProtocolException {
         ByteBuf bytes = (ByteBuf) message;
         int received = bytes.readableBytes();
@@ -348,7 +306,11 @@ public final class Upstream extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
-            end("the TLS handshake has failed: " + handshake.cause().getMessage());
+            Throwable cause = handshake.cause();
+            end("the TLS handshake has failed: "
+                    + (cause instanceof NotSslRecordException
+                            ? "the server does not use TLS"
+                            : TlsEntrance.reason(cause)));
         }
     }
 

@@ -54,10 +54,8 @@ public record BindAddresses(List<String> all) {
     /** The names of the directives by the ports that they open. */
     private static Map<Integer, String> ports(Config config) throws StartException {
         mainPort(config);
-        for (Directive<Integer> each : List.of(Config.GATEWAY_PORT, Config.CONSOLE_PORT)) {
-            if (config.get(each) != 0 && config.get(Config.PORT) == 0 && !config.get(Config.TLS_CLUSTER)) {
-                throw new StartException(each.name() + " needs port, or tls-cluster yes to connect to nodes with TLS");
-            }
+        if (config.get(Config.CONSOLE_PORT) != 0 && config.get(Config.PORT) == 0 && !config.get(Config.TLS_CLUSTER)) {
+            throw new StartException("console-port needs port, or tls-cluster yes to connect to nodes with TLS");
         }
         Map<Integer, String> ports = new LinkedHashMap<>();
         List<Directive<Integer>> all = List.of(

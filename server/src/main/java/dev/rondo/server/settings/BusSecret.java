@@ -6,6 +6,8 @@ import dev.rondo.server.config.StartException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the cluster's secret from the configuration. Without a secret, a node starts only if its bus is on loopback, or
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * can't.
  */
 final class BusSecret {
+    private static final Logger log = LoggerFactory.getLogger(BusSecret.class);
 
     private BusSecret() {}
 
@@ -40,6 +43,16 @@ final class BusSecret {
             throw new StartException("whoever reaches the cluster bus on " + bus.bindHost()
                     + " could read and change all data without a password; give all nodes the same --cluster-secret,"
                     + " or say --cluster-allow-open-bus yes if you trust everybody in that network");
+        }
+        if (secret.isEmpty() && config.get(Config.TLS_CLUSTER)) {
+            throw new StartException("tls-cluster needs cluster-secret, because the TLS between nodes comes from the"
+                    + " secret; a certificate alone does not make a node");
+        }
+        if (isOpen
+                && !(config.get(Config.REQUIRE_PASS).isEmpty()
+                        && config.get(Config.ACL_FILE).isEmpty())) {
+            log.warn("Passwords do not protect the ports between nodes: whoever reaches them can act as any user."
+                    + " Only cluster-secret, without cluster-secret-optional, keeps strangers out");
         }
         return bus.withSecret(secret.isEmpty() ? null : secret, isOptional ? "" : nullIfEmpty(old));
     }

@@ -36,12 +36,12 @@ public final class ConfiguredTls {
 
     private volatile @Nullable ClientTls outgoing;
 
-    /** How this node connects to other nodes; null if it does so without TLS. Valid after {@link #apply}. */
+    /** How the console and MIGRATE connect to ports for clients; null without TLS. Valid after {@link #apply}. */
     public @Nullable ClientTls outgoing() {
         return outgoing;
     }
 
-    /** Where and how this node connects to another one. */
+    /** The port for clients of another node. */
     public Endpoint endpointOf(Member member) {
         ClientTls tls = outgoing;
         return new Endpoint(member.host(), member.port(tls != null), tls);
@@ -52,7 +52,7 @@ public final class ConfiguredTls {
         int port = config.get(Config.TLS_PORT);
         if (port == 0) {
             if (config.get(Config.TLS_CLUSTER)) {
-                throw new StartException("tls-cluster needs tls-port, because other nodes connect to that port");
+                throw new StartException("tls-cluster needs tls-port, because consoles connect to that port");
             }
             return;
         }

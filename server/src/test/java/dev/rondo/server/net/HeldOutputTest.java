@@ -29,7 +29,6 @@ final class HeldOutputTest {
             return List.of();
         }
 
-
         @Override
         public List<byte[]> pieces() {
             if (text == null) {

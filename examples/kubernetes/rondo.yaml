@@ -13,7 +13,7 @@ spec:
   ports:
     - {name: client, port: 6379}
     - {name: bus, port: 16379}
-    - {name: detection, port: 16479}
+    - {name: transport, port: 16479}
     - {name: metrics, port: 9121}
 ---
 apiVersion: policy/v1
@@ -93,7 +93,7 @@ spec:
           ports:
             - {name: client, containerPort: 6379}
             - {name: bus, containerPort: 16379}
-            - {name: detection, containerPort: 16479}
+            - {name: transport, containerPort: 16479}
             - {name: metrics, containerPort: 9121}
           livenessProbe:
             httpGet: {path: /live, port: metrics}

@@ -34,7 +34,7 @@ public final class Demo {
     private static final int LAST_PORT = 7990;
     private static final int BUS_OFFSET = 10_000;
     private static final int CONSOLE_OFFSET = 1000;
-    private static final int FAILURE_DETECTION_OFFSET = 100;
+    private static final int TRANSPORT_OFFSET = 100;
     private static final int READY_TIMEOUT_S = 60;
     private static final int POLL_MS = 100;
     private static final int SECRET_BYTES = 32;
@@ -110,7 +110,7 @@ public final class Demo {
             boolean free = true;
             for (int port = first; port < first + NODES; port++) {
                 int bus = port + BUS_OFFSET;
-                free &= IntStream.of(port, bus, bus + FAILURE_DETECTION_OFFSET, port + CONSOLE_OFFSET)
+                free &= IntStream.of(port, bus, bus + TRANSPORT_OFFSET, port + CONSOLE_OFFSET)
                         .allMatch(PortProbe::isFree);
             }
             if (free) {

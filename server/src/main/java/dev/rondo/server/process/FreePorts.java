@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds client ports on loopback that are free together with their derived ports: the bus port (+10000), the failure
- * detection port (+10100) and the gateway port (+10200). Thread-safe.
+ * Finds client ports on loopback that are free together with their derived ports: the bus port (+10000), the
+ * transport port (+10100) and the gateway port (+10200). Thread-safe.
  *
  * <p>A port is unused while its node starts or restarts. Three rules keep others from taking it in that time:
  *

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 
 /**
  * Does the called node's part of the handshake, and then moves each channel to the event loop of its purpose. Callers
- * that have proven nothing are few, get little memory and time, and never reach those loops. Confined to one event loop.
+ * that have proven nothing are few, get little memory and time, and never reach those loops. Confined to one loop.
  */
 final class Acceptor extends ChannelInitializer<Channel> {
     static final long HANDSHAKE_TIMEOUT_MS = 5000;

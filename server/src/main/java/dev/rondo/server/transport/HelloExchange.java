@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -20,8 +21,8 @@ import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Begins a connection as {@link ClusterSecurity} describes. Then it leaves the pipeline to an {@link SslHandler}, unless
- * the nodes use no secret, and fires the {@link Agreement} as an event. A mismatch is fired as an exception.
+ * Begins a connection as {@link ClusterSecurity} describes. Then it leaves the pipeline to an {@link SslHandler},
+ * unless the nodes use no secret, and fires the {@link Agreement} as an event. A mismatch is fired as an exception.
  */
 final class HelloExchange extends ByteToMessageDecoder {
     /** A frozen peer takes no close_notify. */
@@ -43,6 +44,9 @@ final class HelloExchange extends ByteToMessageDecoder {
                 peer instanceof InetSocketAddress inet ? NetUtil.toSocketAddressString(inet) : String.valueOf(peer);
         if (cause instanceof IncompatiblePeerException) {
             return "the node at " + address + " " + cause.getMessage();
+        }
+        if (cause instanceof NotSslRecordException) { // its message has all the bytes
+            return "no connection with " + address + ": it does not speak TLS";
         }
         return "no connection with " + address + ": " + Objects.requireNonNullElse(cause.getMessage(), cause);
     }

@@ -12,12 +12,14 @@ import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.pubsub.KeyspaceEvents;
+import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.stats.CommandStats;
@@ -190,6 +192,12 @@ public final class Call extends Invocation {
         } else {
             requireWorkingRoom(ObjectSize.MEMBER_BYTES); // large members are shared with their source
         }
+    }
+
+    /** Serializes a value, or rejects the command if there is no room for the payload and for its buffer. */
+    public byte[] dump(Entry entry) {
+        requireWorkingRoom(2 * Footprint.of(entry));
+        return DumpPayload.of(entry.value());
     }
 
     /** Returns a string that changes in place and has room for {@code length} bytes, or rejects the command. */

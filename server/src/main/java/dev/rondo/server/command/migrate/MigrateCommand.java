@@ -14,7 +14,6 @@ import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.net.Connection;
-import dev.rondo.server.types.generic.DumpCommands;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -133,7 +132,7 @@ public final class MigrateCommand {
         for (byte[] key : keys) {
             Entry entry = call.read(key);
             if (entry != null && seen.add(new Key(key))) {
-                byte[] payload = DumpCommands.payloadOf(call, entry);
+                byte[] payload = call.dump(entry);
                 Migration.Origin origin = new Migration.Origin(key, entry, entry.version(), entry.expireAtMs());
                 items.add(new Migration.Item(origin, payload));
             }

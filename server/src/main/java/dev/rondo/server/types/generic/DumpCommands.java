@@ -11,7 +11,6 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.UseMark;
 import dev.rondo.server.pubsub.EventClass;
 import dev.rondo.server.rdb.DumpPayload;
@@ -20,7 +19,7 @@ import dev.rondo.server.resp.Ascii;
 import java.util.List;
 
 /** Serialized values: DUMP and RESTORE. The nodes of a Redis Cluster use RESTORE-ASKING among themselves. */
-public final class DumpCommands {
+final class DumpCommands {
     private static final byte[] RESTORE = Ascii.bytes("RESTORE");
     private static final byte[] REPLACE = Ascii.bytes("REPLACE");
     private static final byte[] ABSTTL = Ascii.bytes("ABSTTL");
@@ -29,7 +28,7 @@ public final class DumpCommands {
 
     private DumpCommands() {}
 
-    public static List<CommandSpec> commands() {
+    static List<CommandSpec> commands() {
         return List.of(
                 command("dump", 2)
                         .flags(Flag.READONLY)
@@ -50,13 +49,7 @@ public final class DumpCommands {
 
     private static void dump(Call call) {
         Entry entry = call.read(call.argument(1));
-        call.reply().bulkOrNull(entry == null ? null : payloadOf(call, entry));
-    }
-
-    /** Serializes a value, or rejects the command if there is no room for the payload and for its buffer. */
-    public static byte[] payloadOf(Call call, Entry entry) {
-        call.requireWorkingRoom(2 * Footprint.of(entry));
-        return DumpPayload.of(entry.value());
+        call.reply().bulkOrNull(entry == null ? null : call.dump(entry));
     }
 
     /** The options of RESTORE. The eviction policy decides whether IDLETIME or FREQ is used. */

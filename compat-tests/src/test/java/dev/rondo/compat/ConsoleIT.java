@@ -1,12 +1,12 @@
 package dev.rondo.compat;
 
-import static dev.rondo.compat.Browser.DOWN;
-import static dev.rondo.compat.Browser.ENTER;
-import static dev.rondo.compat.Browser.ESCAPE;
-import static dev.rondo.compat.Browser.UP;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.openqa.selenium.Keys.DOWN;
+import static org.openqa.selenium.Keys.ENTER;
+import static org.openqa.selenium.Keys.ESCAPE;
+import static org.openqa.selenium.Keys.UP;
 
 import dev.rondo.compat.process.RondoCluster;
 import dev.rondo.compat.process.ServerProcess;
@@ -175,7 +175,7 @@ class ConsoleIT {
         browser.value("document.querySelector('[name=pattern]').value = ''");
         browser.type("//input[@name='pattern']", "my:*");
         browser.await("//*[@id='found']", "6 keys");
-        assertValue("my:string", "string, 11 bytes, expires in 10 days", "bold\\u003C/b>");
+        assertValue("my:string", "string, 11 bytes, expires in 10 days", "bold</b>");
         assertValue("my:hash", "hash, 1 field,", "Field Value", "name Ada");
         assertValue("my:list", "list, 2 elements", "1 second");
         assertValue("my:set", "set, 1 member,", "red");
@@ -194,9 +194,9 @@ class ConsoleIT {
         browser.press(ENTER);
         browser.awaitValue("\"command\"", "document.activeElement.id");
         // These keys are in different thirds of the slots.
-        browser.press("INCRBY a 11" + ENTER + "INCRBY b 22" + ENTER + "INCRBY c 9007199254740993" + ENTER);
+        browser.press("INCRBY a 11", ENTER, "INCRBY b 22", ENTER, "INCRBY c 9007199254740993", ENTER);
         browser.await(OUTPUT, "(integer) 11", "(integer) 22", "(integer) 9007199254740993");
-        browser.press(UP + UP + ENTER + "BLPOP queue 0" + ENTER);
+        browser.press(UP, UP, ENTER, "BLPOP queue 0", ENTER);
         browser.await(OUTPUT, "(integer) 44", "BLPOP can wait for long");
     }
 
@@ -244,7 +244,7 @@ class ConsoleIT {
         browser.await("//dialog[@open]", link);
         browser.press(ESCAPE);
         browser.awaitValue("\"Break\"", "document.activeElement.textContent");
-        browser.press(ENTER + DOWN);
+        browser.press(ENTER, DOWN);
         browser.tabTo("Break link");
         browser.press(ENTER);
         browser.await(LINKS, "broken " + own + " → " + other);

@@ -76,7 +76,7 @@ final class EtcdCluster implements AutoCloseable {
         return "etcd" + port;
     }
 
-    private static String url(int port) {
+    static String url(int port) {
         return "http://127.0.0.1:" + port;
     }
 

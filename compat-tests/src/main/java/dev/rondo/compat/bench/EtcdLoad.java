@@ -1,16 +1,21 @@
 package dev.rondo.compat.bench;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.rondo.compat.process.ServerProcess;
-import java.io.IOException;
-import java.nio.channels.Selector;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
+import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Loads etcd as redis-benchmark loads Redis: with a fixed number of requests over many connections, each with several
@@ -18,10 +23,12 @@ import java.util.concurrent.Future;
  * thread.
  */
 final class EtcdLoad {
-    private static final int REPLY_TIMEOUT_MS = 30_000;
-    /** One thread is enough for small machines. On others, etcd can answer more than one thread can ask. */
-    private static final int THREADS =
-            Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 4));
+    /** The requests in flight on each connection. */
+    static final int DEPTH = 16;
+
+    static final int VALUE_BYTES = 100;
+
+    private static final ByteSequence VALUE = ByteSequence.from("x".repeat(VALUE_BYTES), US_ASCII);
 
     private final EtcdCluster cluster;
     private final int connections;
@@ -62,57 +69,40 @@ final class EtcdLoad {
 
     /** Runs one test with connections that are spread over these members. */
     private Measurement run(List<ServerProcess> members, boolean isPut, int count) {
-        EtcdRequests requests = new EtcdRequests(count);
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        Vertx eventLoops = Vertx.vertx();
+        List<Client> clients = new ArrayList<>();
         try {
-            long beginNs = System.nanoTime();
-            List<Future<?>> running = new ArrayList<>();
-            for (int thread = 0; thread < THREADS; thread++) {
-                int first = thread;
-                running.add(threads.submit(() -> {
-                    ask(members, first, isPut, requests);
-                    return null;
-                }));
+            List<Supplier<CompletableFuture<?>>> senders = new ArrayList<>();
+            for (int i = 0; i < connections; i++) {
+                Client client = Client.builder()
+                        .endpoints(
+                                EtcdCluster.url(members.get(i % members.size()).port()))
+                        .vertx(eventLoops)
+                        .retryMaxAttempts(0)
+                        .waitForReady(false)
+                        .build();
+                clients.add(client);
+                KV store = client.getKVClient();
+                store.get(randomKey())
+                        .orTimeout(EtcdRequests.REPLY_TIMEOUT_S, TimeUnit.SECONDS)
+                        .join(); // connects
+                senders.add(() -> isPut ? store.put(randomKey(), VALUE) : store.get(randomKey()));
             }
-            for (Future<?> each : running) {
-                each.get();
-            }
-            Measurement result = requests.result((System.nanoTime() - beginNs) / 1e9);
+            EtcdRequests requests = new EtcdRequests(count);
+            Measurement result = requests.run(senders, DEPTH);
             refused += requests.refused();
             return result;
-        } catch (ExecutionException e) {
+        } catch (CompletionException e) {
             throw new IllegalStateException("etcd can't be measured: " + e.getCause(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
         } finally {
-            threads.shutdownNow();
+            clients.forEach(Client::close);
+            eventLoops.close();
         }
     }
 
-    /** Serves every {@link #THREADS}th connection until all requests have been answered. */
-    private void ask(List<ServerProcess> members, int first, boolean isPut, EtcdRequests requests) throws IOException {
-        List<EtcdConnection> mine = new ArrayList<>();
-        try (Selector selector = Selector.open()) {
-            for (int i = first; i < connections; i += THREADS) {
-                int port = members.get(i % members.size()).port();
-                EtcdConnection connection = new EtcdConnection(port, isPut, keys, requests);
-                mine.add(connection);
-                connection.register(selector);
-            }
-            while (mine.stream().anyMatch(EtcdConnection::isBusy)) {
-                if (selector.select(REPLY_TIMEOUT_MS) == 0) {
-                    throw new IOException("no reply for " + REPLY_TIMEOUT_MS + " ms");
-                }
-                for (var key : selector.selectedKeys()) {
-                    ((EtcdConnection) key.attachment()).read();
-                }
-                selector.selectedKeys().clear();
-            }
-        } finally {
-            for (EtcdConnection each : mine) {
-                each.close();
-            }
-        }
+    /** A key in the form of redis-benchmark's keys. */
+    private ByteSequence randomKey() {
+        String number = Integer.toString(ThreadLocalRandom.current().nextInt(keys));
+        return ByteSequence.from("key:" + "0".repeat(12 - number.length()) + number, US_ASCII);
     }
 }

@@ -57,9 +57,9 @@ final class RaftBench implements Callable<Integer> {
                 Runtime.getRuntime().availableProcessors(),
                 System.getProperty("java.version"),
                 CONNECTIONS,
-                EtcdConnection.DEPTH,
+                EtcdLoad.DEPTH,
                 KEYS,
-                EtcdConnection.VALUE_BYTES,
+                EtcdLoad.VALUE_BYTES,
                 rounds);
         Optional<String> version = EtcdCluster.version(etcd);
         try (RondoCluster rondo = RondoCluster.startAsUsersDo(NODES, "--commit-mode", "raft")) {
@@ -86,12 +86,10 @@ final class RaftBench implements Callable<Integer> {
     private static LoadedCluster loaded(RondoCluster rondo) {
         // It uses one slot of each node, with this number of keys in each.
         int keysOfSlot = KEYS / NODES;
-        RedisBenchmark benchmark = new RedisBenchmark(CONNECTIONS, EtcdConnection.VALUE_BYTES, keysOfSlot);
+        RedisBenchmark benchmark = new RedisBenchmark(CONNECTIONS, EtcdLoad.VALUE_BYTES, keysOfSlot);
         int port = rondo.node(0).port();
         return new LoadedCluster(
-                "Rondo",
-                rondo.nodes(),
-                (test, requests) -> benchmark.run(port, true, test, EtcdConnection.DEPTH, requests));
+                "Rondo", rondo.nodes(), (test, requests) -> benchmark.run(port, true, test, EtcdLoad.DEPTH, requests));
     }
 
     private void compare(List<LoadedCluster> clusters) {

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.PushConsumerChainImpl;
 import redis.clients.jedis.commands.ProtocolCommand;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
@@ -217,15 +219,8 @@ final class ReplicaLink implements AutoCloseable {
     }
 
     private byte[][] readCommand() {
-        byte[][] words = new byte[readLength('*')][];
-        for (int i = 0; i < words.length; i++) {
-            words[i] = new byte[readLength('$')];
-            for (int read = 0; read < words[i].length; ) {
-                read += read(words[i], read, words[i].length - read);
-            }
-            in.readLineBytes(); // the end of the line
-        }
-        return words;
+        List<?> words = (List<?>) Protocol.read(in, PushConsumerChainImpl.of());
+        return words.stream().map(byte[].class::cast).toArray(byte[][]::new);
     }
 
     private int read(byte[] into, int from, int length) {
@@ -234,14 +229,6 @@ final class ReplicaLink implements AutoCloseable {
             throw new JedisConnectionException("the source has closed the connection");
         }
         return count;
-    }
-
-    private int readLength(char mark) {
-        char found = (char) in.readByte();
-        if (found != mark) {
-            throw new IllegalStateException("'" + found + "' in place of '" + mark + "'");
-        }
-        return in.readIntCrLf();
     }
 
     private void note(byte[][] command) {

@@ -87,7 +87,7 @@ public final class DifferentialRun implements Callable<Integer> {
 
     private DifferentialTester.Result comparePlain(List<CommandFamily> chosen) {
         try (OptionalServer model = new OptionalServer(modelPort, () -> RedisServers.plain(RedisServers.prompt()));
-                OptionalServer candidate = new OptionalServer(candidatePort, RondoNodes::plainForLongRuns)) {
+                OptionalServer candidate = new OptionalServer(candidatePort, RondoNodes::plainAsUsersDo)) {
             EpisodeRunner runner = new EpisodeRunner(model.port(), candidate.port(), differences(model));
             return new DifferentialTester(
                             events ? runner.comparingEvents() : runner, new EpisodeGenerator(chosen, KeyNames.ANY_SLOT))

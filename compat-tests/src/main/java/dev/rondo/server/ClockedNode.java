@@ -5,6 +5,7 @@ import dev.rondo.server.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,8 @@ public final class ClockedNode {
 
     public static void main(String[] args) throws Exception {
         Config config = new Config();
-        for (int i = 0; i + 1 < args.length; i += 2) {
+        // The launcher puts "-jar FILE server" before the directives.
+        for (int i = List.of(args).indexOf("server") + 1; i + 1 < args.length; i += 2) {
             config.set(args[i].substring(2), args[i + 1]);
         }
         ClockedNode clocked = new ClockedNode(Path.of(config.get(Config.DIR)).resolveSibling(FILE));

@@ -31,14 +31,11 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
 /**
- * What Rondo is for, told with a stock client: keys are spread over three nodes, a node dies and nobody notices for
- * longer than two seconds, it comes back and gets its data again, and all copies of a contended key end the same.
+ * What Rondo is for, told with a stock client: keys are spread over three nodes, a node dies and the others serve
+ * its keys, it comes back and gets its data again, and all copies of a contended key end the same. The launcher starts
+ * the nodes. {@code rondo chaos kills} measures how long a failover takes.
  */
 class FoundingStoryIT {
-    private static final Duration OUTAGE = Duration.ofSeconds(2);
-    /** Where the machine itself stood still in the wrong moment, the story is told again. */
-    private static final int ATTEMPTS = 3;
-
     private static final int MANY = 3000;
     private static final List<String> DELETED = List.of("key 3", "key 6", "key 9");
 
@@ -47,7 +44,7 @@ class FoundingStoryIT {
 
     @BeforeEach
     void threeNodesAndAClient() {
-        cluster = RondoCluster.start(3);
+        cluster = RondoCluster.startWithLauncher(3);
         Set<HostAndPort> seeds = cluster.nodes().stream()
                 .map(node -> new HostAndPort("127.0.0.1", node.port()))
                 .collect(Collectors.toSet());
@@ -72,17 +69,11 @@ class FoundingStoryIT {
         someAreDeleted(expected);
         // with asynchronous replication, the last milliseconds before a crash may be lost: they have passed
         Awaitility.await().untilAsserted(this::deletedKeysAreGoneFromEveryOwner);
-        Duration outage = oneDiesAndReturns(expected);
-        for (int attempt = 1; attempt < ATTEMPTS && outage.compareTo(OUTAGE) > 0; attempt++) {
-            outage = oneDiesAndReturns(expected);
-        }
-        assertTrue(outage.compareTo(OUTAGE) <= 0, "everything was served again after " + outage);
+        oneDiesAndReturns(expected);
     }
 
-    /** Returns how long not everything was served. */
-    private Duration oneDiesAndReturns(Map<String, String> expected) {
+    private void oneDiesAndReturns(Map<String, String> expected) {
         ServerProcess victim = cluster.primaryOf("key 0");
-        long beganNs = System.nanoTime();
         cluster.kill(victim);
         try (ClusterConversation conversation = new ClusterConversation(cluster)) {
             Awaitility.await()
@@ -92,7 +83,6 @@ class FoundingStoryIT {
                     .ignoreExceptions()
                     .untilAsserted(() -> everythingIsServed(conversation, expected));
         }
-        Duration outage = Duration.ofNanos(System.nanoTime() - beganNs);
         everythingIsReadableAndWritable(expected);
         cluster.awaitOk();
         manyKeysAreAllThere();
@@ -104,7 +94,6 @@ class FoundingStoryIT {
         manyKeysAreAllThere();
         eventuallyEveryOwnerHolds(expected);
         assertTrue(ownedBy(victim) >= 5461, "the returned node has its share of the slots");
-        return outage;
     }
 
     @Test

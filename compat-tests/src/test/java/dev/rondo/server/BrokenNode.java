@@ -6,19 +6,13 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.bus.ClusterListener;
-import dev.rondo.server.commit.CommitFigures;
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.CommitPath;
-import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.replication.EffectApplier;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node that is wrong on purpose: {@code BrokenNode DEFECT --port ... }, otherwise as {@code rondo server}. Checks
@@ -53,7 +47,7 @@ public final class BrokenNode {
         return switch (defect) {
             case SKIPPED_EFFECTS -> Seams.NONE.withEffects(BrokenNode::skippingOneInAHundred);
             case OLD_TABLES -> Seams.NONE.withTables(GoingBack::new);
-            case EARLY_ACKNOWLEDGEMENT -> Seams.NONE.withCommits(Hasty::new);
+            case EARLY_ACKNOWLEDGEMENT -> Seams.NONE.withCommits(BrokenNode::hasty);
             case DROPPED_TOMBSTONES -> Seams.NONE.withTombstoneBudget(() -> new TombstoneBudget(0));
         };
     }
@@ -65,31 +59,8 @@ public final class BrokenNode {
     }
 
     /** Never holds a reply back. */
-    private record Hasty(CommitMode whole) implements CommitMode {
-        @Override
-        public CommitPath path() {
-            return whole.path();
-        }
-
-        @Override
-        public CommitRules rules() {
-            return whole.rules();
-        }
-
-        @Override
-        public int replicas(Slot slot) {
-            return whole.replicas(slot);
-        }
-
-        @Override
-        public @Nullable CommitLedger newLedger(Runnable progress) {
-            return null;
-        }
-
-        @Override
-        public CommitFigures figures() {
-            return whole.figures();
-        }
+    private static CommitMode hasty(CommitMode whole) {
+        return CommitMode.async(whole.path(), whole::replicas, whole.rules());
     }
 
     /** Takes every table and then the one before it, as if their numbers meant nothing. */

@@ -126,18 +126,15 @@ class AppendLogTest {
 
     @Test
     void aKeyWithALaterExpiryThanInTheBaseFileStays() throws Exception {
-        long lifeMs = 100;
         try (RondoServer server = start();
                 WireClient client = WireClient.to(server.port())) {
-            do { // until the key outlives a rewrite
-                lifeMs *= 2;
-                client.call("SET", "a", "1", "PX", Long.toString(lifeMs));
-                client.call("BGREWRITEAOF");
-                awaitRewrite(client);
-            } while (!client.call("PERSIST", "a").equals(1L));
+            client.call("SET", "a", "1", "PX", "1000000");
+            client.call("BGREWRITEAOF");
+            awaitRewrite(client);
+            assertEquals(1L, client.call("PERSIST", "a"));
         }
-        Thread.sleep(lifeMs);
-        try (RondoServer server = start();
+        Seams later = Seams.NONE.withClock(() -> System.currentTimeMillis() + 2_000_000);
+        try (PlainNode server = PlainNode.with(later, "dir", folder.toString(), "appendonly", "yes");
                 WireClient client = WireClient.to(server.port())) {
             assertEquals("1", client.call("GET", "a"));
         }

@@ -3,13 +3,7 @@ package dev.rondo.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.server.WireClient.Err;
-import dev.rondo.server.commit.CommitFigures;
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.CommitPath;
-import dev.rondo.server.commit.CommitRules;
-import dev.rondo.server.keyspace.Slot;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,35 +17,10 @@ class LargeRequestsTest {
     private final PlainNode node = PlainNode.with(Seams.NONE.withCommits(Limited::new));
     private final WireClient client = node.connect();
 
-    private record Limited(CommitMode inner) implements CommitMode {
+    private record Limited(CommitMode inner) implements ForwardingCommitMode {
         @Override
         public long maxRequestBytes() {
             return MAX_BYTES;
-        }
-
-        @Override
-        public CommitPath path() {
-            return inner.path();
-        }
-
-        @Override
-        public CommitRules rules() {
-            return inner.rules();
-        }
-
-        @Override
-        public int replicas(Slot slot) {
-            return inner.replicas(slot);
-        }
-
-        @Override
-        public CommitFigures figures() {
-            return inner.figures();
-        }
-
-        @Override
-        public @Nullable CommitLedger newLedger(Runnable progress) {
-            return inner.newLedger(progress);
         }
     }
 

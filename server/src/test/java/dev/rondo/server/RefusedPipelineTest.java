@@ -6,17 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.rondo.server.WireClient.Err;
-import dev.rondo.server.commit.CommitFigures;
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.CommitPath;
-import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,35 +25,10 @@ class RefusedPipelineTest {
     private final WireClient client = node.connect();
 
     /** Refuses one write, like a slot that comes to this node in the middle of a pipeline. */
-    private record RefusingOnce(CommitMode inner, AtomicBoolean refusesNext) implements CommitMode {
+    private record RefusingOnce(CommitMode inner, AtomicBoolean refusesNext) implements ForwardingCommitMode {
         @Override
         public boolean refusesWrite(Slot slot) {
             return refusesNext.getAndSet(false);
-        }
-
-        @Override
-        public CommitPath path() {
-            return inner.path();
-        }
-
-        @Override
-        public CommitRules rules() {
-            return inner.rules();
-        }
-
-        @Override
-        public int replicas(Slot slot) {
-            return inner.replicas(slot);
-        }
-
-        @Override
-        public CommitFigures figures() {
-            return inner.figures();
-        }
-
-        @Override
-        public @Nullable CommitLedger newLedger(Runnable progress) {
-            return inner.newLedger(progress);
         }
     }
 

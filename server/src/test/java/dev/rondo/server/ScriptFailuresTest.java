@@ -3,14 +3,10 @@ package dev.rondo.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.commit.CommitFigures;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.CommitPath;
-import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Condition;
 import dev.rondo.server.commit.Effects;
-import dev.rondo.server.keyspace.Slot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +37,7 @@ class ScriptFailuresTest {
     }
 
     /** Everything is committed at once, but the note of it may not fit into memory. */
-    private final class ShortOfMemory implements CommitMode {
+    private final class ShortOfMemory implements ForwardingCommitMode {
         private final CommitMode mode;
 
         ShortOfMemory(CommitMode mode) {
@@ -49,23 +45,8 @@ class ScriptFailuresTest {
         }
 
         @Override
-        public CommitPath path() {
-            return mode.path();
-        }
-
-        @Override
-        public CommitRules rules() {
-            return mode.rules();
-        }
-
-        @Override
-        public int replicas(Slot slot) {
-            return mode.replicas(slot);
-        }
-
-        @Override
-        public CommitFigures figures() {
-            return mode.figures();
+        public CommitMode inner() {
+            return mode;
         }
 
         @Override

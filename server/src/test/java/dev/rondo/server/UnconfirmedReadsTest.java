@@ -3,11 +3,8 @@ package dev.rondo.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.server.WireClient.Err;
-import dev.rondo.server.commit.CommitFigures;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.CommitPath;
-import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Condition;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.keyspace.KeySlot;
@@ -27,27 +24,7 @@ class UnconfirmedReadsTest {
     private final WireClient client = node.connect();
 
     /** Turns the reply to each read into an error with the slots. */
-    private record Refusing(CommitMode inner) implements CommitMode {
-        @Override
-        public CommitPath path() {
-            return inner.path();
-        }
-
-        @Override
-        public CommitRules rules() {
-            return inner.rules();
-        }
-
-        @Override
-        public int replicas(Slot slot) {
-            return inner.replicas(slot);
-        }
-
-        @Override
-        public CommitFigures figures() {
-            return inner.figures();
-        }
-
+    private record Refusing(CommitMode inner) implements ForwardingCommitMode {
         @Override
         public CommitLedger newLedger(Runnable progress) {
             return new Reads();

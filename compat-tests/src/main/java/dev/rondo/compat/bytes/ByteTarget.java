@@ -1,12 +1,13 @@
 package dev.rondo.compat.bytes;
 
 import com.sun.management.ThreadMXBean;
+import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
  * A parser of bytes from outside. It may accept any input, or reject it with one type of exception. Anything else is a
- * bug: another exception, or too much time or memory.
+ * bug: another exception, or too much processor time or memory.
  *
  * @param name name on the command line, and of the folder with the examples
  * @param refusal type of exception that rejects an input
@@ -21,9 +22,11 @@ public record ByteTarget(String name, Class<? extends Exception> refusal, int ma
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long MAX_NS = TimeUnit.SECONDS.toNanos(2);
-    /** Number of attempts. The first one may load classes, and the machine may stall during any of them. */
-    private static final int ATTEMPTS = 3;
 
+    private static final ClassLoadingMXBean CLASSES = ManagementFactory.getClassLoadingMXBean();
+    // The first input that reaches a class pays for loading it, and with Jazzer for instrumenting it.
+    private static final long NS_PER_LOADED_CLASS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long BYTES_PER_LOADED_CLASS = 4 << 20;
     /**
      * Allocation allowed for each input byte. Compressed strings expand to a hundred times their size, and are written
      * and read again.
@@ -33,25 +36,23 @@ public record ByteTarget(String name, Class<? extends Exception> refusal, int ma
     /**
      * Feeds the parser with an input.
      *
-     * @throws AssertionError if the parser needs too much time or memory, or a check fails
+     * @throws AssertionError if the parser needs too much processor time or memory, or a check fails
      */
     public void take(byte[] input) {
         long maxBytes = ((long) maxMegabytes << 20) + (long) MAX_BYTES_PER_BYTE * input.length;
-        long tookNs = 0;
-        long allocated = 0;
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            allocated = THREADS.getCurrentThreadAllocatedBytes();
-            tookNs = System.nanoTime();
-            feed(input);
-            tookNs = System.nanoTime() - tookNs;
-            allocated = THREADS.getCurrentThreadAllocatedBytes() - allocated;
-            if (tookNs <= MAX_NS && allocated <= maxBytes) {
-                return;
-            }
+        long classesBefore = CLASSES.getTotalLoadedClassCount();
+        long allocatedBefore = THREADS.getCurrentThreadAllocatedBytes();
+        long beganNs = THREADS.getCurrentThreadCpuTime();
+        feed(input);
+        long tookNs = THREADS.getCurrentThreadCpuTime() - beganNs;
+        long allocated = THREADS.getCurrentThreadAllocatedBytes() - allocatedBefore;
+        long classes = CLASSES.getTotalLoadedClassCount() - classesBefore;
+        if (tookNs > MAX_NS + classes * NS_PER_LOADED_CLASS
+                || allocated > maxBytes + classes * BYTES_PER_LOADED_CLASS) {
+            throw new AssertionError(String.format(
+                    "%d bytes took it %d ms and %d MB",
+                    input.length, TimeUnit.NANOSECONDS.toMillis(tookNs), allocated >> 20));
         }
-        throw new AssertionError(String.format(
-                "%d bytes took it %d ms and %d MB",
-                input.length, TimeUnit.NANOSECONDS.toMillis(tookNs), allocated >> 20));
     }
 
     private void feed(byte[] input) {

@@ -11,7 +11,6 @@ import dev.rondo.compat.chaos.fault.Namespaces;
 import dev.rondo.compat.chaos.fault.Network;
 import dev.rondo.compat.chaos.scenario.ScenarioKind;
 import dev.rondo.compat.process.RondoNodes;
-import dev.rondo.server.ClockedNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -206,8 +205,8 @@ public final class Chaos implements Callable<Integer> {
         String length = times == null ? minutes + " minutes" : times + " faults";
         System.out.printf("seed %d, mode %s, %d nodes, %s%n", seed, mode, nodes, length);
         List<String> node = chosen.contains(FaultKind.CLOCK_JUMP)
-                ? RondoNodes.commandLine(ClockedNode.class)
-                : RondoNodes.commandLine();
+                ? RondoNodes.clockedCommandLineAsUsersDo()
+                : RondoNodes.commandLineAsUsersDo();
         ChaosRun.Plan plan = ChaosRun.Plan.scheduled(settings, times == null ? Integer.MAX_VALUE : times);
         Report report = new ChaosRun(settings, network, place -> node, plan, System.out, disks).run();
         System.out.print(report);

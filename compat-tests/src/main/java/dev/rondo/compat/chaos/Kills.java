@@ -77,7 +77,9 @@ final class Kills implements Callable<Integer> {
                 lab.directives);
         ChaosRun.Plan plan =
                 (cluster, probes) -> new Repetition(cluster, probes::areServedSince, kind, times, freeze, lab.seed);
-        return new ChaosRun(settings, new Loopback(lab.nodes + 1), place -> RondoNodes.commandLine(), plan, out).run();
+        return new ChaosRun(
+                        settings, new Loopback(lab.nodes + 1), place -> RondoNodes.commandLineAsUsersDo(), plan, out)
+                .run();
     }
 
     static String table(Report report) {

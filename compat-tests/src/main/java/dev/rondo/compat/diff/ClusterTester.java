@@ -19,9 +19,8 @@ import java.util.TreeMap;
  * primary must have the same data as redis-server, and its replicas the same data as the primary. Sometimes the primary
  * is killed, and the new primary is compared instead.
  *
- * <p>A node that has lost an election redirects commands and lists no keys, which the model never does. So if episodes
- * differ while a Raft leader changes by itself, the same episodes are played again. The last attempt always counts,
- * and so do copies that differ. {@code rondo chaos} checks what clients see during elections.
+ * <p>A node that has lost an election redirects commands and lists no keys, which the model never does. So the nodes
+ * have a long election timeout. {@code rondo chaos} checks what clients see during elections.
  */
 public final class ClusterTester {
     public static final int EPISODE_LENGTH = 100;
@@ -33,9 +32,6 @@ public final class ClusterTester {
     private static final String[] STREAM_LIMITS = {
         "CONFIG", "SET", "stream-node-max-entries", "100", "stream-node-max-bytes", "4096"
     };
-
-    private static final String REPLAYED = "episodes are played again: a Raft leader has changed meanwhile";
-    private static final int ATTEMPTS = 4;
 
     private static final int SLOTS = 16384;
 
@@ -49,7 +45,6 @@ public final class ClusterTester {
     private final Map<String, Integer> explained = new TreeMap<>();
     private final List<String> differences = new ArrayList<>();
     private long commands;
-    private boolean haveCopiesDiffered;
 
     /**
      * Prepares a run.
@@ -72,31 +67,13 @@ public final class ClusterTester {
      */
     public DifferentialTester.Result run(long seed, long episodes, int maxDifferences) {
         for (long done = 0; done < episodes && differences.size() < maxDifferences; done += episodesPerLife) {
-            playUndisturbed(seed + done, Math.min(episodes - done, episodesPerLife), maxDifferences);
+            playLife(seed + done, Math.min(episodes - done, episodesPerLife), maxDifferences);
         }
         return new DifferentialTester.Result(commands, differences, explained);
     }
 
-    private void playUndisturbed(long seed, long episodes, int maxDifferences) {
-        int known = differences.size();
-        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-            if (attempt > 1) {
-                List<String> doubtful = differences.subList(known, differences.size());
-                doubtful.forEach(each -> System.err.println(REPLAYED + "; " + each));
-                doubtful.clear();
-                explained.merge(REPLAYED, 1, Integer::sum);
-            }
-            LeaderWatch leaders = new LeaderWatch(cluster);
-            playLife(seed, episodes, maxDifferences, leaders);
-            if (differences.size() == known || !leaders.hasChanged() || haveCopiesDiffered) {
-                return;
-            }
-        }
-    }
-
     /** Plays episodes with one primary, kills it after the last one, and starts it again. */
-    private void playLife(long seed, long episodes, int maxDifferences, LeaderWatch leaders) {
-        cluster.awaitOk(); // an election may have begun before the watch
+    private void playLife(long seed, long episodes, int maxDifferences) {
         List<String> tags = tagsOfOnePrimary();
         ServerProcess primary = cluster.primaryOf(tagged(tags.get(0)));
         cluster.nodes().forEach(node -> node.ask("FLUSHALL"));
@@ -104,9 +81,8 @@ public final class ClusterTester {
         serveSlotsOf(primary);
         try (CopyCheck copies = new CopyCheck(cluster.nodes())) {
             play(seed, episodes - 1, maxDifferences, tags, primary, copies);
-            playAndKill(seed + episodes - 1, tags, primary, copies, leaders);
+            playAndKill(seed + episodes - 1, tags, primary, copies);
         }
-        leaders.look();
         cluster.restart(primary);
         cluster.awaitOk();
     }
@@ -129,7 +105,6 @@ public final class ClusterTester {
         if (difference == null) {
             return Optional.empty();
         }
-        haveCopiesDiffered |= copies.difference(Duration.ZERO) != null; // and were not only incomplete
         // The next episode must begin with equal copies. Only slots with keys tell their replicas about a flush.
         tags.forEach(tag -> candidate.inspect("SET", tagged(tag), ""));
         candidate.inspect("FLUSHALL");
@@ -139,20 +114,17 @@ public final class ClusterTester {
     // ---- the new primary ----
 
     /** Plays an episode, and kills the primary at the end, as soon as the replica has everything. */
-    private void playAndKill(
-            long seed, List<String> tags, ServerProcess primary, CopyCheck copies, LeaderWatch leaders) {
+    private void playAndKill(long seed, List<String> tags, ServerProcess primary, CopyCheck copies) {
         List<Step> steps = generator(tags).episode(new SplittableRandom(seed), EPISODE_LENGTH);
         EpisodeRunner runner = new EpisodeRunner(modelPort, primary.port(), meant, (length, model, candidate) -> {
             Optional<Mismatch> before = new KeyspaceComparison(model, candidate)
                     .values(length)
                     .or(() -> compareCopies(length, candidate, tags, copies));
-            leaders.look();
             cluster.kill(primary);
             return before.or(() -> compareSuccessor(length, model, tags));
         });
         Optional<Mismatch> mismatch = runner.play(steps);
         if (primary.isAlive()) {
-            leaders.look();
             cluster.kill(primary);
         }
         mismatch.ifPresent(found -> differences.add("seed " + seed + ", whose primary was killed at the end: "

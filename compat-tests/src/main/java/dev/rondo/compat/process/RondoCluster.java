@@ -82,9 +82,12 @@ public final class RondoCluster implements AutoCloseable {
         return present.awaitOk();
     }
 
-    /** Like {@link #start}, with as few nodes as can lose one: two, or three with Raft, which needs a majority. */
+    /**
+     * Like {@link #start}, with as few nodes as can lose one: two, or three with Raft, which needs a majority. Raft
+     * leaders stay although a busy machine holds them up.
+     */
     public static RondoCluster startSmallest(String... directives) {
-        RondoCluster cluster = new RondoCluster(RondoNodes::launch, directives);
+        RondoCluster cluster = new RondoCluster(RondoNodes::launchWithSlowElections, directives);
         return cluster.start(cluster.isRaft() ? 3 : 2);
     }
 
@@ -150,14 +153,14 @@ public final class RondoCluster implements AutoCloseable {
         return node.port() + FreePorts.GATEWAY_OFFSET;
     }
 
+    /** Like {@link #start}, with the JVM flags of the launcher and a small heap. */
+    public static RondoCluster startWithLauncher(int size, String... directives) {
+        return startOf(RondoNodes.commandLineAsUsersDo(), size, directives);
+    }
+
     /** Like {@link #start}, with the JVM flags of the launcher. For benchmarks. */
     public static RondoCluster startAsUsersDo(int size, String... directives) {
         return new RondoCluster(RondoNodes::launchAsUsersDo, directives).start(size);
-    }
-
-    /** Like {@link #start}, with the JVM's optimizing compiler. */
-    public static RondoCluster startForLongRuns(int size) {
-        return new RondoCluster(RondoNodes::launchForLongRuns).start(size);
     }
 
     /**
@@ -165,8 +168,8 @@ public final class RondoCluster implements AutoCloseable {
      *
      * @param commandLine start of the command line; the arguments of the node follow
      */
-    static RondoCluster startOf(List<String> commandLine, int size) {
-        return new RondoCluster((port, others, directives) -> RondoNodes.launch(commandLine, port, others, directives))
+    static RondoCluster startOf(List<String> commandLine, int size, String... directives) {
+        return new RondoCluster((port, others, all) -> RondoNodes.launch(commandLine, port, others, all), directives)
                 .start(size);
     }
 

@@ -1,10 +1,9 @@
 package dev.rondo.compat.process;
 
+import dev.rondo.server.ClockedNode;
 import dev.rondo.server.NodeSeries;
 import dev.rondo.server.process.FreePorts;
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,11 +11,13 @@ import java.util.List;
 
 /**
  * Starts Rondo nodes from the packaged jar, each in its own process on loopback. The heap is small and the JVM's
- * optimizing compiler (C2) is off, so that many nodes fit on a small machine and start fast.
+ * optimizing compiler (C2) is off, so that many nodes fit on a small machine and start fast. Methods with
+ * "AsUsersDo" in their names run the launcher instead, which chooses the flags.
  */
 public final class RondoNodes {
+    private static final String HEAP = "384m";
     private static final List<String> JVM_FLAGS = List.of(
-            "-Xmx384m",
+            "-Xmx" + HEAP,
             "-XX:+UseSerialGC",
             "-XX:TLABSize=128k", // as the launcher does
             "-XX:TieredStopAtLevel=1",
@@ -25,26 +26,6 @@ public final class RondoNodes {
             "-Djava.net.preferIPv4Stack=true");
 
     private RondoNodes() {}
-
-    private static List<String> fastFlags(String heap) {
-        return List.of("-Xmx" + heap, "-XX:+Use" + collector() + "GC", "-Djava.net.preferIPv4Stack=true");
-    }
-
-    /** The garbage collector that the launcher would choose. Not every JVM has Shenandoah. */
-    private static String collector() {
-        try {
-            Process trial = new ProcessBuilder(javaProgram(), "-XX:+UseShenandoahGC", "-version")
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            return trial.waitFor() == 0 ? "Shenandoah" : "G1";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
-    }
 
     private static String javaProgram() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -64,11 +45,6 @@ public final class RondoNodes {
         List<String> flags = new ArrayList<>(JVM_FLAGS);
         flags.add("-Xmx" + heap); // the last flag counts
         return flags;
-    }
-
-    /** Like {@link #plain}, with the JVM's optimizing compiler. For long runs. */
-    public static ServerProcess plainForLongRuns(String... directives) {
-        return launchPlain(fastFlags("1g"), directives).awaitPong();
     }
 
     /** Like {@link #plain}, but started by the launcher, which chooses the JVM flags. For benchmarks. */
@@ -107,9 +83,11 @@ public final class RondoNodes {
                 .launch();
     }
 
-    /** Like {@link #launch}, with the JVM's optimizing compiler. */
-    static ServerProcess launchForLongRuns(int port, List<Integer> otherBusPorts, String... directives) {
-        return launch(java(fastFlags("1g")), port, otherBusPorts, directives);
+    /** Like {@link #launch}, with a Raft election timeout of three seconds in place of half a second. */
+    static ServerProcess launchWithSlowElections(int port, List<Integer> otherBusPorts, String... directives) {
+        List<String> flags = new ArrayList<>(JVM_FLAGS);
+        flags.add("-Drondo.election-ticks=60");
+        return launch(java(flags), port, otherBusPorts, directives);
     }
 
     /** Starts a node that runs any program. The arguments of the node follow {@code commandLine}. */
@@ -169,11 +147,29 @@ public final class RondoNodes {
 
     /**
      * Like {@link #commandLine()}, with the JVM flags that the launcher chooses, those of {@code RONDO_JAVA_OPTS}, and
-     * this heap. For measurements.
+     * this heap.
      */
     public static List<String> commandLineAsUsersDo(String heap) {
-        String inherited = System.getenv().getOrDefault("RONDO_JAVA_OPTS", "");
-        return List.of("env", "RONDO_JAVA_OPTS=" + inherited + " -Xmx" + heap, launcher(), "server");
+        return List.of("env", javaOptions("-Xmx" + heap), launcher(), "server");
+    }
+
+    /** Like {@link #commandLineAsUsersDo(String)}, with a small heap. */
+    public static List<String> commandLineAsUsersDo() {
+        return commandLineAsUsersDo(HEAP);
+    }
+
+    /**
+     * Like {@link #commandLineAsUsersDo()}, for a {@link ClockedNode}. Its class is the last of the JVM's options, so
+     * the JVM runs it in place of the jar.
+     */
+    public static List<String> clockedCommandLineAsUsersDo() {
+        String classPath = "CLASSPATH=" + jar() + File.pathSeparator + System.getProperty("java.class.path");
+        return List.of(
+                "env", classPath, javaOptions("-Xmx" + HEAP + " " + ClockedNode.class.getName()), launcher(), "server");
+    }
+
+    private static String javaOptions(String added) {
+        return "RONDO_JAVA_OPTS=" + System.getenv().getOrDefault("RONDO_JAVA_OPTS", "") + " " + added;
     }
 
     /** The start of a command line that runs another program with these arguments. The directives of a node follow. */

@@ -35,7 +35,7 @@ class ChaosIT {
         Settings settings = settings(
                 "async", 600, ScenarioKind.allFor("async"), Set.of(FaultKind.KILL, FaultKind.STOP), PATIENCE, PATIENCE);
 
-        Report report = run(settings, place -> RondoNodes.commandLine(), ChaosRun.Plan.scheduled(settings, 1));
+        Report report = run(settings, place -> RondoNodes.commandLineAsUsersDo(), ChaosRun.Plan.scheduled(settings, 1));
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
         assertEquals(1, report.faults().size(), report::toString);

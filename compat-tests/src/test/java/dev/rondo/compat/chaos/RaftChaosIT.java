@@ -25,7 +25,7 @@ class RaftChaosIT {
 
     @Test
     void repliesAreLinearizableAlthoughAllNodesAreKilled() throws Exception {
-        Report report = run(FaultKind.KILL_ALL, ScenarioKind.allFor("raft"), RondoNodes.commandLine());
+        Report report = run(FaultKind.KILL_ALL, ScenarioKind.allFor("raft"), RondoNodes.commandLineAsUsersDo());
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
         assertEquals(2, report.verdict().conclusions().size(), report::toString);

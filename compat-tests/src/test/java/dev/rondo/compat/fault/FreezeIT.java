@@ -21,7 +21,8 @@ class FreezeIT {
     private static final Duration NOTICED = Duration.ofSeconds(60);
     private static final Duration AGREED = Duration.ofSeconds(60);
     private static final int BUFFERED = 500;
-    private static final int ATTEMPTS = 5;
+    /** After a longer standstill, the other nodes may replace a node. */
+    private static final Duration TOLERATED = Duration.ofMillis(1500);
 
     @Test
     void anOldPrimaryThatWakesUpAcknowledgesNothingBeforeItKnowsItsNewOwner() {
@@ -84,18 +85,12 @@ class FreezeIT {
     @Test
     void aShortStandstillOnlyDelaysTheAnswers() {
         try (RondoCluster cluster = RondoCluster.start(3)) {
-            boolean delayed = false;
-            for (int attempt = 0; attempt < ATTEMPTS && !delayed; attempt++) {
-                delayed = isOnlyDelayed(cluster);
-                cluster.awaitOk();
-            }
-            assertTrue(delayed, "replaced each time");
+            assertOnlyDelayed(cluster.primaryOf("{k}"));
+            cluster.awaitOk();
         }
     }
 
-    /** False where the node was replaced, and says so: on a slow machine its standstill may be longer than meant. */
-    private static boolean isOnlyDelayed(RondoCluster cluster) {
-        ServerProcess node = cluster.primaryOf("{k}");
+    private static void assertOnlyDelayed(ServerProcess node) {
         try (RespConnection client = node.connect(60_000)) {
             long beganNs = System.nanoTime();
             node.pause();
@@ -107,14 +102,14 @@ class FreezeIT {
                     .until(() -> System.nanoTime() - beganNs
                             > Duration.ofMillis(1200).toNanos());
             node.resume();
+            boolean wasResumedLate = System.nanoTime() - beganNs > TOLERATED.toNanos();
             String reply = client.read().asText();
-            if (reply.startsWith("MOVED ")) {
+            if (wasResumedLate && reply.startsWith("MOVED ")) {
                 assertTrue(node.output().contains("this node was replaced"), node::tail);
-                return false;
+                return;
             }
             assertEquals("OK", reply);
             assertEquals("1", client.command("GET", "{k}").asText());
-            return true;
         }
     }
 

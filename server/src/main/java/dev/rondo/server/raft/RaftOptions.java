@@ -9,7 +9,9 @@ package dev.rondo.server.raft;
  * @param maxMessagesInFlight the number of messages with entries that a follower has not acknowledged yet
  */
 public record RaftOptions(int electionTicks, int heartbeatTicks, int maxMessageBytes, int maxMessagesInFlight) {
-    public static final RaftOptions DEFAULT = new RaftOptions(10, 2, 256 * 1024, 16);
+    /** The property is for tests that need a leader to stay on a busy machine. */
+    public static final RaftOptions DEFAULT =
+            new RaftOptions(Integer.getInteger("rondo.election-ticks", 10), 2, 256 * 1024, 16);
 
     public RaftOptions {
         if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || maxMessageBytes < 1 || maxMessagesInFlight < 1) {

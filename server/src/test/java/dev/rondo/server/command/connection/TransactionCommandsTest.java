@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,13 +26,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TransactionCommandsTest {
     private static final Err ABORTED = new Err("EXECABORT Transaction discarded because of previous errors.");
 
+    private final AtomicLong clockAheadMs = new AtomicLong();
     private PlainNode node;
     private WireClient client;
     private WireClient other;
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.withClock(() -> System.currentTimeMillis() + clockAheadMs.get());
         client = node.connect();
         other = node.connect();
         client.call("MSET", "k", "1", "k2", "2");
@@ -145,14 +147,10 @@ class TransactionCommandsTest {
 
     @Test
     void aKeyThatExpiresUnderTheWatchStopsTheTransaction() {
-        do { // until it was alive when the watch began
-            client.call("UNWATCH");
-            client.call("SET", "k", "v", "PX", "50");
-            client.call("WATCH", "k");
-        } while ((Long) client.call("PTTL", "k") < 0);
-        while (other.call("GET", "k") != null) {
-            Thread.onSpinWait();
-        }
+        client.call("SET", "k", "v", "PX", "1000000");
+        client.call("WATCH", "k");
+        clockAheadMs.set(2_000_000);
+        assertNull(other.call("GET", "k"));
         assertNull(execAfter("PING"));
     }
 

@@ -44,6 +44,7 @@ final class KeyTransactions {
      * were queued. In both cases none of the commands ran.
      */
     private static boolean isElsewhere(JedisDataException e) {
-        return e instanceof JedisMovedDataException || e.getMessage().startsWith("EXECABORT");
+        return e instanceof JedisMovedDataException
+                || String.valueOf(e.getMessage()).startsWith("EXECABORT");
     }
 }

@@ -33,7 +33,7 @@ public final class StreamWorkers {
         try {
             redis.xgroupCreate(ORDERS, GROUP, new StreamEntryID(), true);
         } catch (JedisDataException e) {
-            if (!e.getMessage().startsWith("BUSYGROUP")) { // the group exists
+            if (!String.valueOf(e.getMessage()).startsWith("BUSYGROUP")) { // the group exists
                 throw e;
             }
         }

@@ -142,7 +142,7 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         }
         int most = Collections.max(counts.values());
         return texts.stream()
-                .filter(text -> counts.get(text) == most)
+                .filter(text -> counts.getOrDefault(text, 0) == most)
                 .findFirst()
                 .orElseThrow();
     }

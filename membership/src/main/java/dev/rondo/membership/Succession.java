@@ -621,7 +621,10 @@ public final class Succession {
 
     /** The index of a member of the newest table; {@link #NOBODY} if it is gone or was restarted since. */
     public int sameIncarnation(@Nullable Member member) {
-        Integer index = member == null ? null : indexes.get(member.id());
+        if (member == null) {
+            return NOBODY;
+        }
+        Integer index = indexes.get(member.id());
         return index != null && members.get(index).incarnation() == member.incarnation() ? index : NOBODY;
     }
 

@@ -87,7 +87,7 @@ public final class RondoServerBuilder {
         try {
             return reader.finish();
         } catch (ConfigException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         }
     }
 

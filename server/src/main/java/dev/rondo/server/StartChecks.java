@@ -26,7 +26,7 @@ final class StartChecks {
         try {
             config.secrets().load();
         } catch (ConfigException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         }
         checkCommits(config);
         checkStorage(config);
@@ -50,7 +50,7 @@ final class StartChecks {
         try {
             checkPoints(config.get(Config.SAVE));
         } catch (ConfigException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         }
         config.checkChanges(Config.SAVE, StartChecks::checkPoints);
     }
@@ -82,7 +82,7 @@ final class StartChecks {
         try {
             ConfiguredCommits.check(config);
         } catch (ConfigException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         }
         boolean isRaft = ConfiguredCommits.isRaft(config);
         config.checkChanges(Config.COMMIT_MODE, mode -> {

@@ -1,5 +1,7 @@
 package dev.rondo.server;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.console.Console;
@@ -92,9 +94,9 @@ final class StartSequence {
                 console.open(config.get(Config.CONSOLE_PORT));
             }
         } catch (CompletionException e) {
-            throw new StartException(e.getCause().getMessage(), e);
+            throw new StartException(requireNonNullElse(e.getCause(), e));
         } catch (IOException | IllegalArgumentException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StartException("interrupted while joining the cluster", e);

@@ -1,5 +1,7 @@
 package dev.rondo.compat.bench;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.compat.bench.Contender.Result;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -78,11 +80,11 @@ final class Comparison {
     }
 
     private double ratio(Contender server, Contender peer, ToDoubleFunction<Result> figure) {
-        return Measurement.medianRatio(results.get(server), results.get(peer), figure);
+        return Measurement.medianRatio(requireNonNull(results.get(server)), requireNonNull(results.get(peer)), figure);
     }
 
     private double median(Contender server, ToDoubleFunction<Result> figure) {
-        return Measurement.median(results.get(server), figure);
+        return Measurement.median(requireNonNull(results.get(server)), figure);
     }
 
     /** Prints a Markdown table of medians. Where a cell has two figures, the first is that of the peer. */

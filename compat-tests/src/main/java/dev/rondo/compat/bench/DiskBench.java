@@ -1,5 +1,7 @@
 package dev.rondo.compat.bench;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.compat.process.RedisServers;
 import dev.rondo.compat.process.RondoNodes;
 import dev.rondo.compat.process.ServerProcess;
@@ -66,12 +68,13 @@ final class DiskBench implements Callable<Integer> {
         }
 
         List<String> each(String name) {
-            return all.get(name).stream().map("%.2f"::formatted).toList();
+            return requireNonNull(all.get(name)).stream().map("%.2f"::formatted).toList();
         }
 
         double median(String name) {
-            return Measurement.median(
-                    all.get(name).stream().mapToDouble(Double::doubleValue).toArray());
+            return Measurement.median(requireNonNull(all.get(name)).stream()
+                    .mapToDouble(Double::doubleValue)
+                    .toArray());
         }
     }
 

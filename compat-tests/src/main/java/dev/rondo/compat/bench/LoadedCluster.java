@@ -1,5 +1,7 @@
 package dev.rondo.compat.bench;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.compat.process.ServerProcess;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +65,7 @@ final class LoadedCluster {
 
     /** Runs a test that takes about so many seconds, if the cluster is as fast as before. */
     void measure(String test, double seconds) {
-        int requests = (int) Math.max(1, Math.min(MAX_REQUESTS, latestSpeeds.get(test) * seconds));
+        int requests = (int) Math.max(1, Math.min(MAX_REQUESTS, requireNonNull(latestSpeeds.get(test)) * seconds));
         double serverSeconds = ProcessorTime.secondsOf(nodes);
         double loadSeconds = ProcessorTime.secondsOfLoad();
         long beginNs = System.nanoTime();
@@ -79,12 +81,14 @@ final class LoadedCluster {
 
     /** Median over all rounds. */
     double median(String test, ToDoubleFunction<Result> figure) {
-        return Measurement.median(results.get(test), figure);
+        return Measurement.median(requireNonNull(results.get(test)), figure);
     }
 
     /** Median over all rounds of the throughput of this cluster divided by that of the other one. */
     double ratioTo(LoadedCluster other, String test) {
         return Measurement.medianRatio(
-                results.get(test), other.results.get(test), result -> result.measurement.requestsPerSecond());
+                requireNonNull(results.get(test)),
+                requireNonNull(other.results.get(test)),
+                result -> result.measurement.requestsPerSecond());
     }
 }

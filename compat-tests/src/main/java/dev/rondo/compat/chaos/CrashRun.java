@@ -110,7 +110,8 @@ final class CrashRun implements AutoCloseable {
 
     /** Lets the clients write for some time, crashes and restarts the server, and compares all keys. */
     Crash crash(long afterMs) throws IOException, InterruptedException {
-        boolean isPowerCut = disk != null && random.nextInt(4) > 0;
+        LoopDisk failing = disk != null && random.nextInt(4) > 0 ? disk : null;
+        boolean isPowerCut = failing != null;
         AtomicInteger rewrites = new AtomicInteger();
         Thread rewriter = rewriter(rewrites);
         clients.forEach(client -> client.start(server));
@@ -121,8 +122,8 @@ final class CrashRun implements AutoCloseable {
         if (!moment.isDiskFirst) {
             server.kill();
         }
-        if (isPowerCut) {
-            disk.cutPower();
+        if (failing != null) {
+            failing.cutPower();
         }
         if (moment.isDiskFirst) {
             server.kill(); // it may have seen errors of its disk
@@ -131,8 +132,8 @@ final class CrashRun implements AutoCloseable {
         for (CrashClient client : clients) {
             client.join();
         }
-        if (isPowerCut) {
-            disk.restorePower();
+        if (failing != null) {
+            failing.restorePower();
         }
         server.restart();
         int acknowledged = clients.stream().mapToInt(CrashClient::acknowledged).sum();

@@ -1,5 +1,7 @@
 package dev.rondo.compat.chaos;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.compat.chaos.check.Report;
 import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.load.WritingClient;
@@ -88,7 +90,7 @@ final class Pauses implements Callable<Integer> {
                 StringBuilder line = new StringBuilder("node " + victim);
                 for (WritingClient client : clients) {
                     WritingClient.Pause pause = client.pause();
-                    pauses.get(client.name()).add(pause);
+                    requireNonNull(pauses.get(client.name())).add(pause);
                     line.append(String.format(Locale.ROOT, "  %s %.0f ms", client.name(), pause.longestMs()));
                 }
                 System.out.println(line);

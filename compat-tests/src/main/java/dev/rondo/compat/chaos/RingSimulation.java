@@ -1,5 +1,7 @@
 package dev.rondo.compat.chaos;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.membership.Assignment;
 import dev.rondo.membership.HashRing;
 import dev.rondo.membership.Holdings;
@@ -139,8 +141,10 @@ final class RingSimulation implements Callable<Integer> {
             }
         }
         figures.fewestMoves += fewestMoves(had, members.size());
-        has.forEach((id, counts) ->
-                figures.fewestCopies += Math.max(0, counts[0] + counts[1] - had.get(id)[0] - had.get(id)[1]));
+        has.forEach((id, counts) -> {
+            int[] old = requireNonNull(had.get(id));
+            figures.fewestCopies += Math.max(0, counts[0] + counts[1] - old[0] - old[1]);
+        });
         figures.primarySpread = Math.max(figures.primarySpread, spread(has, 0));
         figures.replicaSpread = Math.max(figures.replicaSpread, spread(has, 1));
         SlotTable.Builder builder = SlotTable.builder(1, members);

@@ -1,5 +1,7 @@
 package dev.rondo.compat.commands;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.compat.wire.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -97,7 +99,7 @@ public final class CommandComparison {
     public List<String> differences() {
         List<String> differences = new ArrayList<>();
         for (String name : common()) {
-            differences.addAll(differences(name, model.get(name), candidate.get(name)));
+            differences.addAll(differences(name, requireNonNull(model.get(name)), requireNonNull(candidate.get(name))));
         }
         return differences;
     }

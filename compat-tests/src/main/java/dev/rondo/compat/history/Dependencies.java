@@ -1,5 +1,7 @@
 package dev.rondo.compat.history;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -103,10 +105,11 @@ final class Dependencies {
         for (int i = 0; i < transactions.size(); i++) {
             if (transactions.get(i).isCommitted()) {
                 for (Access each : transactions.get(i).accesses()) {
+                    ListDependencies ofKey = requireNonNull(dependencies.get(each.key()));
                     if (each instanceof Access.Read read) {
-                        dependencies.get(read.key()).read(i, read.tokens());
+                        ofKey.read(i, read.tokens());
                     } else {
-                        dependencies.get(each.key()).append(i);
+                        ofKey.append(i);
                     }
                 }
             }

@@ -1,5 +1,7 @@
 package dev.rondo.compat.process;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.compat.wire.Escaped;
 import dev.rondo.compat.wire.Reply;
 import dev.rondo.compat.wire.RespConnection;
@@ -127,8 +129,8 @@ public final class CopyCheck implements AutoCloseable {
         StringBuilder text = new StringBuilder("copies of " + differences.size() + " slots differ:");
         for (CopyComparison.Difference difference :
                 differences.subList(0, Math.min(MAX_SLOTS_TOLD, differences.size()))) {
-            Holder primary = holders.get(difference.primary());
-            Holder replica = holders.get(difference.replica());
+            Holder primary = requireNonNull(holders.get(difference.primary()));
+            Holder replica = requireNonNull(holders.get(difference.replica()));
             text.append("\nslot ")
                     .append(difference.slot())
                     .append(", primary ")

@@ -242,7 +242,7 @@ public final class ServerProcess implements AutoCloseable {
     /** Closes servers side by side, so that they have no time to take over from each other. */
     public static void closeAll(List<ServerProcess> servers) {
         for (ServerProcess server : servers) {
-            if (server.canGiveBackJvm()) {
+            if (server.jvm != null && server.isResponsive()) {
                 server.jvm.vacate();
             }
         }
@@ -259,13 +259,13 @@ public final class ServerProcess implements AutoCloseable {
         removeFolder();
     }
 
-    private boolean canGiveBackJvm() {
-        return jvm != null && isAlive() && !paused;
+    private boolean isResponsive() {
+        return isAlive() && !paused;
     }
 
     private void giveBackJvm() {
         try {
-            if (canGiveBackJvm() && jvm.giveBack()) {
+            if (jvm != null && isResponsive() && jvm.giveBack()) {
                 jvm = null;
                 process = null;
             }

@@ -1,5 +1,7 @@
 package dev.rondo.membership.bus;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.RestoredCopies;
@@ -64,7 +66,7 @@ final class ClusterIds {
     long winner() {
         return served.keySet().stream()
                 .max(Comparator.<Long, Boolean>comparing(id -> !endangered.contains(id))
-                        .thenComparingInt(id -> served.get(id).cardinality())
+                        .thenComparingInt(id -> requireNonNull(served.get(id)).cardinality())
                         .thenComparingInt(running::get)
                         .thenComparingLong(id -> id))
                 .orElse(newest.clusterId());

@@ -1,5 +1,7 @@
 package dev.rondo.server.admin;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.net.PortProbe;
 import dev.rondo.server.net.RespClient;
 import java.io.File;
@@ -209,7 +211,7 @@ public final class Demo {
     @SuppressWarnings("unchecked") // the shape of RONDO SLOTS
     private static Map<String, Share> shares(RespClient client) throws IOException {
         Map<String, Share> shares = new TreeMap<>();
-        for (List<Object> range : (List<List<Object>>) (List<?>) client.command("RONDO", "SLOTS")) {
+        for (List<Object> range : (List<List<Object>>) requireNonNull(client.command("RONDO", "SLOTS"))) {
             List<String> owners = (List<String>) range.get(2);
             if (!owners.isEmpty()) {
                 shares.computeIfAbsent(owners.get(0), primary -> new Share())

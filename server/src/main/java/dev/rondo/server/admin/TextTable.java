@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A text table with a heading. Columns are as wide as their widest cell, numbers are right-aligned. For one thread. */
 final class TextTable {
@@ -15,7 +16,7 @@ final class TextTable {
     }
 
     /** Adds a row with a cell for each column. */
-    void row(Object... cells) {
+    void row(@Nullable Object... cells) {
         if (cells.length != heading.length) {
             throw new IllegalArgumentException(cells.length + " cells for " + heading.length + " columns");
         }

@@ -84,7 +84,7 @@ public final class LogDirectory {
     private void createFolder() throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectory(folder);
-            Folders.force(folder.toAbsolutePath().getParent());
+            Folders.forceParentOf(folder);
         }
     }
 
@@ -130,7 +130,7 @@ public final class LogDirectory {
             replaceManifest(taken);
             Files.move(oldFile, path(part), StandardCopyOption.ATOMIC_MOVE);
             Folders.force(folder);
-            Folders.force(oldFile.toAbsolutePath().getParent());
+            Folders.forceParentOf(oldFile);
             log.info("{} is now the base file of the append-only log in {}", oldFile, folder);
         }
     }

@@ -52,7 +52,7 @@ public record LogEnd(Path file, long size, long lostBytes, String reason, boolea
             }
             to.force(true);
             Files.move(unfinished, aside, StandardCopyOption.ATOMIC_MOVE);
-            Folders.force(aside.toAbsolutePath().getParent());
+            Folders.forceParentOf(aside);
             from.truncate(size);
             from.force(true);
         }

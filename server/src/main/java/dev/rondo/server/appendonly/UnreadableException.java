@@ -1,5 +1,7 @@
 package dev.rondo.server.appendonly;
 
+import static java.util.Objects.requireNonNull;
+
 /** The bytes at the current place are not what a log has there. {@link LogReader} decides what this means. */
 final class UnreadableException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -16,5 +18,10 @@ final class UnreadableException extends Exception {
 
     boolean isCut() {
         return isCut;
+    }
+
+    @Override
+    public String getMessage() {
+        return requireNonNull(super.getMessage());
     }
 }

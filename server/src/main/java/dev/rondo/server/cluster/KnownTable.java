@@ -81,7 +81,7 @@ final class KnownTable {
                 channel.force(true);
             }
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            Folders.force(file.toAbsolutePath().getParent());
+            Folders.forceParentOf(file);
             kept = newest;
             isKept = true;
         } catch (ClosedByInterruptException e) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import java.util.Collection;
@@ -72,7 +74,8 @@ final class ReplicaNodes {
 
     /** The id of a member as the replica of one of its primaries. */
     NodeId id(Member member, Member primary) {
-        return byMember.get(member).get(primary.id()).id();
+        return requireNonNull(byMember.getOrDefault(member, Map.of()).get(primary.id()))
+                .id();
     }
 
     /** All replicas, sorted by member and primary. */

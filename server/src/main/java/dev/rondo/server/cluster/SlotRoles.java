@@ -207,7 +207,7 @@ final class SlotRoles {
         }
         Occupant occupant = slot.occupant();
         state.isPostponed(serving && primary != null && occupant != null);
-        if (state.isPostponed()) {
+        if (occupant != null && state.isPostponed()) {
             occupant.hurry();
         } else if (serving && primary != null) {
             giveUp(state, primary, pendingWork);

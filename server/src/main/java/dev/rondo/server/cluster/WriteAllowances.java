@@ -106,7 +106,7 @@ final class WriteAllowances {
             return true;
         }
         long grownBytes = Math.abs(memory.growthBytes() - last.growthBytes);
-        long shareChange = Math.abs(shareBytes(memory.freeBytes()) - reportedShareBytes);
+        long shareChange = Math.abs(shareBytes(last, memory.freeBytes()) - reportedShareBytes);
         return grownBytes > 0 && !memory.isAllowed(CHANGE_DIVISOR * grownBytes)
                 || shareChange > Math.abs(reportedShareBytes) / CHANGE_DIVISOR;
     }
@@ -154,10 +154,10 @@ final class WriteAllowances {
                 .collect(Collectors.toSet());
         peers.keySet().retainAll(others);
         peers.values().removeIf(peer -> now.atNs - peer.atNs >= VALID_NS);
-        reportedShareBytes = shareBytes(now.freeBytes);
-        applyGrants(reportedShareBytes);
+        reportedShareBytes = shareBytes(now, now.freeBytes);
+        applyGrants(now, reportedShareBytes);
         Map<NodeId, Report> reports = new HashMap<>();
-        others.forEach(id -> reports.put(id, reportFor(id, reportedShareBytes, hasGrown || grantOf(id) == null)));
+        others.forEach(id -> reports.put(id, reportFor(now, id, reportedShareBytes, hasGrown || grantOf(id) == null)));
         return reports;
     }
 
@@ -174,18 +174,18 @@ final class WriteAllowances {
         if (last == null) {
             return null;
         }
-        long shareBytes = shareBytes(last.freeBytes);
-        applyGrants(shareBytes);
+        long shareBytes = shareBytes(last, last.freeBytes);
+        applyGrants(last, shareBytes);
         boolean isNew = before == null || before.report.getIncarnation() != report.getIncarnation();
-        return report.getWantsAnswer() || isNew ? reportFor(from, shareBytes, false) : null;
+        return report.getWantsAnswer() || isNew ? reportFor(last, from, shareBytes, false) : null;
     }
 
-    private Report reportFor(NodeId id, long shareBytes, boolean wantsAnswer) {
+    private Report reportFor(Measurement own, NodeId id, long shareBytes, boolean wantsAnswer) {
         Received peer = peers.get(id);
-        Portion replicated = last.replicated.getOrDefault(id, Portion.NONE);
+        Portion replicated = own.replicated.getOrDefault(id, Portion.NONE);
         return Report.newBuilder()
                 .setIncarnation(self.incarnation())
-                .setGrowthBytes(last.growthBytes)
+                .setGrowthBytes(own.growthBytes)
                 .setReplicatedSlots(replicated.slots)
                 .setReplicatedBytes(replicated.bytes)
                 .setGrantee(peer == null ? 0 : peer.report.getIncarnation())
@@ -197,17 +197,17 @@ final class WriteAllowances {
     }
 
     /** What each primary may add to this node. Negative if this node has too much already. */
-    private long shareBytes(long freeBytes) {
+    private long shareBytes(Measurement own, long freeBytes) {
         long unappliedBytes = 0;
         for (Map.Entry<NodeId, Received> peer : peers.entrySet()) {
             Report there = peer.getValue().report;
-            Portion here = last.followed.getOrDefault(peer.getKey(), Portion.NONE);
+            Portion here = own.followed.getOrDefault(peer.getKey(), Portion.NONE);
             if (there.getReplicatedSlots()
                     == here.slots) { // otherwise slots are moving, and the sizes can't be compared
                 unappliedBytes += Math.max(0, there.getReplicatedBytes() - here.bytes);
             }
         }
-        return (freeBytes - unappliedBytes) / (last.table.members().size() + 1);
+        return (freeBytes - unappliedBytes) / (own.table.members().size() + 1);
     }
 
     /** The last report of a node, if it has a grant for this run of this node. */
@@ -217,17 +217,17 @@ final class WriteAllowances {
     }
 
     /** Limits the writes of this node by the smallest grant. The node gets a share of its own heap, like the others. */
-    private void applyGrants(long ownShareBytes) {
-        memory.replicaOverfull(last.replicated.keySet().stream()
+    private void applyGrants(Measurement own, long ownShareBytes) {
+        memory.replicaOverfull(own.replicated.keySet().stream()
                 .map(this::grantOf)
                 .anyMatch(grant -> grant != null && grant.getOverfull()));
-        if (last.replicated.isEmpty() && last.followed.isEmpty()) {
+        if (own.replicated.isEmpty() && own.followed.isEmpty()) {
             memory.allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
             return;
         }
-        long totalBytes = last.growthBytes + ownShareBytes;
+        long totalBytes = own.growthBytes + ownShareBytes;
         long atOnceBytes = ownShareBytes;
-        for (NodeId replica : last.replicated.keySet()) {
+        for (NodeId replica : own.replicated.keySet()) {
             Report grant = grantOf(replica);
             if (grant != null) {
                 totalBytes = Math.min(totalBytes, grant.getGrantedBytes());

@@ -1,5 +1,7 @@
 package dev.rondo.server.command;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * Ends a command with an error reply, because the client has made a mistake. The message is the same as in Redis.
  * Thrown before the command has changed anything. Has no stack trace, because it is a reply and not a fault.
@@ -26,5 +28,10 @@ public final class CommandException extends RuntimeException {
 
     public static CommandException wrongArity(String fullName) {
         return new CommandException(Errors.wrongArity(fullName));
+    }
+
+    @Override
+    public String getMessage() {
+        return requireNonNull(super.getMessage());
     }
 }

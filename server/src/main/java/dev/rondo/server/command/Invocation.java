@@ -36,6 +36,7 @@ public abstract sealed class Invocation permits Call {
         boolean mayReadAnyKeyWith(Caller caller, CommandSpec spec, byte[][] arguments);
     }
 
+    @SuppressWarnings("NullAway.Init") // askedBy and command are called before each command
     Invocation(Databases databases, CommandStats.Shard stats, RandomGenerator random, boolean cluster) {
         this.databases = databases;
         this.stats = stats;

@@ -12,6 +12,7 @@ import static dev.rondo.server.config.Forms.integerWithin;
 import static dev.rondo.server.config.Forms.string;
 import static dev.rondo.server.config.Forms.words;
 import static dev.rondo.server.config.Forms.yesNo;
+import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.config.Directive.Kind;
 import dev.rondo.server.config.Directive.Trait;
@@ -25,7 +26,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -495,7 +495,7 @@ public final class Config {
 
     @SuppressWarnings("unchecked") // each directive maps to a value that it has parsed
     private static <T> T value(Directive<T> directive, Map<Directive<?>, Object> from) {
-        return (T) from.get(directive);
+        return (T) requireNonNull(from.get(directive));
     }
 
     /** Whether {@code callers} allows something to a client: to nobody, to everybody, or to clients on this machine. */
@@ -563,7 +563,7 @@ public final class Config {
      */
     public void setAll(Map<String, String> texts) throws ConfigException {
         if (texts.keySet().stream()
-                .noneMatch(name -> Objects.requireNonNull(find(name), name).isOfTls())) {
+                .noneMatch(name -> requireNonNull(find(name), name).isOfTls())) {
             setChecked(texts);
             return;
         }
@@ -602,7 +602,7 @@ public final class Config {
     private Map<Directive<?>, Object> parse(Map<String, String> texts) throws ConfigException {
         Map<Directive<?>, Object> changed = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : texts.entrySet()) {
-            Directive<?> directive = Objects.requireNonNull(find(each.getKey()), each.getKey());
+            Directive<?> directive = requireNonNull(find(each.getKey()), each.getKey());
             try {
                 changed.put(directive, parse(directive, each.getValue(), changed));
                 check(directive, changed);

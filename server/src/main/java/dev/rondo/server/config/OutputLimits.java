@@ -1,5 +1,7 @@
 package dev.rondo.server.config;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -42,7 +44,7 @@ public record OutputLimits(Map<ClientClass, Limit> limits) {
     }
 
     private String line(ClientClass clientClass) {
-        Limit limit = limits.get(clientClass);
+        Limit limit = of(clientClass);
         return clientClass.name().toLowerCase(Locale.ROOT) + " " + Memory.format(limit.hardBytes) + " "
                 + Memory.format(limit.softBytes) + " " + limit.softSeconds;
     }
@@ -56,7 +58,7 @@ public record OutputLimits(Map<ClientClass, Limit> limits) {
     }
 
     public Limit of(ClientClass clientClass) {
-        return limits.get(clientClass);
+        return requireNonNull(limits.get(clientClass));
     }
 
     /** Applies {@code text}, which has groups of "class hard soft seconds". Other classes keep their limits. */

@@ -47,9 +47,10 @@ public final class Secrets {
                 throw new ConfigException(
                         variable(secret.value) + " and " + variable(secret.file) + " are both set; keep one of them");
             }
-            if (value != null || file != null) {
+            String text = value != null ? value : file;
+            if (text != null) {
                 Directive<String> given = value != null ? secret.value : secret.file;
-                take(given, value != null ? value : file);
+                take(given, text);
                 outside.addAll(List.of(secret.value, secret.file));
             }
         }

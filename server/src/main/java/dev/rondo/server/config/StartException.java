@@ -11,4 +11,9 @@ public final class StartException extends Exception {
     public StartException(String sentence, Throwable cause) {
         super(sentence, cause);
     }
+
+    /** For a cause that has the sentence as its message. */
+    public StartException(Throwable cause) {
+        super(cause.getMessage(), cause);
+    }
 }

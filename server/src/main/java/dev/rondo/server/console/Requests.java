@@ -113,7 +113,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
             check(request);
             answer(context, request);
         } catch (RefusedException e) {
-            refuse(context, e.status, e.getMessage());
+            refuse(context, e.status, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             console.failures().happened(request.uri(), e);
             refuse(context, HttpResponseStatus.INTERNAL_SERVER_ERROR, "This failed; the log of the node says why.");
@@ -214,7 +214,7 @@ final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
                 next = decoder.next(body, body.length);
             }
         } catch (ProtocolException e) {
-            throw new RefusedException(HttpResponseStatus.BAD_REQUEST, e.getMessage());
+            throw new RefusedException(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
         }
         boolean isComplete = decoder.position() == body.length && decoder.pendingBytes() == 0;
         if (requests.isEmpty() || requests.size() > MAX_REQUESTS || !isComplete) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.disk;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
@@ -156,7 +158,7 @@ final class SnapshotWriter {
             facts[1] = source.nowMs();
             steps.moment();
         }));
-        KeyspaceImage image = work.image;
+        KeyspaceImage image = requireNonNull(work.image);
         try {
             long bytes = write(work.purpose, image, libraries, positions[0], facts[1], file);
             steps.end(file, new Result(image.keys(), bytes, facts[0], facts[1]));

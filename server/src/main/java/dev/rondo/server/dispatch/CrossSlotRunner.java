@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Client;
 import dev.rondo.server.command.CommandSpec;
@@ -347,7 +349,7 @@ final class CrossSlotRunner {
     /** A number that changes with every write to the key, and when the key expires. */
     private long version(Request request, Keyspace copies, Key key) {
         Entry entry = copies.slotOf(key.bytes()).find(key.bytes());
-        long version = request.versions.get(key);
+        long version = requireNonNull(request.versions.get(key));
         return entry != null && entry.isExpired(node.databases().expiryTimeMs(execution.nowMs())) ? -version : version;
     }
 

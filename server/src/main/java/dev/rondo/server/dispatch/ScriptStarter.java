@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.command.Client;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.resp.ReplyWriter;
@@ -30,9 +32,11 @@ final class ScriptStarter {
     void start(ScriptRequest request, ReplyWriter reply) {
         int start = reply.size();
         runner = runner == null ? node.scripts().takeRunner() : runner;
-        ScriptRunner.Outcome outcome =
-                runner == null ? ScriptRunner.Outcome.NOT_BEGUN : runner.serveInline(request, reply, execution.nowMs());
-        switch (outcome) {
+        if (runner == null) {
+            sendToLane(request, reply);
+            return;
+        }
+        switch (runner.serveInline(request, reply, execution.nowMs())) {
             case NOT_BEGUN -> sendToLane(request, reply);
             case DONE -> {
                 request.client().requested(request.spec(), execution.nowMs());
@@ -56,8 +60,8 @@ final class ScriptStarter {
     }
 
     private void adoptCommits() {
-        CommitLedger.Parcel commits = runner.takeCommits();
-        if (commits != null) {
+        CommitLedger.Parcel commits = requireNonNull(runner).takeCommits();
+        if (held != null && commits != null) {
             held.ledger().adopt(commits);
         }
     }

@@ -339,8 +339,10 @@ final class TransactionRunner {
      */
     private @Nullable Keyspace database(byte[] text) {
         Long number = Arguments.longOrNull(text);
-        boolean valid = !cluster && number != null && number >= 0 && number < databases.count();
-        return valid ? databases.get((int) (long) number) : null;
+        if (cluster || number == null || number < 0 || number >= databases.count()) {
+            return null;
+        }
+        return databases.get(number.intValue());
     }
 
     /** Returns a slot of database 0 that is being handed over; null if there is none. All slots are locked. */

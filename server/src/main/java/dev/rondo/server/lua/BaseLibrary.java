@@ -254,7 +254,7 @@ public final class BaseLibrary {
         try {
             return results(new Closure(Prototype.compile(source, 0, name, machine.thread().barriers + 1), globals));
         } catch (SyntaxError e) {
-            return results(null, LuaString.of(e.getMessage()));
+            return results(null, LuaString.of(String.valueOf(e.getMessage())));
         }
     }
 

@@ -21,7 +21,7 @@ final class Code {
     private final Lexer lexer;
     private long[] instructions = new long[16];
     private int[] lines = new int[16];
-    private VariableName @Nullable [][] names = new VariableName[16][];
+    private VariableName[] @Nullable [] names = new VariableName[16][];
     private int size;
     private final Map<Object, Integer> constantNumbers = new HashMap<>();
     private final List<@Nullable Object> constants = new ArrayList<>();
@@ -146,7 +146,7 @@ final class Code {
         return Arrays.copyOf(lines, size);
     }
 
-    VariableName @Nullable [][] names() {
+    VariableName[] @Nullable [] names() {
         return Arrays.copyOf(names, size);
     }
 

@@ -36,7 +36,7 @@ public final class Prototype {
     final long sizeBytes;
 
     private final int[] lines;
-    private final VariableName @Nullable [][] names;
+    private final VariableName[] @Nullable [] names;
 
     Prototype(Code code, Prototype[] functions, int[] upvalues, FunctionBody body) {
         this.source = code.source();
@@ -53,7 +53,7 @@ public final class Prototype {
         this.hasArgumentTable = body.argumentTable().stream().anyMatch(FunctionBody.ArgumentTable::isFilled);
     }
 
-    private static long nameBytes(VariableName @Nullable [][] names) {
+    private static long nameBytes(VariableName[] @Nullable [] names) {
         long bytes = 0;
         for (VariableName[] each : names) {
             bytes += each == null ? 0 : BYTES_PER_NAMES + (long) BYTES_PER_NAME * each.length;

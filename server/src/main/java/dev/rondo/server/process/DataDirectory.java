@@ -69,7 +69,9 @@ public final class DataDirectory implements AutoCloseable {
         String type = e.getClass().getSimpleName();
         return type.equals("AccessDeniedException")
                 ? "permission denied"
-                : type.equals("FileAlreadyExistsException") ? "a file of that name is in the way" : e.getMessage();
+                : type.equals("FileAlreadyExistsException")
+                        ? "a file of that name is in the way"
+                        : String.valueOf(e.getMessage());
     }
 
     public Path path() {

@@ -1,5 +1,7 @@
 package dev.rondo.server.pubsub;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.keyspace.Key;
 import java.util.ArrayList;
@@ -77,7 +79,7 @@ public final class Subscriber {
     }
 
     private Map<Key, Subscription> of(Kind kind) {
-        return subscriptions.get(kind);
+        return requireNonNull(subscriptions.get(kind));
     }
 
     private void tell() {

@@ -15,4 +15,12 @@ public final class Folders {
             channel.force(true);
         }
     }
+
+    /** Like {@link #force}, for the folder that holds a file or another folder. */
+    public static void forceParentOf(Path path) throws IOException {
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent != null) {
+            force(parent);
+        }
+    }
 }

@@ -122,8 +122,9 @@ final class Handovers {
         try {
             if (slot.isPrimary() && follows(slot, stream)) {
                 Ready former = ready.get(slot); // each table repeats the moves that are not finished
-                boolean isRepeated = former != null && former.stream == stream;
-                long sinceNs = isRepeated ? former.sinceNs : settings.nanoTime().getAsLong();
+                long sinceNs = former != null && former.stream == stream
+                        ? former.sinceNs
+                        : settings.nanoTime().getAsLong();
                 ready.put(slot, new Ready(stream, stream.end(), sinceNs));
                 count(stream, former == null ? null : former.stream);
             }

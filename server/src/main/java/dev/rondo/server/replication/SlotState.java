@@ -571,7 +571,10 @@ public final class SlotState {
      */
     public boolean isHandedOverSince(SlotTable table, NodeId self) {
         Member asked = newOwner;
-        Member present = asked == null ? null : table.member(asked.id());
+        if (asked == null) {
+            return false;
+        }
+        Member present = table.member(asked.id());
         return present != null
                 && present.incarnation() == asked.incarnation()
                 && table.isHandover(self, asked.id(), slot.index());

@@ -192,7 +192,7 @@ public final class FunctionLibraries {
         }
         boolean isLatest = news.version() > lastVersion;
         lastVersion = Math.max(lastVersion, news.version());
-        remember(isSame && !last.isForeign() ? news.asOwn() : news);
+        remember(last != null && isSame && !last.isForeign() ? news.asOwn() : news);
         Set<String> before = overruled();
         know(news.name(), library);
         if (before.isEmpty() && (library == null || isLatest && active.takenName(library) == null)) {

@@ -205,7 +205,8 @@ public final class Interpreter {
             if (results == null) {
                 results = goesOn ? machine.resume() : machine.call(function, arguments);
             }
-            machine.call((HostFunction) call -> write(results, reply));
+            @Nullable Object[] finished = results;
+            machine.call((HostFunction) call -> write(finished, reply));
         } catch (LuaError e) {
             reply.truncate(start);
             ScriptReply.fail(machine, e, reply, name);

@@ -84,7 +84,7 @@ public final class AclRules {
     private static List<byte[]> joined(List<byte[]> rules) throws RuleException {
         List<byte[]> joined = new ArrayList<>();
         ByteArrayOutputStream open = null;
-        byte[] opening = null;
+        byte[] opening = {};
         for (byte[] rule : rules) {
             boolean closes = rule.length > 0 && rule[rule.length - 1] == ')';
             if (open == null && rule.length > 0 && rule[0] == '(' && !closes) {

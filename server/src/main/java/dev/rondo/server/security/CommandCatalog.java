@@ -1,5 +1,7 @@
 package dev.rondo.server.security;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,7 +25,8 @@ public final class CommandCatalog {
         for (CommandFacts command : commands) {
             byName.put(command.name(), command);
             byId[command.id()] = command;
-            command.categories().forEach(name -> byCategory.get(name).add(command));
+            command.categories()
+                    .forEach(name -> requireNonNull(byCategory.get(name), name).add(command));
             if (command.isSubcommand()) {
                 String container = command.name().substring(0, command.name().indexOf('|'));
                 subcommands

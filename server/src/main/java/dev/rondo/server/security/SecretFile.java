@@ -57,7 +57,7 @@ public final class SecretFile {
                 file.force(true);
             }
             Files.move(fresh, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-            Folders.force(folder);
+            Folders.forceParentOf(path);
         } finally {
             Files.deleteIfExists(fresh);
         }

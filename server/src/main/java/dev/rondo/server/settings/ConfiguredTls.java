@@ -62,7 +62,7 @@ public final class ConfiguredTls {
             listener.listenWithTls(port, tls);
             tell(tls);
         } catch (ConfigException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         }
         config.prepareTls(draft -> {
             ServerTls next = read(draft);
@@ -95,7 +95,7 @@ public final class ConfiguredTls {
                     config.get(Config.TLS_KEY_FILE_PASS),
                     asksClients ? authoritiesOfClients(config) : List.of()));
         } catch (TlsException e) {
-            throw new ConfigException(e.getMessage());
+            throw new ConfigException(String.valueOf(e.getMessage()));
         }
     }
 

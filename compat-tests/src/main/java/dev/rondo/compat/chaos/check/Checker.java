@@ -1,5 +1,7 @@
 package dev.rondo.compat.chaos.check;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.compat.chaos.check.Violation.What;
 import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.fault.Copies;
@@ -68,7 +70,7 @@ public final class Checker {
             switch (log.kind) {
                 case APPENDS -> checkTokens(log, value, faults);
                 case TRANSACTIONS -> {
-                    Reply other = held.get(log.keys.get(1)).get(0);
+                    Reply other = requireNonNull(held.get(log.keys.get(1))).get(0);
                     if (!value.equals(other)) {
                         blame(
                                 log,
@@ -88,7 +90,7 @@ public final class Checker {
 
     private void checkCopies(KeyLog log, Map<String, List<Reply>> held) {
         for (String key : log.keys) {
-            List<Reply> values = held.get(key);
+            List<Reply> values = requireNonNull(held.get(key));
             if (!Copies.agree(values) && diverged.add(key)) {
                 tell(
                         What.DIVERGED,

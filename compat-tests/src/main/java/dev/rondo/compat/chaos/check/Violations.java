@@ -81,7 +81,7 @@ final class Violations {
             }
             lines.add(summary.toString());
             firstOfKey.entrySet().stream().limit(MAX_EXAMPLES).forEach(example -> {
-                int more = countOfKey.get(example.getKey()) - 1;
+                int more = countOfKey.getOrDefault(example.getKey(), 1) - 1;
                 lines.add("    " + example.getValue().words() + (more == 0 ? "" : " (and " + more + " more)"));
             });
             return lines;

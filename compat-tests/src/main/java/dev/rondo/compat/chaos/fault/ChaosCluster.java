@@ -457,7 +457,7 @@ public final class ChaosCluster implements AutoCloseable {
         try (Stream<Path> files = Files.walk(root)) {
             Path kept = Files.createTempDirectory("rondo-chaos-logs-");
             for (Path log : files.filter(file -> file.endsWith("process.log")).toList()) {
-                Files.copy(log, kept.resolve(log.getParent().getFileName() + ".log"));
+                Files.copy(log, kept.resolve(root.relativize(log).getName(0) + ".log"));
             }
             return kept;
         } catch (IOException e) {

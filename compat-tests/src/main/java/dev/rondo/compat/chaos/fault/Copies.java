@@ -1,6 +1,7 @@
 package dev.rondo.compat.chaos.fault;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 
 import dev.rondo.compat.wire.Reply;
 import dev.rondo.compat.wire.RespConnection;
@@ -49,7 +50,9 @@ public final class Copies {
                 Reply failure = Reply.error(String.valueOf(e.getMessage()));
                 open.forEach(key -> result.put(key, List.of(failure, failure)));
             }
-            open = open.stream().filter(key -> !agree(result.get(key))).toList();
+            open = open.stream()
+                    .filter(key -> !agree(requireNonNull(result.get(key))))
+                    .toList();
             if (System.nanoTime() > deadlineNs) {
                 break;
             }

@@ -1,11 +1,13 @@
 package dev.rondo.compat.chaos.load;
 
-import java.io.BufferedReader;
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client in another language. The program gets the nodes as an argument, {@code HOST:PORT,...}, and writes until its
@@ -20,8 +22,7 @@ import java.util.List;
 public final class WritingProgram implements WritingClient {
     private final String name;
     private final List<String> command;
-    private Process process;
-    private BufferedReader output;
+    private @Nullable Process process; // null before the start
 
     /** Prepares a program. The nodes become the last argument of its command line. */
     public WritingProgram(String name, List<String> command, String nodes) {
@@ -41,7 +42,7 @@ public final class WritingProgram implements WritingClient {
             process = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            output = process.inputReader();
+
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -56,7 +57,7 @@ public final class WritingProgram implements WritingClient {
     public Pause pause() {
         say("pause");
         try {
-            String line = output.readLine();
+            String line = requireNonNull(process).inputReader().readLine();
             if (line == null) {
                 throw new IllegalStateException(name + " has ended");
             }
@@ -69,7 +70,7 @@ public final class WritingProgram implements WritingClient {
 
     private void say(String word) {
         try {
-            Writer input = process.outputWriter();
+            Writer input = requireNonNull(process).outputWriter();
             input.write(word + "\n");
             input.flush();
         } catch (IOException e) {
@@ -79,6 +80,8 @@ public final class WritingProgram implements WritingClient {
 
     @Override
     public void close() {
-        process.destroyForcibly();
+        if (process != null) {
+            process.destroyForcibly();
+        }
     }
 }

@@ -43,7 +43,7 @@ final class Pushes implements Scenario {
         Map<String, List<Exchange>> byKey =
                 sent.stream().map(Pipeline::last).collect(Collectors.groupingBy(push -> push.word(1)));
         return keys.stream()
-                .<Round>map(key -> new ListRound(key, byKey.get(key)))
+                .<Round>map(key -> new ListRound(key, byKey.getOrDefault(key, List.of())))
                 .toList();
     }
 }

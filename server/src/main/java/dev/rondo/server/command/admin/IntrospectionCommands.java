@@ -1,6 +1,7 @@
 package dev.rondo.server.command.admin;
 
 import static dev.rondo.server.command.CommandSpec.command;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
@@ -163,12 +164,11 @@ public final class IntrospectionCommands {
         if (!spec.acceptsArity(arguments.length)) {
             throw new CommandException("ERR Invalid number of arguments specified for command");
         }
-        int[] keys = spec.documentedKeyPositions(arguments);
-        boolean none = keys == null || keys.length == 0;
-        if (none && !spec.is(Flag.NO_MANDATORY_KEYS)) {
+        int[] keys = requireNonNullElse(spec.documentedKeyPositions(arguments), new int[0]);
+        if (keys.length == 0 && !spec.is(Flag.NO_MANDATORY_KEYS)) {
             throw new CommandException("ERR Invalid arguments specified for command");
         }
-        writeKeys(call.reply(), spec, arguments, none ? new int[0] : keys, withFlags);
+        writeKeys(call.reply(), spec, arguments, keys, withFlags);
     }
 
     private static void writeKeys(

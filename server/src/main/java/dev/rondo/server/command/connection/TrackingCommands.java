@@ -45,15 +45,13 @@ final class TrackingCommands {
     }
 
     private static @Nullable TrackingOptions optionsOf(Client client) {
-        return ClientTracking.of(client) == null
-                ? null
-                : ClientTracking.of(client).options();
+        ClientTracking tracking = ClientTracking.of(client);
+        return tracking == null ? null : tracking.options();
     }
 
     private static Collection<byte[]> prefixesOf(Client client) {
-        return ClientTracking.of(client) == null
-                ? List.of()
-                : ClientTracking.of(client).prefixes();
+        ClientTracking tracking = ClientTracking.of(client);
+        return tracking == null ? List.of() : tracking.prefixes();
     }
 
     // ---- TRACKING ----

@@ -1,5 +1,7 @@
 package dev.rondo.server.consensus.transaction;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
@@ -127,7 +129,8 @@ final class Participant {
             return;
         }
         boolean isFull = memory.isExhausted();
-        byte[] answer = Codec.encode(new Message.Reserved(request.id(), group, isFull, reservations, copies));
+        byte[] answer =
+                Codec.encode(new Message.Reserved(request.id(), group, isFull, reservations, requireNonNull(copies)));
         slots.await(() -> groups.send(coordinator, answer), () -> {});
     }
 

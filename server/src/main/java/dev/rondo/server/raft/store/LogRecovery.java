@@ -1,5 +1,7 @@
 package dev.rondo.server.raft.store;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.raft.Entry;
 import dev.rondo.server.raft.StoredState;
 import dev.rondo.server.raft.store.LogFolder.LogFile;
@@ -177,7 +179,8 @@ final class LogRecovery {
         }
         return index.groups().entrySet().stream()
                 .collect(Collectors.toMap(
-                        Map.Entry::getKey, each -> stored(each.getValue().state(), entries.get(each.getKey()))));
+                        Map.Entry::getKey,
+                        each -> stored(each.getValue().state(), requireNonNull(entries.get(each.getKey())))));
     }
 
     private void readEntries(long start, long next, Map<Integer, Entry[]> entries) throws IOException {
@@ -199,7 +202,8 @@ final class LogRecovery {
         record.readByte();
         int group = record.readIntVarint();
         Entry entry = RaftCodec.readEntry(record);
-        entries.get(group)[(int) index.groups().get(group).slot(entry.index())] = entry;
+        int slot = (int) requireNonNull(index.groups().get(group)).slot(entry.index());
+        requireNonNull(entries.get(group))[slot] = entry;
     }
 
     private static StoredState stored(GroupState state, Entry[] entries) {

@@ -156,8 +156,8 @@ final class SortCommands {
         if (weight != null && options.by() != null) {
             call.requireWorkingRoom(weight.length);
         }
-        boolean number = !options.alpha() && weight != null;
-        return new Weighted(element, number ? ScoreText.parseWeight(weight) : 0, weight);
+        double number = options.alpha() || weight == null ? 0 : ScoreText.parseWeight(weight);
+        return new Weighted(element, number, weight);
     }
 
     private static Comparator<Weighted> order(SortOptions options) {

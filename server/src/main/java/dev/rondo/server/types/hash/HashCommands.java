@@ -212,8 +212,8 @@ final class HashCommands {
         HashValue hash = read(call);
         call.reply().array(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
-            boolean gone = hash == null || hash.isExpired(call.argument(i), call.fieldTimeMs());
-            call.reply().bulkOrNull(gone ? null : hash.get(call.argument(i)));
+            byte[] field = call.argument(i);
+            call.reply().bulkOrNull(hash == null || hash.isExpired(field, call.fieldTimeMs()) ? null : hash.get(field));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.rondo.server.types.stream;
 
 import static dev.rondo.server.command.CommandSpec.command;
+import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
@@ -124,7 +125,10 @@ final class StreamClaimCommands {
 
     private static void claim(Call call) {
         Entry entry = call.read(call.argument(1));
-        StreamValue stream = entry == null ? null : StreamCommands.valueOf(entry);
+        if (entry == null) {
+            throw StreamGroupCommands.noSuchKeyOrGroup(call.argument(1), call.argument(2));
+        }
+        StreamValue stream = StreamCommands.valueOf(entry);
         StreamGroup group = StreamGroupCommands.requireGroup(stream, call.argument(1), call.argument(2));
         long minIdleMs = minIdleMs(call, "XCLAIM");
         Claim claim = Claim.parse(call);
@@ -185,14 +189,17 @@ final class StreamClaimCommands {
                 throw CommandException.syntax();
             }
         }
-        StreamValue stream = entry == null ? null : StreamCommands.valueOf(entry);
+        if (entry == null) {
+            throw StreamGroupCommands.noSuchKeyOrGroup(call.argument(1), call.argument(2));
+        }
+        StreamValue stream = StreamCommands.valueOf(entry);
         StreamGroup group = StreamGroupCommands.requireGroup(stream, call.argument(1), call.argument(2));
         Claims claims = new Claims(call, entry, group);
         StreamConsumer consumer = claims.consumer(call.argument(3));
         Sweep sweep = new Sweep(stream, minIdleMs, call.nowMs(), count);
         group.pending().forEach(start, sweep::visit);
         for (StreamId id : sweep.claimed) {
-            PendingEntry pending = group.pending().find(id);
+            PendingEntry pending = requireNonNull(group.pending().find(id));
             long deliveries = pending.deliveries() + (justId ? 0 : 1);
             group.assign(id, consumer, call.nowMs(), deliveries);
             consumer.active(call.nowMs());

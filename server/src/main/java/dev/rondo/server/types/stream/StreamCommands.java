@@ -176,7 +176,9 @@ final class StreamCommands {
             }
         }
         Entry entry = call.write(call.argument(1), StreamValue.class);
-        check(entry != null, "ERR no such key");
+        if (entry == null) {
+            throw new CommandException("ERR no such key");
+        }
         StreamValue stream = valueOf(entry);
         check(
                 !id.isBefore(stream.maxDeletedId()),

@@ -87,10 +87,14 @@ final class StreamGroupCommands {
     static StreamGroup requireGroup(@Nullable StreamValue stream, byte[] key, byte[] name) {
         StreamGroup group = stream == null ? null : stream.group(name);
         if (group == null) {
-            throw new CommandException(
-                    "NOGROUP No such key '" + Ascii.cString(key) + "' or consumer group '" + Ascii.cString(name) + "'");
+            throw noSuchKeyOrGroup(key, name);
         }
         return group;
+    }
+
+    static CommandException noSuchKeyOrGroup(byte[] key, byte[] name) {
+        return new CommandException(
+                "NOGROUP No such key '" + Ascii.cString(key) + "' or consumer group '" + Ascii.cString(name) + "'");
     }
 
     /** Like {@link #requireGroup}, for a stream that exists. The error message is different. */
@@ -233,7 +237,7 @@ final class StreamGroupCommands {
                 acknowledged += group.acknowledge(id) ? 1 : 0;
             }
         }
-        if (acknowledged > 0) {
+        if (entry != null && acknowledged > 0) {
             call.changedQuietly(entry);
         }
         call.reply().integer(acknowledged);

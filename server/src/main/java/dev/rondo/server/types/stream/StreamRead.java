@@ -345,7 +345,7 @@ final class StreamRead implements KeyWait.Taker {
             StreamGroup group = stream == null ? null : stream.group(options.group);
             return stream == null || group == null || stream.hasNewFor(group);
         }
-        return stream != null && stream.size() > 0 && isBehindAny(stream.topId(), entry.key());
+        return entry != null && stream != null && stream.size() > 0 && isBehindAny(stream.topId(), entry.key());
     }
 
     private boolean isBehindAny(StreamId id, byte[] key) {

@@ -79,8 +79,10 @@ final class BitmapCommands {
     private void getBit(Call call) {
         long offset = access.offset(call, call.argument(2));
         Object string = call.readString(call.argument(1));
-        boolean within = string != null && offset >> 3 < StringValue.length(string);
-        call.reply().integer(within && Bitmap.get(StringValue.array(string), offset) ? 1 : 0);
+        boolean isSet = string != null
+                && offset >> 3 < StringValue.length(string)
+                && Bitmap.get(StringValue.array(string), offset);
+        call.reply().integer(isSet ? 1 : 0);
     }
 
     // ---- ranges ----

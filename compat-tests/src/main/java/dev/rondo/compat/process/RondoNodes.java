@@ -228,6 +228,7 @@ public final class RondoNodes {
     }
 
     private static String launcher() {
+        StartArchive.ensureExists();
         return RepositoryRoot.find().resolve("rondo").toString();
     }
 

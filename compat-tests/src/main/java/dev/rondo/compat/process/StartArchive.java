@@ -23,6 +23,11 @@ final class StartArchive {
         return FLAGS;
     }
 
+    /** Has the archive made now. Otherwise, nodes that the launcher starts together would each make one. */
+    static void ensureExists() {
+        // The initialization of this class has done it.
+    }
+
     private static List<String> prepare() {
         Path root = RepositoryRoot.find();
         ProcessBuilder launcher = new ProcessBuilder(root.resolve("rondo").toString(), "--version")

@@ -150,7 +150,10 @@ final class Requests {
     /** Whether the request may be lost because the stream to the node broke. */
     boolean isLost(SlotState state, NodeId node) {
         PendingSyncRequest request = state.request;
-        return request != null && !request.isOver && request.primary.equals(node) && (request.isSent || !request.hasReplica);
+        return request != null
+                && !request.isOver
+                && request.primary.equals(node)
+                && (request.isSent || !request.hasReplica);
     }
 
     /** Whether this is the number of the newest request, and the request is still open. */

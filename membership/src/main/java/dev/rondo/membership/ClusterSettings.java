@@ -1,8 +1,6 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import dev.rondo.membership.proto.PlacementProtos;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -38,7 +36,6 @@ public record ClusterSettings(SortedMap<String, Value> values) {
 
     private static final String COMMIT_MODE = "commit-mode";
     private static final String RAFT = "raft";
-    private static final int MAX_VALUES = 256;
 
     /**
      * The value of one directive.
@@ -171,21 +168,19 @@ public record ClusterSettings(SortedMap<String, Value> values) {
                 + " on any of its nodes) or start this node with commit-mode " + theirs.text;
     }
 
-    void write(DataOutput out) throws IOException {
-        Wire.writeVarint(out, values.size());
-        for (Map.Entry<String, Value> each : values.entrySet()) {
-            out.writeUTF(each.getKey());
-            out.writeLong(each.getValue().version);
-            out.writeUTF(each.getValue().text);
-        }
+    List<PlacementProtos.Setting> toProto() {
+        List<PlacementProtos.Setting> settings = new ArrayList<>();
+        values.forEach((name, value) -> settings.add(PlacementProtos.Setting.newBuilder()
+                .setName(name)
+                .setVersion(value.version)
+                .setText(value.text)
+                .build()));
+        return settings;
     }
 
-    static ClusterSettings read(DataInput in) throws IOException {
-        int count = Wire.readBounded(in, MAX_VALUES, "number of settings");
+    static ClusterSettings fromProto(List<PlacementProtos.Setting> settings) {
         SortedMap<String, Value> values = new TreeMap<>();
-        for (int i = 0; i < count; i++) {
-            values.put(in.readUTF(), new Value(in.readLong(), in.readUTF()));
-        }
+        settings.forEach(each -> values.put(each.getName(), new Value(each.getVersion(), each.getText())));
         return new ClusterSettings(values);
     }
 }

@@ -1,8 +1,6 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import dev.rondo.membership.proto.PlacementProtos;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -253,65 +251,39 @@ public final class Holdings {
         positions.split(runs);
     }
 
-    /**
-     * Writes the compact binary form, in this order:
-     *
-     * <ul>
-     *   <li>the sets as run lengths;
-     *   <li>the {@link Positions} of the held slots;
-     *   <li>the replicas from the disk;
-     *   <li>whether only acknowledged writes count;
-     *   <li>the number of followers plus 1, and the followers; or 0 if they are unknown.
-     * </ul>
-     */
-    public void write(DataOutput out) throws IOException {
-        Wire.writeBits(out, primary, SlotTable.SLOTS);
-        Wire.writeBits(out, inSync, SlotTable.SLOTS);
-        Wire.writeBits(out, outdated, SlotTable.SLOTS);
-        Wire.writeBits(out, unmerged, SlotTable.SLOTS);
-        Wire.writeBits(out, stale, SlotTable.SLOTS);
-        positions.write(out);
-        restored.write(out);
-        out.writeBoolean(onlyAcknowledged);
-        writeFollowers(out);
+    PlacementProtos.Inventory toProto() {
+        var proto = PlacementProtos.Inventory.newBuilder()
+                .setPrimary(SlotSetCodec.toProto(primary))
+                .setInSync(SlotSetCodec.toProto(inSync))
+                .setOutdated(SlotSetCodec.toProto(outdated))
+                .setUnmerged(SlotSetCodec.toProto(unmerged))
+                .setStale(SlotSetCodec.toProto(stale))
+                .setPositions(positions.toProto())
+                .setRestored(restored.toProto())
+                .setOnlyAcknowledged(onlyAcknowledged);
+        if (followers != null) {
+            proto.setKnowsFollowers(true);
+            followers.forEach((node, slots) -> proto.addFollowers(PlacementProtos.Inventory.Follower.newBuilder()
+                    .setNode(node.toProto())
+                    .setSlots(SlotSetCodec.toProto(slots))));
+        }
+        return proto.build();
     }
 
-    private void writeFollowers(DataOutput out) throws IOException {
-        if (followers == null) {
-            Wire.writeVarint(out, 0);
-            return;
-        }
-        Wire.writeVarint(out, followers.size() + 1L);
-        for (Map.Entry<Identity, BitSet> each : followers.entrySet()) {
-            each.getKey().write(out);
-            Wire.writeBits(out, each.getValue(), SlotTable.SLOTS);
-        }
-    }
-
-    /**
-     * Reads the binary form.
-     *
-     * @throws IOException when the bytes end early or are out of range
-     */
-    public static Holdings read(DataInput in) throws IOException {
-        BitSet primary = Wire.readBits(in, SlotTable.SLOTS);
-        BitSet inSync = Wire.readBits(in, SlotTable.SLOTS);
-        BitSet outdated = Wire.readBits(in, SlotTable.SLOTS);
-        BitSet unmerged = Wire.readBits(in, SlotTable.SLOTS);
-        BitSet stale = Wire.readBits(in, SlotTable.SLOTS);
-        Positions positions = Positions.read(in, union(primary, inSync, outdated, unmerged));
+    static Holdings fromProto(PlacementProtos.Inventory proto) {
+        BitSet primary = SlotSetCodec.fromProto(proto.getPrimary());
+        BitSet inSync = SlotSetCodec.fromProto(proto.getInSync());
+        BitSet outdated = SlotSetCodec.fromProto(proto.getOutdated());
+        BitSet unmerged = SlotSetCodec.fromProto(proto.getUnmerged());
+        Positions positions = Positions.fromProto(proto.getPositions(), union(primary, inSync, outdated, unmerged));
         Holdings holdings = new Holdings(primary, inSync, outdated, unmerged, positions)
-                .withStale(stale)
-                .withRestored(RestoredCopies.read(in))
-                .withOnlyAcknowledged(in.readBoolean());
-        int members = Wire.readBounded(in, SlotTableCodec.MAX_MEMBERS + 1, "followers") - 1;
-        if (members < 0) {
-            return holdings;
-        }
+                .withStale(SlotSetCodec.fromProto(proto.getStale()))
+                .withRestored(RestoredCopies.fromProto(proto.getRestored()))
+                .withOnlyAcknowledged(proto.getOnlyAcknowledged());
         Map<Identity, BitSet> followers = new HashMap<>();
-        for (int i = 0; i < members; i++) {
-            followers.put(Identity.read(in), Wire.readBits(in, SlotTable.SLOTS));
+        for (PlacementProtos.Inventory.Follower each : proto.getFollowersList()) {
+            followers.put(Identity.fromProto(each.getNode()), SlotSetCodec.fromProto(each.getSlots()));
         }
-        return holdings.withFollowers(followers);
+        return proto.getKnowsFollowers() ? holdings.withFollowers(followers) : holdings;
     }
 }

@@ -1,8 +1,6 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import dev.rondo.membership.proto.PlacementProtos;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +27,14 @@ public record Identity(NodeId id, long incarnation) {
         return new Identity(member.id(), member.incarnation());
     }
 
-    void write(DataOutput out) throws IOException {
-        id.write(out);
-        out.writeLong(incarnation);
+    PlacementProtos.Identity toProto() {
+        return PlacementProtos.Identity.newBuilder()
+                .setId(id.toProto())
+                .setIncarnation(incarnation)
+                .build();
     }
 
-    static Identity read(DataInput in) throws IOException {
-        return new Identity(NodeId.read(in), in.readLong());
+    static Identity fromProto(PlacementProtos.Identity proto) {
+        return new Identity(NodeId.fromProto(proto.getId()), proto.getIncarnation());
     }
 }

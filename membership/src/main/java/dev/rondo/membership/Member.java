@@ -1,9 +1,6 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
-import java.io.StreamCorruptedException;
+import dev.rondo.membership.proto.PlacementProtos;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -127,37 +124,30 @@ public record Member(
         return host + ":" + mainPort();
     }
 
-    /** Writes the binary form. */
-    public void write(DataOutput out) throws IOException {
-        id.write(out);
-        out.writeLong(incarnation);
-        out.writeUTF(host);
-        out.writeShort(port);
-        out.writeShort(tlsPort);
-        out.writeShort(replicaPort);
-        out.writeShort(busPort);
-        out.writeUTF(zone);
-        Wire.writeVarint(out, weight);
+    PlacementProtos.Member toProto() {
+        return PlacementProtos.Member.newBuilder()
+                .setIdentity(Identity.of(this).toProto())
+                .setHost(host)
+                .setPort(port)
+                .setTlsPort(tlsPort)
+                .setReplicaPort(replicaPort)
+                .setBusPort(busPort)
+                .setZone(zone)
+                .setWeight(weight)
+                .build();
     }
 
-    /**
-     * Reads the binary form.
-     *
-     * @throws IOException when the bytes end early or are out of range
-     */
-    public static Member read(DataInput in) throws IOException {
-        NodeId id = NodeId.read(in);
-        long incarnation = in.readLong();
-        String host = in.readUTF();
-        int port = in.readUnsignedShort();
-        int tlsPort = in.readUnsignedShort();
-        int replicaPort = in.readUnsignedShort();
-        int busPort = in.readUnsignedShort();
-        String zone = in.readUTF();
-        int weight = Wire.readBounded(in, MAX_WEIGHT, "weight");
-        if (!arePorts(port, tlsPort, replicaPort, busPort)) {
-            throw new StreamCorruptedException("port 0 announced by " + id);
-        }
-        return new Member(id, incarnation, host, port, tlsPort, replicaPort, busPort, zone, weight);
+    static Member fromProto(PlacementProtos.Member proto) {
+        Identity identity = Identity.fromProto(proto.getIdentity());
+        return new Member(
+                identity.id(),
+                identity.incarnation(),
+                proto.getHost(),
+                proto.getPort(),
+                proto.getTlsPort(),
+                proto.getReplicaPort(),
+                proto.getBusPort(),
+                proto.getZone(),
+                proto.getWeight());
     }
 }

@@ -1,8 +1,6 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import com.google.protobuf.ByteString;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -96,16 +94,14 @@ public final class NodeId implements Comparable<NodeId> {
         return new NodeId(HexFormat.of().formatHex(bytes));
     }
 
-    /** Writes the {@value #SIZE_BYTES}-byte binary form. */
-    public void write(DataOutput out) throws IOException {
-        out.write(HexFormat.of().parseHex(hex));
+    /** The {@value #SIZE_BYTES} bytes that stand for this id in messages. */
+    public ByteString toProto() {
+        return ByteString.copyFrom(HexFormat.of().parseHex(hex));
     }
 
-    /** Reads the binary form. */
-    public static NodeId read(DataInput in) throws IOException {
-        byte[] bytes = new byte[SIZE_BYTES];
-        in.readFully(bytes);
-        return ofBytes(bytes);
+    /** Throws an {@link IllegalArgumentException} if the number of bytes is wrong. */
+    public static NodeId fromProto(ByteString bytes) {
+        return ofBytes(bytes.toByteArray());
     }
 
     @Override

@@ -1,15 +1,9 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
-import java.io.StreamCorruptedException;
-import java.util.ArrayList;
+import dev.rondo.membership.proto.PlacementProtos;
+import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
 import java.util.function.IntToLongFunction;
-import java.util.function.LongFunction;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,75 +86,31 @@ final class Positions {
         return word < words.length ? before[word] + Long.bitCount(words[word] & ((1L << slot) - 1)) : sequences.length;
     }
 
-    /** Writes the sequence numbers, the distinct origins, runs of equal origins, and runs of equal terms. */
-    void write(DataOutput out) throws IOException {
-        Wire.writeVarints(out, sequences);
-        List<Identity> distinct = new ArrayList<>();
-        for (int first = 0; first < SlotTable.SLOTS; first = origins.end(first)) {
+    PlacementProtos.Positions toProto() {
+        var proto = PlacementProtos.Positions.newBuilder();
+        Arrays.stream(sequences).forEach(proto::addSequences);
+        SlotRuns runs = new SlotRuns();
+        split(runs);
+        for (int first = held.nextSetBit(0); first >= 0; first = held.nextSetBit(runs.end(first))) {
+            var run = PlacementProtos.Positions.Run.newBuilder()
+                    .setFirstSlot(first)
+                    .setTerm(terms.get(first));
             Identity origin = origins.get(first);
-            if (origin != null && !distinct.contains(origin)) {
-                distinct.add(origin);
-            }
+            proto.addRuns(origin == null ? run : run.setOrigin(origin.toProto()));
         }
-        Wire.writeVarint(out, distinct.size());
-        for (Identity origin : distinct) {
-            origin.write(out);
-        }
-        writeRuns(out, origins, origin -> distinct.indexOf(origin) + 1L);
-        writeRuns(out, terms, Long::longValue);
+        return proto.build();
     }
 
-    /** Writes pairs: a count of held slots, and the number that stands for their value. */
-    private <T extends @Nullable Object> void writeRuns(DataOutput out, SlotMap<T> values, ToLongFunction<T> numberOf)
-            throws IOException {
-        for (int first = held.nextSetBit(0); first >= 0; first = held.nextSetBit(values.end(first))) {
-            Wire.writeVarint(out, heldBefore(values.end(first)) - heldBefore(first));
-            Wire.writeVarint(out, numberOf.applyAsLong(values.get(first)));
-        }
-    }
-
-    /**
-     * Reads the positions of these slots. Takes ownership of {@code held}.
-     *
-     * @throws IOException when the bytes end early or are out of range
-     */
-    static Positions read(DataInput in, BitSet held) throws IOException {
+    /** Takes ownership of {@code held}. */
+    static Positions fromProto(PlacementProtos.Positions proto, BitSet held) {
         long[] sequences = new long[held.cardinality()];
-        for (int i = 0; i < sequences.length; i++) {
-            sequences[i] = Wire.readVarint(in);
+        Arrays.setAll(sequences, proto::getSequences);
+        SlotMap.Builder<@Nullable Identity> origins = new SlotMap.Builder<>(null);
+        SlotMap.Builder<Long> terms = new SlotMap.Builder<>(0L);
+        for (PlacementProtos.Positions.Run run : proto.getRunsList()) {
+            origins.from(run.getFirstSlot(), run.hasOrigin() ? Identity.fromProto(run.getOrigin()) : null);
+            terms.from(run.getFirstSlot(), run.getTerm());
         }
-        int count = Wire.readBounded(in, SlotTableCodec.MAX_MEMBERS, "origins");
-        @Nullable Identity[] byNumber = new Identity[1 + count]; // 0 stands for no origin
-        for (int i = 1; i <= count; i++) {
-            byNumber[i] = Identity.read(in);
-        }
-        SlotMap<@Nullable Identity> origins = readRuns(in, held, count, "origin", number -> byNumber[(int) number]);
-        return new Positions(held, sequences, origins, readRuns(in, held, Long.MAX_VALUE, "term", Long::valueOf));
-    }
-
-    private static <T extends @Nullable Object> SlotMap<T> readRuns(
-            DataInput in, BitSet held, long max, String what, LongFunction<T> valueOf) throws IOException {
-        SlotMap.Builder<T> values = new SlotMap.Builder<>(valueOf.apply(0));
-        for (int first = held.nextSetBit(0); first >= 0; ) {
-            int count = Wire.readBounded(in, SlotTable.SLOTS, "slots of a run");
-            long number = Wire.readVarint(in);
-            if (count == 0 || number < 0 || number > max) {
-                throw new StreamCorruptedException(count + " slots with " + what + " " + number);
-            }
-            values.from(first, valueOf.apply(number));
-            first = skip(held, first, count);
-        }
-        return values.build();
-    }
-
-    /** The held slot that comes {@code count} held slots after {@code from}; -1 if there is none. */
-    private static int skip(BitSet held, int from, int count) {
-        int slot = from;
-        for (int left = count; left > 0 && slot >= 0; ) {
-            int skipped = Math.min(left, held.nextClearBit(slot) - slot);
-            left -= skipped;
-            slot = held.nextSetBit(slot + skipped);
-        }
-        return slot;
+        return new Positions(held, sequences, origins.build(), terms.build());
     }
 }

@@ -1,8 +1,7 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import dev.rondo.membership.proto.PlacementProtos;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.IntToLongFunction;
 
@@ -59,29 +58,19 @@ public final class RestoredCopies {
         return order == 0 ? Long.compare(sequences[slot], other.sequences[slot]) : order;
     }
 
-    /** Writes the slots as run lengths, and the position of each. */
-    void write(DataOutput out) throws IOException {
-        Wire.writeBits(out, slots, SlotTable.SLOTS);
-        for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-            Wire.writeVarint(out, versions[slot]);
-            Wire.writeVarint(out, sequences[slot]);
-        }
+    PlacementProtos.RestoredSlots toProto() {
+        var proto = PlacementProtos.RestoredSlots.newBuilder().setSlots(SlotSetCodec.toProto(slots));
+        slots.stream().forEach(slot -> proto.addVersions(versions[slot]).addSequences(sequences[slot]));
+        return proto.build();
     }
 
-    /**
-     * Reads the binary form.
-     *
-     * @throws IOException when the bytes end early or are out of range
-     */
-    static RestoredCopies read(DataInput in) throws IOException {
-        BitSet slots = Wire.readBits(in, SlotTable.SLOTS);
-        long[] versions = new long[slots.length()];
-        long[] sequences = new long[slots.length()];
-        for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-            versions[slot] = Wire.readVarint(in);
-            sequences[slot] = Wire.readVarint(in);
-        }
-        return slots.isEmpty() ? NONE : new RestoredCopies(slots, versions, sequences);
+    static RestoredCopies fromProto(PlacementProtos.RestoredSlots proto) {
+        BitSet slots = SlotSetCodec.fromProto(proto.getSlots());
+        int[] ascending = slots.stream().toArray();
+        return of(
+                slots,
+                slot -> proto.getVersions(Arrays.binarySearch(ascending, slot)),
+                slot -> proto.getSequences(Arrays.binarySearch(ascending, slot)));
     }
 
     /** Splits runs until each has either only restored replicas or none. */

@@ -1,7 +1,6 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
+import dev.rondo.membership.proto.PlacementProtos;
 import java.io.IOException;
 import java.util.BitSet;
 
@@ -34,28 +33,32 @@ public record SlotReport(
         return holdings.inSync();
     }
 
-    /** Writes the binary form. */
-    public void write(DataOutput out) throws IOException {
-        member.write(out);
-        out.writeLong(epoch);
-        out.writeBoolean(table.epoch() != 0);
+    /** The form in which the report travels. */
+    public PlacementProtos.SlotReport toProto() {
+        var proto = PlacementProtos.SlotReport.newBuilder()
+                .setMember(member.toProto())
+                .setEpoch(epoch)
+                .setInventory(holdings.toProto())
+                .addAllSettings(settings.toProto())
+                .setClusterId(clusterId);
         if (table.epoch() != 0) {
-            table.write(out);
+            proto.setTable(table.toProto());
         }
-        holdings.write(out);
-        settings.write(out);
-        out.writeLong(clusterId);
+        return proto.build();
     }
 
-    /**
-     * Reads the binary form.
-     *
-     * @throws IOException when the bytes end early or are out of range
-     */
-    public static SlotReport read(DataInput in) throws IOException {
-        Member member = Member.read(in);
-        long epoch = in.readLong();
-        SlotTable table = in.readBoolean() ? SlotTable.read(in) : SlotTable.NONE;
-        return new SlotReport(member, epoch, table, Holdings.read(in), ClusterSettings.read(in), in.readLong());
+    /** Throws an {@link IOException} if a value is missing or out of range. */
+    public static SlotReport fromProto(PlacementProtos.SlotReport proto) throws IOException {
+        try {
+            return new SlotReport(
+                    Member.fromProto(proto.getMember()),
+                    proto.getEpoch(),
+                    proto.hasTable() ? SlotTable.fromProto(proto.getTable()) : SlotTable.NONE,
+                    Holdings.fromProto(proto.getInventory()),
+                    ClusterSettings.fromProto(proto.getSettingsList()),
+                    proto.getClusterId());
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new IOException("bad report: " + e.getMessage(), e);
+        }
     }
 }

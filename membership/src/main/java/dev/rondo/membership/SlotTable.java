@@ -1,7 +1,6 @@
 package dev.rondo.membership;
 
-import java.io.DataInput;
-import java.io.DataOutput;
+import dev.rondo.membership.proto.PlacementProtos;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -297,18 +296,18 @@ public final class SlotTable {
                 || !target[first].equals(other.target[first]);
     }
 
-    /** Writes the compact binary form: members, distinct owner lists, runs of slots. */
-    public void write(DataOutput out) throws IOException {
-        SlotTableCodec.write(this, out);
+    /** The form in which the table travels and is stored. */
+    public PlacementProtos.SlotTable toProto() {
+        return SlotTableCodec.toProto(this);
     }
 
-    /**
-     * Reads the binary form.
-     *
-     * @throws IOException if the bytes end early or are inconsistent
-     */
-    public static SlotTable read(DataInput in) throws IOException {
-        return SlotTableCodec.read(in);
+    /** Throws an {@link IOException} if a value is missing or out of range. */
+    public static SlotTable fromProto(PlacementProtos.SlotTable proto) throws IOException {
+        try {
+            return SlotTableCodec.fromProto(proto);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new IOException("bad slot table: " + e.getMessage(), e);
+        }
     }
 
     @Override

@@ -2,12 +2,7 @@ package dev.rondo.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -78,10 +73,6 @@ class ClusterSettingsTest {
     @Test
     void theyTravel() throws IOException {
         ClusterSettings settings = cluster(REPLICAS, "1").changed(Map.of(MODE, "replica"), 1000);
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        settings.write(new DataOutputStream(bytes));
-        assertEquals(
-                settings, ClusterSettings.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))));
-        assertTrue(bytes.size() < 100);
+        assertEquals(settings, ClusterSettings.fromProto(settings.toProto()));
     }
 }

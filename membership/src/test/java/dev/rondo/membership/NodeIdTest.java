@@ -21,8 +21,7 @@ class NodeIdTest {
     @Test
     void binaryFormIsTwentyBytesAndReadsBack() throws IOException {
         NodeId id = NodeId.random(new SplittableRandom(7));
-        byte[] bytes = Samples.bytes(id::write);
-        assertEquals(NodeId.SIZE_BYTES, bytes.length);
-        assertEquals(id, Samples.read(bytes, NodeId::read));
+        assertEquals(NodeId.SIZE_BYTES, id.toProto().size());
+        assertEquals(id, NodeId.fromProto(id.toProto()));
     }
 }

@@ -254,13 +254,13 @@ class RestoredCopiesTest {
     @Test
     void reportsAndTablesKeepEverything() throws IOException {
         restored(b, 7, 90);
-        SlotReport read = Samples.read(Samples.bytes(reports.get(0)::write), SlotReport::read);
+        SlotReport read = SlotReport.fromProto(reports.get(0).toProto());
         assertTrue(read.holdings().restored().has(SLOT));
         assertEquals(
                 0, read.holdings().restored().compare(reports.get(0).holdings().restored(), SLOT));
 
         primary(LostSlots.WAIT, true);
-        SlotTable table = Samples.read(Samples.bytes(newest::write), SlotTable::read);
+        SlotTable table = SlotTable.fromProto(newest.toProto());
         assertEquals(newest, table);
         assertEquals(new LastOwners(List.of(a.id(), b.id()), List.of(Identity.of(a))), table.lastOwners(SLOT));
     }

@@ -62,7 +62,7 @@ class SlotMapTest {
             for (int slot = SLOTS - 1; slot >= 0; slot--) {
                 builder.owners(slot, lists.get(owners[slot]), lists.get(target[slot]));
             }
-            SlotTable table = Samples.read(Samples.bytes(builder.build()::write), SlotTable::read);
+            SlotTable table = SlotTable.fromProto(builder.build().toProto());
 
             assertEquals(!Arrays.equals(owners, target), table.hasMoves());
             for (int slot = SLOTS - 1, end = SLOTS; slot >= 0; slot--) {
@@ -91,7 +91,7 @@ class SlotMapTest {
                             slot -> 7L * slot,
                             SlotMap.of(slot -> lives[origins[slot]]))
                     .withTerms(SlotMap.of(slot -> (long) terms[slot]));
-            Holdings read = Samples.read(Samples.bytes(sent::write), Holdings::read);
+            Holdings read = Holdings.fromProto(sent.toProto());
 
             for (int slot = 0; slot < SLOTS; slot++) {
                 assertEquals(roles[slot] == 0 ? -1 : 7L * slot, read.seq(slot));

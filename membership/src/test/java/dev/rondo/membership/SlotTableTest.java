@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.proto.PlacementProtos;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +81,7 @@ class SlotTableTest {
     @Property(tries = 60)
     void everyTableReadsBackFromItsBytes(@ForAll @IntRange(max = 20) int count, @ForAll long seed) throws IOException {
         SlotTable table = randomTable(count, seed);
-        SlotTable back = Samples.read(Samples.bytes(table::write), SlotTable::read);
+        SlotTable back = parse(table.toProto().toByteArray());
         assertEquals(table, back);
         assertEquals(table.ranges(), back.ranges());
         assertEquals(table.hashCode(), back.hashCode());
@@ -87,16 +89,29 @@ class SlotTableTest {
 
     @Property(tries = 60)
     void damagedBytesAreRefusedOrReadAsSomeTable(@ForAll long seed, @ForAll int at, @ForAll byte value) {
-        byte[] bytes = Samples.bytes(randomTable(3, seed)::write);
+        byte[] bytes = randomTable(3, seed).toProto().toByteArray();
         bytes[Math.floorMod(at, bytes.length)] = value;
         try {
-            SlotTable table = Samples.read(bytes, SlotTable::read);
+            SlotTable table = parse(bytes);
             assertEquals(
                     SlotTable.SLOTS,
                     table.ranges().get(table.ranges().size() - 1).last() + 1);
         } catch (IOException e) {
             assertNotEquals("", e.toString());
         }
+    }
+
+    @Test
+    void aTableThatEndsEarlyIsRefused() {
+        byte[] whole = SlotTable.ofOne(1, A).toProto().toByteArray();
+        for (int length = 0; length < whole.length; length++) {
+            byte[] part = Arrays.copyOf(whole, length);
+            assertThrows(IOException.class, () -> parse(part));
+        }
+    }
+
+    private static SlotTable parse(byte[] bytes) throws IOException {
+        return SlotTable.fromProto(PlacementProtos.SlotTable.parseFrom(bytes));
     }
 
     private static SlotTable randomTable(int count, long seed) {
@@ -132,7 +147,7 @@ class SlotTableTest {
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             three.owners(slot, slot < 5461 ? List.of(A.id(), B.id()) : List.of(C.id(), A.id()));
         }
-        assertTrue(Samples.bytes(three.build()::write).length < 1000);
+        assertTrue(three.build().toProto().toByteArray().length < 1000);
 
         Random random = new Random(1);
         List<Member> members = Samples.members(200);
@@ -144,7 +159,7 @@ class SlotTableTest {
                     slot,
                     List.of(members.get(primary).id(), members.get(replica).id()));
         }
-        int size = Samples.bytes(many.build()::write).length;
+        int size = many.build().toProto().toByteArray().length;
         assertTrue(size < 110_000, "bytes: " + size);
     }
 
@@ -157,7 +172,7 @@ class SlotTableTest {
         inSync.set(4999);
         Holdings holdings = Holdings.of(primary, inSync, slot -> slot * 1_000_003L);
         SlotReport report = new SlotReport(A, 5, SlotTable.ofOne(5, A), holdings);
-        SlotReport back = Samples.read(Samples.bytes(report::write), SlotReport::read);
+        SlotReport back = SlotReport.fromProto(report.toProto());
 
         assertEquals(A, back.member());
         assertEquals(report.table(), back.table());
@@ -190,7 +205,7 @@ class SlotTableTest {
                         slot -> 1,
                         SlotMap.of(slot -> slot < 100 ? one : slot < 200 ? null : two))
                 .withTerms(SlotMap.of(slot -> slot / 1000L << 40));
-        Holdings back = Samples.read(Samples.bytes(holdings::write), Holdings::read);
+        Holdings back = Holdings.fromProto(holdings.toProto());
 
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             assertEquals(slot == 7, back.isPrimary(slot));
@@ -214,7 +229,7 @@ class SlotTableTest {
         followed.set(3, 7);
         Identity one = Identity.of(A);
         Holdings holdings = Holdings.of(primary, new BitSet(), slot -> 1).withFollowers(Map.of(one, followed));
-        Holdings back = Samples.read(Samples.bytes(holdings::write), Holdings::read);
+        Holdings back = Holdings.fromProto(holdings.toProto());
 
         for (int slot = 0; slot < 9; slot++) {
             assertEquals(slot >= 3 && slot < 7, back.isFollowedBy(one, slot));

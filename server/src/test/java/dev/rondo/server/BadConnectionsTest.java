@@ -31,8 +31,8 @@ class BadConnectionsTest {
             "AUTH wrong\r\n",
             "\0\0\0\4junk",
             "\26\3\1\0\4junk",
-            // A greeting of the bus from a node of the cluster "x". Its answer can meet a reset.
-            "\0\0\0\40rnd3\1" + "n".repeat(16) + "\4\177\0\0\1\0\1" + "\0\1x\0",
+            // A hello from a node of the cluster "x". Its answer can meet a reset.
+            "RNDO\0\7\10\1\20\1\32\1x",
             "POST /commands?node=%zz HTTP/1.1\r\nHost: localhost\r\nOrigin: http://localhost\r\n\r\n");
 
     private static final Map<String, Integer> ports = new HashMap<>();
@@ -41,7 +41,8 @@ class BadConnectionsTest {
     @BeforeAll
     static void start(@TempDir Path folder) {
         TestAuthority authority = new TestAuthority(folder).sign("node");
-        List<String> directives = new ArrayList<>(List.of(PlainNode.clusterOfOne("cluster-secret", "s3cret")));
+        List<String> directives =
+                new ArrayList<>(List.of(PlainNode.clusterOfOne("cluster-secret", "the-secret-of-the-nodes")));
         directives.addAll(List.of("tls-cert-file", authority.file("node.crt").toString()));
         directives.addAll(List.of("tls-key-file", authority.file("node.key").toString()));
         directives.addAll(List.of("tls-ca-cert-file", authority.file("ca.crt").toString()));
@@ -51,7 +52,7 @@ class BadConnectionsTest {
             directives.addAll(List.of(name, ports.get(name).toString()));
         }
         ports.put("bus", Integer.valueOf(directives.get(directives.indexOf("cluster-port") + 1)));
-        ports.put("failure detection", ports.get("bus") + BusConfig.FAILURE_PORT_OFFSET);
+        ports.put("transport", ports.get("bus") + BusConfig.TRANSPORT_PORT_OFFSET);
         node = new PlainNode(directives.toArray(String[]::new));
     }
 
@@ -70,7 +71,7 @@ class BadConnectionsTest {
                 "console-port",
                 "metrics-port",
                 "bus",
-                "failure detection"
+                "transport"
             })
     void hundredsOfBadConnectionsLeaveAFewLines(String port) {
         try (CapturedLog log = new CapturedLog()) {

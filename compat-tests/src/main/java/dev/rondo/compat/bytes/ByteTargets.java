@@ -79,13 +79,7 @@ public final class ByteTargets {
                 new ByteTarget("user-files", RuleException.class, 1, this::readUsers),
                 new ByteTarget("config-files", ConfigException.class, 4, ByteTargets::configure),
                 ofBus("bus-hello", BusParsers::hello),
-                ofBus("bus-answer", BusParsers::answer),
-                ofBus("bus-frame", BusParsers::frame),
-                ofBus("bus-message", BusParsers::message),
-                ofBus("bus-batch", BusParsers::batch),
-                ofBus("bus-detection", BusParsers::detection),
-                ofBus("bus-discovery", BusParsers::discovery),
-                ofBus("bus-mail", BusParsers::mail));
+                ofBus("bus-control", BusParsers::control));
     }
 
     private static ByteTarget ofBus(String name, ByteTarget.Parser parser) {

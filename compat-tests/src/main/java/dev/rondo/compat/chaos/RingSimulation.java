@@ -11,9 +11,6 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.TablePlanner;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -65,7 +62,7 @@ final class RingSimulation implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         random = new SplittableRandom(seed);
         System.out.printf(
                 "%d slots, %d replica(s), %d changes at each size, seed %d%n%n", SLOTS, replicas, changes, seed);
@@ -94,7 +91,7 @@ final class RingSimulation implements Callable<Integer> {
         return 0;
     }
 
-    private Figures simulate(int size) throws IOException {
+    private Figures simulate(int size) {
         Figures figures = new Figures();
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < size; i++) {
@@ -124,8 +121,7 @@ final class RingSimulation implements Callable<Integer> {
         return new Member(NodeId.random(random), number, host, 6379, 16379, "", 100);
     }
 
-    private void account(Figures figures, Assignment before, Assignment after, List<Member> members)
-            throws IOException {
+    private void account(Figures figures, Assignment before, Assignment after, List<Member> members) {
         Map<NodeId, int[]> had = new HashMap<>();
         Map<NodeId, int[]> has = new HashMap<>();
         members.forEach(member -> {
@@ -152,9 +148,7 @@ final class RingSimulation implements Callable<Integer> {
             builder.owners(slot, after.owners(slot));
         }
         SlotTable table = builder.build();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        table.write(new DataOutputStream(bytes));
-        figures.tableBytes = Math.max(figures.tableBytes, bytes.size());
+        figures.tableBytes = Math.max(figures.tableBytes, table.toProto().getSerializedSize());
         figures.ranges = Math.max(figures.ranges, table.ranges().size());
     }
 

@@ -31,7 +31,7 @@ class ByteTargetsTest {
     @Test
     void acceptsAllExamplesOfTablesAndReports() throws IOException {
         ByteTarget mail = targets().stream()
-                .filter(target -> target.name().equals("bus-mail"))
+                .filter(target -> target.name().equals("bus-control"))
                 .findFirst()
                 .orElseThrow();
         assertTrue(examples(mail).stream().allMatch(example -> accepts(mail, example)));

@@ -32,14 +32,14 @@ class ClusterSecretIT {
 
     @Test
     void theSecretChangesWhileTheClusterServes() throws IOException {
-        Files.writeString(configuration, "cluster-secret before");
+        Files.writeString(configuration, "cluster-secret that-of-last-year");
         try (RondoCluster cluster = RondoCluster.start(2, configuration.toString())) {
             cluster.primaryOf("key").ask("SET", "key", "value");
-            restartEachWith(cluster, "cluster-secret after\ncluster-old-secret before");
-            restartEachWith(cluster, "cluster-secret after");
+            restartEachWith(cluster, "cluster-secret that-of-this-year\ncluster-old-secret that-of-last-year");
+            restartEachWith(cluster, "cluster-secret that-of-this-year");
             assertEquals(0, refusedCalls(cluster.node(0)));
 
-            assertIsRefused(cluster, "before", OTHER_SECRET);
+            assertIsRefused(cluster, "that-of-last-year", OTHER_SECRET);
             assertTrue(refusedCalls(cluster.node(0)) > 0);
             assertTrue(
                     cluster.node(0).output().contains(OTHER_SECRET),

@@ -2,10 +2,9 @@ package dev.rondo.membership.bus;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.bus.data.DataLinks;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jgroups.Address;
-import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
@@ -28,9 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adapts the JGroups channel for {@link Cluster}: reports the view, and exchanges bytes with nodes by their
- * {@link Identity}. Any thread. Callbacks run on threads of the bus and must return soon. Only
- * {@link Listener#application} may block, which holds up the sender of the message.
+ * Adapts the JGroups channel for {@link Cluster}: reports the view, and exchanges messages with nodes by their
+ * {@link Identity}. Any thread. Callbacks run on threads of the bus and must return soon.
  */
 final class Bus implements AutoCloseable {
 
@@ -45,14 +42,11 @@ final class Bus implements AutoCloseable {
         /** Called when the view changes. The first member leads. */
         void view(ViewOfBus view);
 
-        /** Called when a message of any kind but APPLICATION and CONDITION arrives. */
-        void mail(Identity from, MailKind kind, byte[] buffer, int offset, int length) throws IOException;
+        /** Called when a message arrives. Throws if it is damaged. */
+        void received(Identity from, ControlMessage message) throws IOException;
 
         /** Called when the sockets of a member have closed, or when such a member has {@code answered} after all. */
         void socketsClosed(Identity member, boolean answered);
-
-        /** Called when an application message arrives. */
-        void application(Identity from, byte[] buffer, int offset, int length);
     }
 
     /**
@@ -84,10 +78,10 @@ final class Bus implements AutoCloseable {
     private final String clusterName; // the channel forgets it when it cannot connect
     private final JChannel channel;
     private final SeedDiscovery discovery;
-    private final SealedDetection detection;
+    private final BusSocketFactory sockets;
     private final BrokenLinks brokenLinks;
-    private final DataLinks dataLinks;
     private final Courier courier;
+    private final RareWarning damaged = new RareWarning(LOG, "ignored damaged bus messages");
     private final Listener listener;
     private final NodeConditions conditions; // guarded by itself
     private ChannelView channelView = new ChannelView(0, Map.of(), 0); // guarded by conditions
@@ -95,8 +89,6 @@ final class Bus implements AutoCloseable {
     private volatile Map<Identity, Address> addresses = Map.of();
     /** The reverse of {@link #addresses}. Looking a sender up is cheaper than decoding its address. */
     private volatile Map<Address, Identity> identities = Map.of();
-    /** The last incarnation of each node that was in the view or has sent a message. */
-    private final Map<NodeId, Identity> lastLives = new ConcurrentHashMap<>();
     /** Nodes outside the view that were in it before, or have sent a message. */
     private final Map<Identity, Address> outsiders = new ConcurrentHashMap<>();
     /**
@@ -114,7 +106,7 @@ final class Bus implements AutoCloseable {
      */
     Bus(BusConfig config, Identity self, Listener listener) throws IOException {
         this.self = self;
-        this.clusterName = config.clusterName();
+        this.clusterName = config.security().clusterName();
         this.listener = listener;
         this.conditions = new NodeConditions(self);
         try {
@@ -124,17 +116,16 @@ final class Bus implements AutoCloseable {
         } catch (Exception e) {
             throw new IOException("the cluster bus cannot be set up: " + e.getMessage(), e);
         }
-        SealedTransport transport = (SealedTransport) channel.getProtocolStack().getTransport();
+        BusTcp transport = (BusTcp) channel.getProtocolStack().getTransport();
         brokenLinks = transport.brokenLinks();
-        dataLinks = new DataLinks(self, node -> transport.dataConnectionTo(addresses.get(node)), this::receiveData);
-        transport.passDataConnectionsTo(dataLinks);
         courier = new Courier(channel::send, "rondo-bus-" + config.busPort());
         channel.setName(self.id().hex());
         channel.addAddressGenerator(() -> BusAddress.create(self));
         channel.setReceiver(new Inlet());
         discovery = channel.getProtocolStack().findProtocol(SeedDiscovery.class);
-        detection = channel.getProtocolStack().findProtocol(SealedDetection.class);
-        detection.listener(new ClosedSockets());
+        sockets = new BusSocketFactory(config, discovery, transport::suspect);
+        transport.setSocketFactory(sockets);
+        transport.listener(this::socketClosed);
         try {
             channel.connect(clusterName);
         } catch (SeedDiscovery.StrangersException e) {
@@ -178,34 +169,23 @@ final class Bus implements AutoCloseable {
             Identity member = message.getSrc() == null ? null : identities.get(message.getSrc());
             Identity from = member == null ? BusAddress.identity(message.getSrc()) : member;
             if (from == null || !message.hasArray() || message.getLength() == 0) {
-                LOG.warn("ignored a bus message of an unknown form from {}", message.getSrc());
+                damaged.happened("one of an unknown form from " + message.getSrc());
                 return;
             }
             // A node that joins anew has another address.
             if (!countReceived(from, message.getLength()) && !message.getSrc().equals(outsiders.get(from))) {
                 rememberOutsider(from, message.getSrc());
             }
-            byte[] buffer = message.getArray();
-            int offset = message.getOffset();
-            MailKind kind = MailKind.of(buffer[offset]);
-            if (kind == MailKind.APPLICATION) {
-                listener.application(from, buffer, offset + 1, message.getLength() - 1);
-                if (message instanceof BorrowingMessage borrowing) {
-                    borrowing.consumed();
-                }
-                return;
-            }
             try {
-                if (kind == null) {
-                    throw new IOException("unknown kind " + buffer[offset]);
-                }
-                if (kind == MailKind.CONDITION) {
-                    heard(from, Mail.readCondition(buffer, offset + 1, message.getLength() - 1));
+                ControlMessage control =
+                        ControlMessage.parser().parseFrom(message.getArray(), message.getOffset(), message.getLength());
+                if (control.hasConditionNotice()) {
+                    heard(from, Mail.readCondition(control.getConditionNotice()));
                 } else {
-                    listener.mail(from, kind, buffer, offset + 1, message.getLength() - 1);
+                    listener.received(from, control);
                 }
             } catch (IOException e) {
-                LOG.warn("ignored a damaged {} message from node {}: {}", kind, from.id(), e.getMessage());
+                damaged.happened("one from node " + from.id() + ", " + e.getMessage());
             }
         }
     }
@@ -218,13 +198,11 @@ final class Bus implements AutoCloseable {
         Map<Address, Identity> newIdentities = new HashMap<>();
         for (Identity identity : inView) {
             newIdentities.put(newAddresses.get(identity), identity);
-            lastLives.put(identity.id(), identity);
             links.computeIfAbsent(identity, key -> new Link(System.currentTimeMillis()));
         }
         addresses.forEach(this::rememberOutsider);
         addresses = newAddresses;
         identities = newIdentities;
-        dataLinks.viewChanged(newAddresses.keySet());
         outsiders.keySet().removeAll(newAddresses.keySet());
         chooseLives(inView, null);
         links.keySet().retainAll(newAddresses.keySet());
@@ -249,10 +227,10 @@ final class Bus implements AutoCloseable {
             } else if (last.number() == 0) {
                 return; // this node has never stalled
             }
-            byte[] notice = Mail.condition(conditions.of(self));
+            ControlMessage notice = Mail.condition(conditions.of(self));
             channelView.addresses.forEach((node, address) -> {
                 if (!node.equals(self)) {
-                    courier.post(address, MailKind.CONDITION, notice);
+                    courier.post(address, notice);
                 }
             });
         }
@@ -262,11 +240,6 @@ final class Bus implements AutoCloseable {
         synchronized (conditions) {
             return conditions.others(NodeCondition.WORKING);
         }
-    }
-
-    private void receiveData(Identity from, byte[] buffer, int offset, int length) {
-        countReceived(from, length);
-        listener.application(from, buffer, offset, length);
     }
 
     /** Returns false if the sender is not in the view. */
@@ -279,23 +252,10 @@ final class Bus implements AutoCloseable {
         return link != null;
     }
 
-    private final class ClosedSockets implements SealedDetection.Listener {
-
-        @Override
-        public void closed(Address member) {
-            tell(member, false);
-        }
-
-        @Override
-        public void answered(Address member) {
-            tell(member, true);
-        }
-
-        private void tell(Address member, boolean answered) {
-            Identity identity = BusAddress.identity(member);
-            if (identity != null) {
-                listener.socketsClosed(identity, answered);
-            }
+    private void socketClosed(Address member, boolean answered) {
+        Identity identity = BusAddress.identity(member);
+        if (identity != null) {
+            listener.socketsClosed(identity, answered);
         }
     }
 
@@ -304,7 +264,6 @@ final class Bus implements AutoCloseable {
             outsiders.clear();
         }
         outsiders.put(identity, address);
-        lastLives.put(identity.id(), identity);
     }
 
     /** Sets the incarnations that the slot table contains. */
@@ -340,77 +299,16 @@ final class Bus implements AutoCloseable {
                 : null;
     }
 
-    /** Sends one of the cluster's own messages without waiting. Only some kinds go to nodes outside the view. */
-    void post(Identity to, MailKind kind, byte[] body) {
+    /** Sends a message without waiting. Only some kinds go to nodes outside the view. */
+    void post(Identity to, ControlMessage message) {
         Address address = addresses.get(to);
-        if (address == null && kind.isForOutsiders()) {
+        if (address == null && Mail.isForOutsiders(message)) {
             address = outsiders.get(to);
         }
         if (address != null) {
-            count(to, body.length);
-            courier.post(address, kind, body);
+            count(to, message.getSerializedSize());
+            courier.post(address, message);
         }
-    }
-
-    /** Sends an application message over the data connection to a member; see {@link DataLinks#send}. */
-    boolean sendData(NodeId to, byte[] buffer, int offset, int length) {
-        Identity identity = incarnations.get(to);
-        if (identity == null || !dataLinks.send(identity, buffer, offset, length)) {
-            return false;
-        }
-        count(identity, length);
-        return true;
-    }
-
-    /** Sends an application message back on the member's data connection if possible, and otherwise unordered. */
-    boolean answer(NodeId to, byte[] buffer, int offset, int length) {
-        Identity identity = incarnations.get(to);
-        if (identity == null || !dataLinks.answer(identity, buffer, offset, length)) {
-            return send(to, Delivery.UNORDERED, ByteBuffer.wrap(buffer, offset, length));
-        }
-        count(identity, length);
-        return true;
-    }
-
-    /** Sends an application message; returns false if the node is not in the view or the bus is closed. */
-    boolean send(NodeId to, Delivery delivery, ByteBuffer... parts) {
-        Identity identity = incarnations.get(to);
-        Address address = identity == null ? null : addresses.get(identity);
-        return identity != null && address != null && send(identity, address, delivery, parts);
-    }
-
-    /** As {@link #send}, but also to a node outside the view, if its address is known from before. */
-    boolean sendAnywhere(NodeId to, Delivery delivery, ByteBuffer... parts) {
-        if (send(to, delivery, parts)) {
-            return true;
-        }
-        Identity identity = lastLives.get(to);
-        Address address = identity == null ? null : outsiders.get(identity);
-        return identity != null && address != null && send(identity, address, delivery, parts);
-    }
-
-    private boolean send(Identity identity, Address address, Delivery delivery, ByteBuffer[] parts) {
-        int length = 0;
-        for (ByteBuffer part : parts) {
-            length += part.remaining();
-        }
-        byte[] bytes = new byte[1 + length];
-        bytes[0] = MailKind.APPLICATION.code();
-        int at = 1;
-        for (ByteBuffer part : parts) {
-            part.get(part.position(), bytes, at, part.remaining());
-            at += part.remaining();
-        }
-        Message message = new BytesMessage(address, bytes);
-        delivery.mark(message);
-        try {
-            channel.send(message);
-        } catch (Exception e) {
-            LOG.debug("could not send {} bytes to node {}", length, identity.id(), e);
-            return false;
-        }
-        count(identity, length);
-        return true;
     }
 
     private void count(Identity to, int length) {
@@ -427,11 +325,7 @@ final class Bus implements AutoCloseable {
     }
 
     long refusedCalls() {
-        return discovery.refusedCalls();
-    }
-
-    long brokenDataConnections() {
-        return dataLinks.brokenConnections();
+        return discovery.refusedCalls() + sockets.violations();
     }
 
     Map<NodeId, LinkStats> links() {
@@ -464,7 +358,6 @@ final class Bus implements AutoCloseable {
      */
     void rejoin() throws IOException {
         try {
-            detection.beginLeaving();
             channel.disconnect();
             channel.connect(clusterName);
         } catch (Exception e) {
@@ -482,10 +375,9 @@ final class Bus implements AutoCloseable {
         channel.getProtocolStack().removeProtocol(MERGE3.class);
     }
 
-    /** Number of destinations that have a queue and a thread in the transport. */
-    int destinations() {
-        TP transport = channel.getProtocolStack().getTransport();
-        return transport.getBundler() instanceof MemberBundler bundler ? bundler.destinations() : 0;
+    /** Number of open connections. Each has a queue and two threads. */
+    int connections() {
+        return sockets.openSockets();
     }
 
     /** The links that are broken on purpose. */
@@ -496,20 +388,17 @@ final class Bus implements AutoCloseable {
     /** Closes all sockets at once without notifying the other nodes, as a crash of the process would. */
     void crash() {
         courier.close();
-        dataLinks.viewChanged(Set.of());
+        sockets.crash();
         channel.setReceiver(null);
         ProtocolStack stack = channel.getProtocolStack();
         stack.getTransport().stop();
-        detection.stop();
         stack.stopStack(clusterName); // frees threads; no message gets out any more
         stack.destroy();
-        dataLinks.close();
     }
 
     @Override
     public void close() {
         courier.close();
         channel.close();
-        dataLinks.close();
     }
 }

@@ -13,20 +13,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How a node takes part in the cluster bus. Immutable. Start with {@link #of}, and change single values with the
  * {@code with...} methods.
  *
- * @param clusterName nodes with different names never form one cluster
+ * @param security decides which nodes belong to the cluster
  * @param bindHost the local address of the bus; it listens on no other address
- * @param busPort the port of the bus; failure detection also listens on {@code busPort + }{@value #FAILURE_PORT_OFFSET}
+ * @param busPort the port of the bus; the transport listens on {@code busPort + }{@value #TRANSPORT_PORT_OFFSET}
  * @param seeds bus addresses {@code host:busPort} of nodes to look for; this node may be among them; empty = found a
  *     cluster
- * @param secret nodes must know it to join, and the bus is encrypted with a key derived from it; null for none
- * @param oldSecret the secret that {@code secret} replaces, so that nodes that know only the old one can join too;
- *     empty if there was none; null if the secret does not change
  * @param replicas copies of each slot besides the primary, 0 to {@value SlotTable#MAX_REPLICAS}; this value and the
  *     next two belong to the cluster, see {@link ClusterSettings}
  * @param lostSlots what happens to a slot when all its holders are gone
@@ -38,16 +34,13 @@ import org.jspecify.annotations.Nullable;
  * @param reportTimeoutMs how long the coordinator waits for the reports of all members before it plans without the
  *     missing ones
  * @param diskPatienceMs how long a slot that nobody serves waits for nodes that are away and may have its newest data
- * on
- *     disk; 0 if nodes keep nothing on disk
+ *     on disk; 0 if nodes keep nothing on disk
  */
 public record BusConfig(
-        String clusterName,
+        ClusterSecurity security,
         String bindHost,
         int busPort,
         List<String> seeds,
-        @Nullable String secret,
-        @Nullable String oldSecret,
         int replicas,
         LostSlots lostSlots,
         int maxMovingSlots,
@@ -57,14 +50,8 @@ public record BusConfig(
         int reportTimeoutMs,
         long diskPatienceMs) {
 
-    /** Offset of the failure detection port from the bus port. */
-    public static final int FAILURE_PORT_OFFSET = 100;
-
     /** Offset of the transport's port from the bus port. */
-    public static final int TRANSPORT_PORT_OFFSET = 500;
-
-    /** Maximum length of a cluster name in characters. Nodes exchange their names before they have proven anything. */
-    public static final int MAX_NAME_LENGTH = 200;
+    public static final int TRANSPORT_PORT_OFFSET = 100;
 
     /**
      * Checks the ranges.
@@ -76,19 +63,13 @@ public record BusConfig(
         seeds = List.copyOf(seeds);
         others = Map.copyOf(others);
         seeds.forEach(BusConfig::checkSeed);
-        check(!clusterName.isBlank(), "the cluster name must not be empty");
         check(
-                clusterName.length() <= MAX_NAME_LENGTH,
-                "the cluster name must not have more than " + MAX_NAME_LENGTH + " characters");
-        check(
-                busPort >= 1 && busPort + FAILURE_PORT_OFFSET <= 65_535,
-                "the bus port must be between 1 and " + (65_535 - FAILURE_PORT_OFFSET) + ", not " + busPort);
+                busPort >= 1 && busPort + TRANSPORT_PORT_OFFSET <= 65_535,
+                "the bus port must be between 1 and " + (65_535 - TRANSPORT_PORT_OFFSET) + ", not " + busPort);
         check(
                 replicas >= 0 && replicas <= SlotTable.MAX_REPLICAS,
                 "replicas must be between 0 and " + SlotTable.MAX_REPLICAS + ", not " + replicas);
         check(maxMovingSlots > 0, "the number of moving slots must be positive");
-        check(secret == null || !secret.isEmpty(), "the cluster secret must not be empty");
-        check(oldSecret == null || secret != null, "an old cluster secret is of use only beside a new one");
         check(joinTimeoutMs > 0 && heartbeatTimeoutMs > 0 && reportTimeoutMs > 0, "timeouts must be positive");
     }
 
@@ -98,7 +79,18 @@ public record BusConfig(
      */
     public static BusConfig of(String bindHost, int busPort, List<String> seeds) {
         return new BusConfig(
-                "rondo", bindHost, busPort, seeds, null, null, 1, LostSlots.WAIT, 1024, Map.of(), 800, 2000, 800, 0);
+                ClusterSecurity.of("rondo"),
+                bindHost,
+                busPort,
+                seeds,
+                1,
+                LostSlots.WAIT,
+                1024,
+                Map.of(),
+                800,
+                2000,
+                800,
+                0);
     }
 
     private static void check(boolean good, String sentence) {
@@ -120,40 +112,14 @@ public record BusConfig(
         check(good, "not an address host:port of a node to join: " + seed);
     }
 
-    /** Decides which peers belong to the cluster. */
-    public ClusterSecurity security() {
-        if (secret == null) {
-            return ClusterSecurity.of(clusterName);
-        }
-        if (oldSecret == null) {
-            return ClusterSecurity.of(clusterName, secret);
-        }
-        return oldSecret.isEmpty()
-                ? ClusterSecurity.withOptionalSecret(clusterName, secret)
-                : ClusterSecurity.of(clusterName, secret, oldSecret);
-    }
-
-    /** The same with another cluster name. */
-    public BusConfig withClusterName(String value) {
-        return with(draft -> draft.clusterName = value);
+    /** The same with another cluster name or other secrets. */
+    public BusConfig withSecurity(ClusterSecurity value) {
+        return with(draft -> draft.security = value);
     }
 
     /** The same with other nodes to look for. */
     public BusConfig withSeeds(List<String> values) {
         return with(draft -> draft.seeds = values);
-    }
-
-    /** The same with a shared secret; null for none. */
-    public BusConfig withSecret(@Nullable String value) {
-        return with(draft -> draft.secret = value);
-    }
-
-    /** The same with a secret and the old one that it replaces; see the record's components. */
-    public BusConfig withSecret(@Nullable String value, @Nullable String replaced) {
-        return with(draft -> {
-            draft.secret = value;
-            draft.oldSecret = replaced;
-        });
     }
 
     /** The same with another time for which slots wait for nodes with data on disk. */
@@ -226,12 +192,10 @@ public record BusConfig(
         Draft draft = new Draft(this);
         change.accept(draft);
         return new BusConfig(
-                draft.clusterName,
+                draft.security,
                 bindHost,
                 busPort,
                 draft.seeds,
-                draft.secret,
-                draft.oldSecret,
                 draft.replicas,
                 draft.lostSlots,
                 draft.maxMovingSlots,
@@ -244,12 +208,8 @@ public record BusConfig(
 
     /** A mutable copy of the values that {@code with...} methods change. */
     private static final class Draft {
-        String clusterName;
+        ClusterSecurity security;
         List<String> seeds;
-
-        @Nullable String secret;
-
-        @Nullable String oldSecret;
 
         int replicas;
         LostSlots lostSlots;
@@ -261,10 +221,8 @@ public record BusConfig(
         long diskPatienceMs;
 
         Draft(BusConfig from) {
-            clusterName = from.clusterName;
+            security = from.security;
             seeds = from.seeds;
-            secret = from.secret;
-            oldSecret = from.oldSecret;
             replicas = from.replicas;
             lostSlots = from.lostSlots;
             maxMovingSlots = from.maxMovingSlots;

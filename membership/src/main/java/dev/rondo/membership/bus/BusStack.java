@@ -1,18 +1,16 @@
 package dev.rondo.membership.bus;
 
-import dev.rondo.membership.bus.data.MessageArrays;
 import dev.rondo.membership.bus.protocol.HeartbeatDetection;
 import dev.rondo.membership.bus.protocol.SplitDetection;
-import dev.rondo.membership.bus.protocol.SuspectVerification;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jgroups.Global;
 import org.jgroups.JChannel;
 import org.jgroups.conf.ProtocolConfiguration;
 import org.jgroups.conf.ProtocolStackConfigurator;
@@ -22,14 +20,8 @@ import org.jgroups.stack.Protocol;
  * The JGroups protocols of the bus and their settings, made from a {@link BusConfig}. The bus uses no multicast and
  * listens only on the bind address. The diagnostics of JGroups are off. One use, one thread.
  *
- * <p>Why these settings:
- *
- * <ul>
- *   <li>The sockets never block, so one frozen peer does not stall the other nodes, as it does with {@code TCP}.
- *   <li>{@code FD_SOCK2} detects a killed process by its closed socket, and {@code FD_ALL3} a hung one by its silence.
- *   <li>Encryption is not a protocol of the stack. It is below all protocols, see {@link SealedServer}.
- *   <li>The streams of replication use {@linkplain DataSocket connections of their own}, and not the stack.
- * </ul>
+ * <p>{@link BusTcp} detects a killed process by its closed socket, and {@code FD_ALL3} a hung one by its silence. TLS
+ * is below all protocols, in the sockets of {@link BusSocketFactory}.
  */
 final class BusStack implements ProtocolStackConfigurator {
 
@@ -48,15 +40,11 @@ final class BusStack implements ProtocolStackConfigurator {
     private final BusConfig config;
     private final List<ProtocolConfiguration> protocols = new ArrayList<>();
 
-    private final BusKey key;
-
-    private BusStack(BusConfig config) throws GeneralSecurityException {
+    private BusStack(BusConfig config) {
         this.config = config;
-        this.key = BusKey.of(config.clusterName(), config.secret(), config.oldSecret());
-        add(SealedTransport.class.getName(), transport(config));
+        add(BusTcp.class.getName(), transport(config));
         add(SeedDiscovery.class.getName(), discovery(config));
         add(SplitDetection.class.getName(), "min_interval", "1000", "max_interval", "3000");
-        add(SealedDetection.class.getName(), socketDetection(config));
         String interval = Integer.toString(Math.max(50, config.heartbeatTimeoutMs() / 4));
         add(
                 HeartbeatDetection.class.getName(),
@@ -64,7 +52,7 @@ final class BusStack implements ProtocolStackConfigurator {
                 Integer.toString(config.heartbeatTimeoutMs()),
                 "interval",
                 interval);
-        add(SuspectVerification.class.getName(), "timeout", "280");
+        add("VERIFY_SUSPECT2", "timeout", "200"); // a suspect has between one and two timeouts to answer
         add("NAKACK4", "use_mcast_xmit", "false", "capacity", "2048", "preview_warning", "false");
         add("UNICAST4", unicast());
         Map<String, String> gms = new LinkedHashMap<>();
@@ -77,7 +65,7 @@ final class BusStack implements ProtocolStackConfigurator {
         gms.put("merge_timeout", "4000");
         gms.put("log_view_warnings", "false");
         add("pbcast.GMS", gms);
-        add("FRAG4", "frag_size", Integer.toString(MessageArrays.MAX_BYTES));
+        add("FRAG2");
     }
 
     private static Map<String, String> unicast() {
@@ -98,32 +86,17 @@ final class BusStack implements ProtocolStackConfigurator {
         return seeds;
     }
 
-    /**
-     * Messages about closed sockets are unreliable, so they are repeated often. The JGroups default of 5 s is far too
-     * long.
-     */
-    private static Map<String, String> socketDetection(BusConfig config) {
-        Map<String, String> detection = new LinkedHashMap<>();
-        detection.put("bind_addr", config.bindHost());
-        detection.put("offset", Integer.toString(BusConfig.FAILURE_PORT_OFFSET));
-        detection.put("port_range", "0");
-        detection.put("connect_timeout", "300");
-        detection.put("suspect_msg_interval", "300");
-        return detection;
-    }
-
     private static Map<String, String> transport(BusConfig config) {
         Map<String, String> tcp = new LinkedHashMap<>();
         tcp.put("bind_addr", config.bindHost());
         tcp.put("bind_port", Integer.toString(config.busPort()));
         tcp.put("port_range", "0");
-        tcp.put("tcp_nodelay", "true");
-        tcp.put("sock_conn_timeout", "300");
-        tcp.put("bundler_type", MemberBundler.class.getName());
-        tcp.put("bundler.use_single_sender_thread", "false");
-        tcp.put("bundler.max_size", "240K"); // must be larger than a fragment
-        tcp.put("bundler.capacity", "16k");
-        tcp.put("bundler.remove_delay", "2000");
+        tcp.put("defer_client_bind_addr", "true");
+        tcp.put("sock_conn_timeout", "1000");
+        tcp.put("max_length", "1M"); // views are not fragmented, and one of 4096 members takes half of this
+        tcp.put("bundler_type", "no-bundler"); // each socket has a queue
+        tcp.put("buffered_input_stream_size", "0"); // each socket has a buffer
+        tcp.put("buffered_output_stream_size", "8K");
         tcp.put("thread_pool.max_threads", "200");
         tcp.put("use_virtual_threads", "false");
         tcp.put("time_service_interval", "2000"); // this clock only measures the time for which connections are idle
@@ -140,14 +113,15 @@ final class BusStack implements ProtocolStackConfigurator {
      * @throws Exception if JGroups rejects its configuration
      */
     static JChannel open(BusConfig config) throws Exception {
-        checkPort(config, config.busPort(), "bus port " + config.busPort());
-        int failurePort = config.busPort() + BusConfig.FAILURE_PORT_OFFSET;
-        checkPort(config, failurePort, "failure detection port " + failurePort + " (bus port + 100)");
+        checkPort(config);
+        // The bus sends no serialized Java objects. Without a secret, everybody could make JGroups create some.
+        System.getProperties().putIfAbsent(Global.DESERIALIZATION_FILTER, "!*");
         return new JChannel(new BusStack(config));
     }
 
     /** Checks the port in advance, because the error of JGroups for a taken port is hard to read. */
-    private static void checkPort(BusConfig config, int port, String what) throws IOException {
+    private static void checkPort(BusConfig config) throws IOException {
+        String what = "bus port " + config.busPort();
         InetAddress address;
         try {
             address = InetAddress.getByName(config.bindHost());
@@ -156,7 +130,7 @@ final class BusStack implements ProtocolStackConfigurator {
         }
         try (Socket probe = new Socket()) { // does not listen, or it would reset the calls of other nodes
             probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(address, port));
+            probe.bind(new InetSocketAddress(address, config.busPort()));
         } catch (IOException e) {
             boolean taken = e.getMessage() != null && e.getMessage().contains("in use");
             throw new IOException(
@@ -205,12 +179,7 @@ final class BusStack implements ProtocolStackConfigurator {
     @Override
     public void afterCreation(Protocol protocol) {
         if (protocol instanceof SeedDiscovery discovery) {
-            discovery.look(key.mark(), others(config), config.joinTimeoutMs());
-        } else if (protocol instanceof SealedTransport transport) {
-            transport.key(key);
-            transport.replaceConnectionsAfter(config.heartbeatTimeoutMs());
-        } else if (protocol instanceof SealedDetection detection) {
-            detection.key(key);
+            discovery.look(others(config), config.joinTimeoutMs());
         }
     }
 

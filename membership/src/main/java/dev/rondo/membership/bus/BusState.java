@@ -38,10 +38,8 @@ final class BusState {
         if (unicast != null) {
             line(text, "windows", unicast.printConnections());
         }
-        if (stack.getTransport() instanceof SealedTransport transport) {
-            line(text, "reading sockets", transport.isReading());
+        if (stack.getTransport() instanceof BusTcp transport) {
             line(text, "sockets", transport.printConnections());
-            line(text, "connections and messages refused", transport.refused());
             line(
                     text,
                     "threads",

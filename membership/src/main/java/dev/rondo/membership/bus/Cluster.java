@@ -4,11 +4,9 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
-import dev.rondo.membership.bus.data.DataLinks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,13 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in the cluster. It finds the other nodes, knows which of them can be reached and which own which slots,
- * and carries messages between nodes. On one node, the coordinator, it also makes the slot tables.
+ * A node's part in the cluster. It finds the other nodes, knows which of them can be reached and which own which slots.
+ * On one node, the coordinator, it also makes the slot tables.
  *
- * <p>Any thread may call the public methods. Only {@link #send} and {@link #sendUnordered} may block, so event loops
- * must not call them. One thread, the membership thread, does all the work. It makes all calls to the listener except
- * {@link ClusterListener#received}. The inbox of this thread keeps only the newest message of each kind, so it cannot
- * grow, however fast the other nodes send.
+ * <p>Any thread may call the public methods. One thread, the membership thread, does all the work and makes all calls
+ * to the listener. The inbox of this thread keeps only the newest message of each kind, so it cannot grow, however fast
+ * the other nodes send.
  *
  * <p><b>How slots change hands.</b> All nodes follow these rules:
  *
@@ -115,59 +112,12 @@ public final class Cluster implements AutoCloseable {
         return bus.links();
     }
 
-    /** Number of calls to the bus that were refused because the caller has another cluster name or secret. */
+    /** Number of bus connections that were refused: another protocol version, cluster name or secret, or bad bytes. */
     public long refusedCalls() {
         return bus.refusedCalls();
     }
 
-    /** Number of connections of {@link #send} that have failed or stalled. */
-    public long brokenDataConnections() {
-        return bus.brokenDataConnections();
-    }
-
     // ---- actions ---------------------------------------------------------------------------------------------------
-
-    /**
-     * Sends bytes to another member, reliably and in order with all other messages that this method sends to it.
-     * Messages are lost only if one of the two nodes drops the other from its view. Blocks while the member takes no
-     * more, at most until failure detection removes it. The buffer may be reused after the call.
-     *
-     * @return true if the message is on its way; false if the member is not in the view or this node is closing
-     * @throws IllegalArgumentException unless the message has 1 to {@link DataLinks#MAX_MESSAGE_BYTES} bytes
-     */
-    public boolean send(NodeId to, byte[] buffer, int offset, int length) {
-        return !membership.isClosed() && bus.sendData(to, buffer, offset, length);
-    }
-
-    /**
-     * Like {@link #send}, but unordered, without waiting for acknowledgements, and lost if the link breaks.
-     */
-    public boolean sendUnordered(NodeId to, byte[] buffer, int offset, int length) {
-        return !membership.isClosed() && bus.send(to, Delivery.UNORDERED, ByteBuffer.wrap(buffer, offset, length));
-    }
-
-    /**
-     * Sends a message that replaces all earlier answers to this node. The answer can arrive twice, or get lost.
-     *
-     * <p>The listener should call this method while it handles a message that the node has sent with {@link #send}.
-     * Then an answer of up to 256 bytes goes back on the same connection, and wakes one thread instead of four. Other
-     * answers travel as with {@link #sendUnordered}.
-     */
-    public boolean answer(NodeId to, byte[] buffer, int offset, int length) {
-        return !membership.isClosed() && bus.answer(to, buffer, offset, length);
-    }
-
-    /**
-     * Sends bytes to a node even if it is not in this node's view. Two nodes may reach each other although the members
-     * have not agreed on a common view, for example if a third one can reach only one of them.
-     *
-     * @param ordered whether to send reliably and in order; otherwise like {@link #sendUnordered}. Then the listener of
-     *     the other node gets the message on the thread that reads all sockets, and must not block
-     * @param parts their remaining bytes are the message. So a caller can put a header in front without a copy
-     */
-    public boolean sendAnywhere(NodeId to, boolean ordered, ByteBuffer... parts) {
-        return !membership.isClosed() && bus.sendAnywhere(to, ordered ? Delivery.ORDERED : Delivery.EXPRESS, parts);
-    }
 
     /**
      * Notes that the slots held by this node have changed. The next report covers all changes until then. It is sent
@@ -192,7 +142,7 @@ public final class Cluster implements AutoCloseable {
         if (life == null || membership.isClosed()) {
             return false;
         }
-        bus.post(life, MailKind.LEAVE, new byte[0]);
+        bus.post(life, Mail.leaveRequest());
         return true;
     }
 
@@ -283,14 +233,9 @@ public final class Cluster implements AutoCloseable {
         membership.close();
     }
 
-    /** Number of destinations for which the bus keeps a queue. */
-    int destinations() {
-        return bus.destinations();
-    }
-
-    /** Leaves the bus and joins it under a new address. */
-    void rejoin() throws IOException {
-        bus.rejoin();
+    /** Number of open connections of the bus. */
+    int connections() {
+        return bus.connections();
     }
 
     /** Stops the bus from merging separate views. */

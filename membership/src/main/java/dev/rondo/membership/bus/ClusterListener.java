@@ -12,8 +12,8 @@ import java.util.Set;
 /**
  * Callbacks from {@link Cluster} to its node.
  *
- * <p>The threads of the bus call {@link #received}. The membership thread calls all other methods, one at a time. These
- * may take locks for a short time, but must not wait for the network, because failover waits for them.
+ * <p>The membership thread calls all methods, one at a time. They may take locks for a short time, but
+ * must not wait for the network, because failover waits for them.
  */
 public interface ClusterListener {
 
@@ -47,23 +47,6 @@ public interface ClusterListener {
      * It soon follows without them, unless they answer. The set is empty when no such member is left.
      */
     void suspected(Set<Identity> members);
-
-    /**
-     * Called when a message from {@link Cluster#send}, {@link Cluster#sendUnordered} or {@link Cluster#answer} arrives.
-     *
-     * <ul>
-     *   <li>Messages that one sender sends with {@code send} arrive in order, one at a time.
-     *   <li>Messages of different senders, and unordered ones, arrive concurrently on several threads.
-     *   <li>The buffer must not be kept or changed after the call.
-     *   <li>Blocking holds up only the sender of the message. For an answer, it holds up the messages to that node.
-     *   <li>Unordered messages of {@link Cluster#sendAnywhere} arrive on the thread that reads all sockets. Blocking
-     *       there stops the whole bus.
-     * </ul>
-     *
-     * @param from the id of the sender
-     * @param fromIncarnation the incarnation of the sender, which identifies messages from before a restart
-     */
-    default void received(NodeId from, long fromIncarnation, byte[] buffer, int offset, int length) {}
 
     /**
      * Called when the cluster refuses this node. The node gets no slots and should stop.

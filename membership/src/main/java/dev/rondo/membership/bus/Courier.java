@@ -1,5 +1,7 @@
 package dev.rondo.membership.bus;
 
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage.KindCase;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,7 +38,7 @@ final class Courier implements AutoCloseable {
     /** Each lane has at most one running task, so the number of members limits the number of threads. */
     private final ExecutorService executor;
 
-    private final Map<Lane, EnumMap<MailKind, byte[]>> waiting = new ConcurrentHashMap<>();
+    private final Map<Lane, EnumMap<KindCase, ControlMessage>> waiting = new ConcurrentHashMap<>();
 
     Courier(Outlet outlet, String threadName) {
         this.outlet = outlet;
@@ -48,13 +50,14 @@ final class Courier implements AutoCloseable {
     }
 
     /** Sends a message soon. Replaces a waiting message of the same kind to the same member. */
-    void post(Address to, MailKind kind, byte[] body) {
-        Lane lane = new Lane(to, !kind.isForOutsiders());
+    void post(Address to, ControlMessage message) {
+        KindCase kind = message.getKindCase();
+        Lane lane = new Lane(to, !Mail.isForOutsiders(message));
         boolean[] first = new boolean[1];
         waiting.compute(lane, (same, mail) -> {
             first[0] = mail == null;
-            EnumMap<MailKind, byte[]> result = mail == null ? new EnumMap<>(MailKind.class) : mail;
-            result.put(kind, body);
+            EnumMap<KindCase, ControlMessage> result = mail == null ? new EnumMap<>(KindCase.class) : mail;
+            result.put(kind, message);
             return result;
         });
         if (first[0]) {
@@ -81,7 +84,7 @@ final class Courier implements AutoCloseable {
 
     private void deliverAll(Lane lane) {
         while (true) {
-            EnumMap<MailKind, byte[]> batch = new EnumMap<>(MailKind.class);
+            EnumMap<KindCase, ControlMessage> batch = new EnumMap<>(KindCase.class);
             waiting.computeIfPresent(lane, (same, mail) -> {
                 batch.putAll(mail);
                 mail.clear();
@@ -95,14 +98,11 @@ final class Courier implements AutoCloseable {
     }
 
     /** Never throws, because the task of a lane must not end while messages wait. */
-    private void send(Lane lane, MailKind kind, byte[] body) {
+    private void send(Lane lane, KindCase kind, ControlMessage body) {
         try {
-            byte[] bytes = new byte[1 + body.length];
-            bytes[0] = kind.code();
-            System.arraycopy(body, 0, bytes, 1, body.length);
-            Message message = new BytesMessage(lane.to, bytes).setFlag(Message.Flag.OOB);
+            Message message = new BytesMessage(lane.to, body.toByteArray()).setFlag(Message.Flag.OOB);
             if (!lane.reliable) {
-                Delivery.EXPRESS.mark(message);
+                message.setFlag(Message.Flag.NO_RELIABILITY);
             }
             outlet.send(message);
         } catch (Exception e) {

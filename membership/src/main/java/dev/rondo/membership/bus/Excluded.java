@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -80,7 +81,7 @@ final class Excluded {
         }
         saidAtNs = nowNs;
         saidEpoch = newest.epoch();
-        byte[] withTable = notice(newest.epoch(), newest); // a large table takes milliseconds to encode
+        ControlMessage withTable = notice(newest.epoch(), newest); // a large table takes milliseconds to encode
         for (Identity each : sinceNs.keySet()) {
             say(each, isIn(newest, each) ? notice(newest.epoch(), SlotTable.NONE) : withTable);
         }
@@ -92,11 +93,11 @@ final class Excluded {
         return member != null && member.incarnation() == node.incarnation();
     }
 
-    private static byte[] notice(long epoch, SlotTable table) {
+    private static ControlMessage notice(long epoch, SlotTable table) {
         return Mail.membershipStatus(new Mail.MembershipStatus(false, 0, false, epoch, table));
     }
 
-    private void say(Identity to, byte[] notice) {
-        post.post(to, MailKind.MEMBERSHIP_STATUS, notice);
+    private void say(Identity to, ControlMessage notice) {
+        post.post(to, notice);
     }
 }

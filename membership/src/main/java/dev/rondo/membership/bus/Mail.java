@@ -2,23 +2,16 @@ package dev.rondo.membership.bus;
 
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import dev.rondo.membership.proto.ControlProtos;
+import dev.rondo.membership.proto.ControlProtos.ConditionNotice;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
+import dev.rondo.membership.proto.ControlProtos.LeaveRequest;
+import dev.rondo.membership.proto.ControlProtos.MembershipQuery;
+import dev.rondo.membership.proto.ControlProtos.ReportRequest;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 
-/** Encodes and decodes the bodies of the cluster's own messages. Stateless; any thread. */
+/** Converts to and from the messages of {@code control.proto}. Stateless; any thread. */
 final class Mail {
-
-    /**
-     * A request for a report.
-     *
-     * @param round the round of questions; the answer repeats it
-     * @param newestEpoch the answer contains the member's newest table only if that has a higher epoch
-     */
-    record Request(long round, long newestEpoch) {}
 
     /**
      * A report, sent as an answer or unasked.
@@ -27,14 +20,6 @@ final class Mail {
      * @param number grows with every report of the member
      */
     record Report(long round, long number, SlotReport report) {}
-
-    /**
-     * The question of a node whether it is still in the receiver's view.
-     *
-     * @param askedAtNs the time of the question, by the clock of the node that asks
-     * @param newestEpoch the answer contains the receiver's newest table only if that has a higher epoch
-     */
-    record MembershipCheckRequest(long askedAtNs, long newestEpoch) {}
 
     /**
      * Says whether the receiver is in the sender's view.
@@ -55,116 +40,76 @@ final class Mail {
      */
     record Condition(long number, NodeCondition condition) {}
 
-    private interface Body {
-        void write(DataOutputStream out) throws IOException;
-    }
-
     private Mail() {}
 
-    private static byte[] bytes(Body body) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            body.write(new DataOutputStream(bytes));
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory cannot fail", e);
+    /** Whether nodes outside the view also get this message. It is unreliable, because nothing else works there. */
+    static boolean isForOutsiders(ControlMessage message) {
+        return message.hasMembershipQuery() || message.hasMembershipStatus() || message.hasConditionNotice();
+    }
+
+    static ControlMessage reportRequest(long round, long newestEpoch) {
+        return ControlMessage.newBuilder()
+                .setReportRequest(ReportRequest.newBuilder().setRound(round).setNewestEpoch(newestEpoch))
+                .build();
+    }
+
+    static ControlMessage report(Report report) {
+        var proto = ControlProtos.Report.newBuilder()
+                .setRound(report.round)
+                .setNumber(report.number)
+                .setReport(report.report.toProto());
+        return ControlMessage.newBuilder().setReport(proto).build();
+    }
+
+    static Report readReport(ControlProtos.Report proto) throws IOException {
+        return new Report(proto.getRound(), proto.getNumber(), SlotReport.fromProto(proto.getReport()));
+    }
+
+    static ControlMessage table(SlotTable table) {
+        return ControlMessage.newBuilder().setTable(table.toProto()).build();
+    }
+
+    static ControlMessage refusal(String sentence) {
+        return ControlMessage.newBuilder().setRefusal(sentence).build();
+    }
+
+    static ControlMessage leaveRequest() {
+        return ControlMessage.newBuilder()
+                .setLeaveRequest(LeaveRequest.getDefaultInstance())
+                .build();
+    }
+
+    static ControlMessage membershipQuery(long askedAtNs, long newestEpoch) {
+        var proto = MembershipQuery.newBuilder().setAskedAtNs(askedAtNs).setNewestEpoch(newestEpoch);
+        return ControlMessage.newBuilder().setMembershipQuery(proto).build();
+    }
+
+    static ControlMessage membershipStatus(MembershipStatus status) {
+        var proto = ControlProtos.MembershipStatus.newBuilder()
+                .setAsked(status.asked)
+                .setAskedAtNs(status.askedAtNs)
+                .setMember(status.member)
+                .setEpoch(status.epoch);
+        if (status.table.epoch() != 0) {
+            proto.setTable(status.table.toProto());
         }
-        return bytes.toByteArray();
+        return ControlMessage.newBuilder().setMembershipStatus(proto).build();
     }
 
-    static byte[] request(Request request) {
-        return bytes(out -> {
-            out.writeLong(request.round);
-            out.writeLong(request.newestEpoch);
-        });
+    static MembershipStatus readMembershipStatus(ControlProtos.MembershipStatus proto) throws IOException {
+        SlotTable table = proto.hasTable() ? SlotTable.fromProto(proto.getTable()) : SlotTable.NONE;
+        return new MembershipStatus(proto.getAsked(), proto.getAskedAtNs(), proto.getMember(), proto.getEpoch(), table);
     }
 
-    static Request readRequest(byte[] buffer, int offset, int length) throws IOException {
-        DataInputStream in = in(buffer, offset, length);
-        return new Request(in.readLong(), in.readLong());
+    static ControlMessage condition(Condition notice) {
+        var proto = ConditionNotice.newBuilder().setNumber(notice.number).setConditionValue(notice.condition.ordinal());
+        return ControlMessage.newBuilder().setConditionNotice(proto).build();
     }
 
-    static byte[] report(Report report) {
-        return bytes(out -> {
-            out.writeLong(report.round);
-            out.writeLong(report.number);
-            report.report.write(out);
-        });
-    }
-
-    static Report readReport(byte[] buffer, int offset, int length) throws IOException {
-        DataInputStream in = in(buffer, offset, length);
-        return new Report(in.readLong(), in.readLong(), SlotReport.read(in));
-    }
-
-    static byte[] table(SlotTable table) {
-        return bytes(table::write);
-    }
-
-    static SlotTable readTable(byte[] buffer, int offset, int length) throws IOException {
-        return SlotTable.read(in(buffer, offset, length));
-    }
-
-    static byte[] membershipCheck(MembershipCheckRequest question) {
-        return bytes(out -> {
-            out.writeLong(question.askedAtNs);
-            out.writeLong(question.newestEpoch);
-        });
-    }
-
-    static MembershipCheckRequest readMembershipCheck(byte[] buffer, int offset, int length) throws IOException {
-        DataInputStream in = in(buffer, offset, length);
-        return new MembershipCheckRequest(in.readLong(), in.readLong());
-    }
-
-    static byte[] membershipStatus(MembershipStatus membershipStatus) {
-        return bytes(out -> {
-            out.writeBoolean(membershipStatus.asked);
-            out.writeLong(membershipStatus.askedAtNs);
-            out.writeBoolean(membershipStatus.member);
-            out.writeLong(membershipStatus.epoch);
-            out.writeBoolean(membershipStatus.table.epoch() != 0);
-            if (membershipStatus.table.epoch() != 0) {
-                membershipStatus.table.write(out);
-            }
-        });
-    }
-
-    static MembershipStatus readMembershipStatus(byte[] buffer, int offset, int length) throws IOException {
-        DataInputStream in = in(buffer, offset, length);
-        return new MembershipStatus(
-                in.readBoolean(),
-                in.readLong(),
-                in.readBoolean(),
-                in.readLong(),
-                in.readBoolean() ? SlotTable.read(in) : SlotTable.NONE);
-    }
-
-    static byte[] condition(Condition notice) {
-        return bytes(out -> {
-            out.writeLong(notice.number);
-            out.writeByte(notice.condition.ordinal());
-        });
-    }
-
-    static Condition readCondition(byte[] buffer, int offset, int length) throws IOException {
-        DataInputStream in = in(buffer, offset, length);
-        long number = in.readLong();
-        int code = in.readUnsignedByte();
-        if (code >= NodeCondition.values().length) {
-            throw new IOException("unknown condition " + code);
+    static Condition readCondition(ConditionNotice proto) throws IOException {
+        if (proto.getCondition() == ConditionNotice.Condition.UNRECOGNIZED) {
+            throw new IOException("unknown condition " + proto.getConditionValue());
         }
-        return new Condition(number, NodeCondition.values()[code]);
-    }
-
-    static byte[] sentence(String sentence) {
-        return bytes(out -> out.writeUTF(sentence));
-    }
-
-    static String readSentence(byte[] buffer, int offset, int length) throws IOException {
-        return in(buffer, offset, length).readUTF();
-    }
-
-    private static DataInputStream in(byte[] buffer, int offset, int length) {
-        return new DataInputStream(new ByteArrayInputStream(buffer, offset, length));
+        return new Condition(proto.getNumber(), NodeCondition.values()[proto.getConditionValue()]);
     }
 }

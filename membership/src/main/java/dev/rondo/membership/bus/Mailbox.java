@@ -2,6 +2,8 @@ package dev.rondo.membership.bus;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
+import dev.rondo.membership.proto.ControlProtos.ReportRequest;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -9,21 +11,17 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps input from the bus until the membership thread takes it. Only the newest input of each kind is kept, so the
- * mailbox cannot grow, however fast the other nodes send. Application messages go to the listener at once. Thread-safe:
- * the threads of the bus put, the membership thread takes.
+ * mailbox cannot grow, however fast the other nodes send. Thread-safe: the threads of the bus put, the
+ * membership thread takes.
  */
 final class Mailbox implements Bus.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(Mailbox.class);
 
     /** A request for a report, and its sender. */
-    record Question(Identity from, Mail.Request request) {}
+    record Question(Identity from, ReportRequest request) {}
 
-    private final ClusterListener listener;
     private final MembershipCheck membershipCheck;
     private final Runnable wake;
 
@@ -41,8 +39,7 @@ final class Mailbox implements Bus.Listener {
      * @param membershipCheck receives messages about who is still a member
      * @param wake wakes up the membership thread
      */
-    Mailbox(ClusterListener listener, MembershipCheck membershipCheck, Runnable wake) {
-        this.listener = listener;
+    Mailbox(MembershipCheck membershipCheck, Runnable wake) {
         this.membershipCheck = membershipCheck;
         this.wake = wake;
     }
@@ -62,25 +59,23 @@ final class Mailbox implements Bus.Listener {
     }
 
     @Override
-    public void mail(Identity from, MailKind kind, byte[] buffer, int offset, int length) throws IOException {
-        switch (kind) {
-            case TABLE -> keepNewer(Mail.readTable(buffer, offset, length));
-            case REPORT -> {
-                Mail.Report report = Mail.readReport(buffer, offset, length);
-                reports.merge(from, report, (a, b) -> b.number() > a.number() ? b : a);
-            }
-            case REPORT_REQUEST -> question.set(new Question(from, Mail.readRequest(buffer, offset, length)));
-            case REFUSED -> refusal.set(Mail.readSentence(buffer, offset, length));
-            case LEAVE -> farewell.set(from);
-            case MEMBERSHIP_CHECK -> membershipCheck.asked(from, Mail.readMembershipCheck(buffer, offset, length));
+    public void received(Identity from, ControlMessage message) throws IOException {
+        switch (message.getKindCase()) {
+            case TABLE -> keepNewer(SlotTable.fromProto(message.getTable()));
+            case REPORT ->
+                reports.merge(from, Mail.readReport(message.getReport()), (a, b) -> b.number() > a.number() ? b : a);
+            case REPORT_REQUEST -> question.set(new Question(from, message.getReportRequest()));
+            case REFUSAL -> refusal.set(message.getRefusal());
+            case LEAVE_REQUEST -> farewell.set(from);
+            case MEMBERSHIP_QUERY -> membershipCheck.asked(from, message.getMembershipQuery());
             case MEMBERSHIP_STATUS -> {
-                Mail.MembershipStatus news = Mail.readMembershipStatus(buffer, offset, length);
-                if (news.asked() && news.table().epoch() != 0) {
-                    keepNewer(news.table());
+                Mail.MembershipStatus status = Mail.readMembershipStatus(message.getMembershipStatus());
+                if (status.asked() && status.table().epoch() != 0) {
+                    keepNewer(status.table());
                 }
-                membershipCheck.told(from, news);
+                membershipCheck.told(from, status);
             }
-            case APPLICATION, CONDITION -> throw new IOException("not a message for the membership thread");
+            case CONDITION_NOTICE, KIND_NOT_SET -> {} // for the bus itself, or from a newer release
         }
         wake.run();
     }
@@ -89,15 +84,6 @@ final class Mailbox implements Bus.Listener {
         table.accumulateAndGet(
                 next,
                 (known, other) -> known == null || (other != null && other.epoch() > known.epoch()) ? other : known);
-    }
-
-    @Override
-    public void application(Identity from, byte[] buffer, int offset, int length) {
-        try {
-            listener.received(from.id(), from.incarnation(), buffer, offset, length);
-        } catch (RuntimeException | Error e) {
-            LOG.error("a message of {} bytes from node {} could not be handled", length, from.id(), e);
-        }
     }
 
     // ---- the membership thread ----

@@ -6,6 +6,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotReport;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -113,7 +114,7 @@ final class Membership implements AutoCloseable {
         this.coordinator = new Coordinator(config, knownTable, new SplittableRandom());
         long aloneNs = config.heartbeatTimeoutMs() * ALONE_PER_HEARTBEAT_TIMEOUT_NS;
         this.membershipCheck = new MembershipCheck(identity, this::post, listener, this::apply, aloneNs);
-        this.mailbox = new Mailbox(listener, membershipCheck, this::wake);
+        this.mailbox = new Mailbox(membershipCheck, this::wake);
         this.executor = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, "rondo-membership-" + config.busPort());
             thread.setDaemon(true);
@@ -457,8 +458,8 @@ final class Membership implements AutoCloseable {
         return membershipCheck.work(view.members(), table.epoch(), coordinator.newest(), nowNs);
     }
 
-    private void post(Identity to, MailKind kind, byte[] body) {
-        bus.post(to, kind, body);
+    private void post(Identity to, ControlMessage message) {
+        bus.post(to, message);
     }
 
     /** Sends a report if one was requested or if there is news. */
@@ -470,9 +471,9 @@ final class Membership implements AutoCloseable {
             question = null;
         }
         if (question != null) {
-            answeredRound = question.request().round();
+            answeredRound = question.request().getRound();
             boolean news =
-                    question.request().newestEpoch() < coordinator.newest().epoch();
+                    question.request().getNewestEpoch() < coordinator.newest().epoch();
             sendReport(question.from(), news ? coordinator.newest() : SlotTable.NONE);
         } else if (nextReport.waitNs(nowNs) == 0) {
             sendReport(view.members().isEmpty() ? identity : view.members().get(0), SlotTable.NONE);
@@ -484,8 +485,8 @@ final class Membership implements AutoCloseable {
         if (to.equals(identity)) {
             reportToMyself();
         } else {
-            byte[] body = Mail.report(new Mail.Report(answeredRound, ++reportNumber, myReport(with)));
-            bus.post(to, MailKind.REPORT, body);
+            ControlMessage message = Mail.report(new Mail.Report(answeredRound, ++reportNumber, myReport(with)));
+            bus.post(to, message);
         }
     }
 
@@ -509,24 +510,24 @@ final class Membership implements AutoCloseable {
             return 0; // another node may have become the coordinator while this thread was stuck
         }
         Coordinator.Step step = coordinator.step(nowNs);
-        byte[] question = Mail.request(new Mail.Request(coordinator.round(), coordinator.knownEpoch()));
+        ControlMessage question = Mail.reportRequest(coordinator.round(), coordinator.knownEpoch());
         for (Identity member : step.ask()) {
             if (member.equals(identity)) {
                 reportToMyself();
             } else {
-                bus.post(member, MailKind.REPORT_REQUEST, question);
+                bus.post(member, question);
             }
         }
         if (!step.remind().isEmpty()) {
-            byte[] newest = Mail.table(coordinator.newest());
-            step.remind().forEach(member -> bus.post(member, MailKind.TABLE, newest));
+            ControlMessage newest = Mail.table(coordinator.newest());
+            step.remind().forEach(member -> bus.post(member, newest));
         }
         step.refuse().forEach((member, sentence) -> {
             LOG.warn("refused node {}: {}", member.id(), sentence);
             if (member.equals(identity)) {
                 refused(sentence);
             } else {
-                bus.post(member, MailKind.REFUSED, Mail.sentence(sentence));
+                bus.post(member, Mail.refusal(sentence));
             }
         });
         if (step.publish() != null) {
@@ -537,10 +538,10 @@ final class Membership implements AutoCloseable {
     }
 
     private void publish(SlotTable next) {
-        byte[] body = Mail.table(next);
+        ControlMessage message = Mail.table(next);
         for (Identity member : view.members()) {
             if (!member.equals(identity)) {
-                bus.post(member, MailKind.TABLE, body);
+                bus.post(member, message);
             }
         }
         LOG.debug("published {}", next);

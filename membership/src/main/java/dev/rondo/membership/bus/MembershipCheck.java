@@ -2,6 +2,8 @@ package dev.rondo.membership.bus;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
+import dev.rondo.membership.proto.ControlProtos.MembershipQuery;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +31,7 @@ final class MembershipCheck {
     private final MembershipStatus membershipStatus;
     private final AtomicBoolean stalled = new AtomicBoolean();
     private final AtomicBoolean isWithdrawn = new AtomicBoolean();
-    private final Map<Identity, Mail.MembershipCheckRequest> questions = new ConcurrentHashMap<>();
+    private final Map<Identity, MembershipQuery> questions = new ConcurrentHashMap<>();
     private final Map<Identity, Mail.MembershipStatus> answers = new ConcurrentHashMap<>();
     private final Map<Identity, Mail.MembershipStatus> words = new ConcurrentHashMap<>();
 
@@ -45,7 +47,7 @@ final class MembershipCheck {
 
     /** Sends messages to nodes inside or outside the view. */
     interface Post {
-        void post(Identity to, MailKind kind, byte[] body);
+        void post(Identity to, ControlMessage message);
     }
 
     /** When this node knows that it was replaced, {@code follow} gets the table that was made without it. */
@@ -72,7 +74,7 @@ final class MembershipCheck {
         }
     }
 
-    void asked(Identity from, Mail.MembershipCheckRequest question) {
+    void asked(Identity from, MembershipQuery question) {
         questions.put(from, question);
     }
 
@@ -114,7 +116,7 @@ final class MembershipCheck {
      */
     long work(List<Identity> view, long epoch, SlotTable newest, long nowNs) {
         for (Identity from : List.copyOf(questions.keySet())) {
-            Mail.MembershipCheckRequest question = questions.remove(from);
+            MembershipQuery question = questions.remove(from);
             if (question != null) {
                 answer(from, question, view.contains(from), newest);
             }
@@ -143,8 +145,8 @@ final class MembershipCheck {
         if (step.decided()) {
             endDoubt(step);
         }
-        byte[] question = Mail.membershipCheck(new Mail.MembershipCheckRequest(nowNs, epoch));
-        step.ask().forEach(each -> post.post(each, MailKind.MEMBERSHIP_CHECK, question));
+        ControlMessage question = Mail.membershipQuery(nowNs, epoch);
+        step.ask().forEach(each -> post.post(each, question));
         boolean leads = isSure() && !view.isEmpty() && view.get(0).equals(self);
         return Math.min(step.waitNs(), excluded.work(leads, newest, nowNs));
     }
@@ -199,10 +201,10 @@ final class MembershipCheck {
         listener.standingClear(step.trueAtNs());
     }
 
-    private void answer(Identity from, Mail.MembershipCheckRequest question, boolean member, SlotTable newest) {
-        SlotTable with = newest.epoch() > question.newestEpoch() ? newest : SlotTable.NONE;
+    private void answer(Identity from, MembershipQuery question, boolean member, SlotTable newest) {
+        SlotTable with = newest.epoch() > question.getNewestEpoch() ? newest : SlotTable.NONE;
         Mail.MembershipStatus answer =
-                new Mail.MembershipStatus(true, question.askedAtNs(), member, newest.epoch(), with);
-        post.post(from, MailKind.MEMBERSHIP_STATUS, Mail.membershipStatus(answer));
+                new Mail.MembershipStatus(true, question.getAskedAtNs(), member, newest.epoch(), with);
+        post.post(from, Mail.membershipStatus(answer));
     }
 }

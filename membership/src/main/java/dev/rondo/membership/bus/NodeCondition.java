@@ -2,7 +2,7 @@ package dev.rondo.membership.bus;
 
 /**
  * What a node says about its own threads. Heartbeats can't tell this, because they go on while other threads hang. The
- * ordinal travels on the bus, so the order must stay.
+ * ordinals are the numbers in {@code control.proto}.
  */
 public enum NodeCondition {
     /** All threads make progress. */

@@ -1,8 +1,8 @@
 package dev.rondo.membership.bus;
 
 import dev.rondo.membership.bus.Arrivals.Contact;
-import dev.rondo.membership.bus.Handshake.Refusal;
-import java.io.IOException;
+import dev.rondo.membership.proto.Hello;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +23,7 @@ import org.jgroups.protocols.PingHeader;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Responses;
+import org.jgroups.util.UUID;
 import org.jgroups.util.Util;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,12 +35,14 @@ import org.slf4j.LoggerFactory;
  * where to send its answer, and a node with only another member as its seed would wait for seconds.
  *
  * <p>A starting node asks until it finds a cluster, or until {@link Arrivals} decides that it must found one. Nodes
- * with another cluster name or secret are strangers. A node believes only the strangers that it has called itself, so
- * no other stranger can make it give up.
+ * with another protocol version, cluster name or secret are strangers. A node believes only the strangers that it has
+ * called itself, so no other stranger can make it give up.
+ *
+ * <p>Plain {@code TCPPING} fails {@code SeedDiscoveryTest} and {@code ClusterTest.onlyNodesWithTheSecretFormACluster}.
  *
  * <p>Public because JGroups creates it by reflection; not for other use.
  */
-public final class SeedDiscovery extends TCPPING implements SealedServer.Strangers {
+public final class SeedDiscovery extends TCPPING {
 
     private static final Logger LOG = LoggerFactory.getLogger(SeedDiscovery.class);
 
@@ -51,7 +54,6 @@ public final class SeedDiscovery extends TCPPING implements SealedServer.Strange
     /** Maximum number of strangers that are considered in a round. */
     private static final int MAX_STRANGERS = 64;
 
-    private ClusterMark mark = new ClusterMark("", false);
     private List<String> seeds = List.of();
     private int patience;
     private volatile boolean isSearching;
@@ -60,7 +62,6 @@ public final class SeedDiscovery extends TCPPING implements SealedServer.Strange
 
     private final RareWarning callers = new RareWarning(LOG, "refused callers that belong to another cluster");
     private final RareWarning called = new RareWarning(LOG, "ignoring nodes that belong to another cluster");
-    private final RareWarning damaged = new RareWarning(LOG, "dropped damaged discovery messages");
     private @Nullable Future<?> lookups;
     /** Nodes that were also starting when this one founded a cluster. */
     private volatile List<Address> awaited = List.of();
@@ -73,12 +74,10 @@ public final class SeedDiscovery extends TCPPING implements SealedServer.Strange
     /**
      * Sets the nodes to look for.
      *
-     * @param cluster the mark that the nodes of this cluster share
      * @param others the seeds without this node itself
      * @param patienceMs how long to wait for nodes that accept no connections
      */
-    void look(ClusterMark cluster, List<String> others, int patienceMs) {
-        mark = cluster;
+    void look(List<String> others, int patienceMs) {
         seeds = others;
         patience = Math.max(1, patienceMs / ROUND_MS);
     }
@@ -130,7 +129,8 @@ public final class SeedDiscovery extends TCPPING implements SealedServer.Strange
         if (known == 0) {
             return thisNodeLeads();
         }
-        Arrivals arrivals = new Arrivals(local_addr, known, patience, transport()::isConnectedTo);
+        BusSocketFactory sockets = (BusSocketFactory) getSocketFactory();
+        Arrivals arrivals = new Arrivals(local_addr, known, patience, sockets::reaches);
         isSearching = true;
         try {
             return search(arrivals, places, members, async);
@@ -193,10 +193,6 @@ public final class SeedDiscovery extends TCPPING implements SealedServer.Strange
         return new PingData(local_addr, true, null, (PhysicalAddress) place).coord(leads);
     }
 
-    private SealedTransport transport() {
-        return (SealedTransport) getTransport();
-    }
-
     /**
      * Answers a member's regular search for other views with this node alone. All other requests get the whole view.
      * The asking node sends the id of its view to each node in each answer. So whole views would make the traffic of a
@@ -235,46 +231,34 @@ public final class SeedDiscovery extends TCPPING implements SealedServer.Strange
         }
     }
 
-    /** Returns null if the message names no nodes, as JGroups expects. */
-    @Override
-    protected @Nullable List<PingData> readPingData(byte @Nullable [] bytes, int offset, int length) {
-        if (bytes == null) {
-            return null;
-        }
-        try {
-            List<PingData> nodes = MessageForms.discovery(bytes, offset, length);
-            return nodes.isEmpty() ? null : nodes;
-        } catch (IOException e) {
-            damaged.happened(e.getMessage());
-            return null;
-        }
-    }
-
     // ---- other clusters --------------------------------------------------------------------------------------------
 
-    @Override
-    public Refusal presence() {
-        return new Refusal(mark, is_server, local_addr);
+    /** Adds to an answer what the {@link Arrivals} of a stranger need to know of this node. */
+    Hello withPresence(Hello answer) {
+        Hello.Builder presence = answer.toBuilder().setIsMember(is_server);
+        if (local_addr instanceof UUID self) {
+            presence.setAddressHigh(self.getMostSignificantBits()).setAddressLow(self.getLeastSignificantBits());
+        }
+        return presence.build();
     }
 
-    /** Number of calls that this member has refused because of their cluster name or secret. */
+    /** Number of calls that this member has refused because of their protocol version, cluster name or secret. */
     long refusedCalls() {
         return callers.count();
     }
 
     /** Only counts and logs, because anybody can claim anything here. */
-    @Override
-    public void called(IpAddress caller, ClusterMark theirs) {
+    void refusedCaller(InetAddress caller, String difference) {
         if (is_server) {
-            callers.happened("one that says it is the node at " + caller + "; it " + mark.differenceTo(theirs));
+            callers.happened("a node at " + caller.getHostAddress() + ", which " + difference);
         }
     }
 
-    @Override
-    public void refused(IpAddress place, Refusal refusal) {
-        String difference = mark.differenceTo(refusal.mark());
+    /** Called when a node that this one has called is a stranger. */
+    void refusedBy(IpAddress place, Hello answer, String difference) {
         if (isSearching && strangers.size() < MAX_STRANGERS) {
-            strangers.put(place, new Contact(place, refusal.node(), difference, refusal.isMember()));
+            UUID node = new UUID(answer.getAddressHigh(), answer.getAddressLow());
+            strangers.put(place, new Contact(place, node, difference, answer.getIsMember()));
         }
         if (is_server) {
             called.happened("the node at " + place + ", which " + difference);

@@ -17,14 +17,14 @@ import java.util.Set;
  *   <li>There is a view without the member.
  *   <li>The member answers. It is not suspected again for a while, because only its link is broken, and the view
  *       decides.
- *   <li>Nobody reports its sockets as closed any more.
+ *   <li>A second has passed.
  * </ul>
  *
  * <p>The class uses no network and no clock. Confined to one thread.
  */
 final class Suspicions {
 
-    /** How long a suspicion lasts. In this time, the report of a closed socket is repeated three times. */
+    /** How long a suspicion lasts. The bus needs less than half of this time for its check. */
     private static final long LASTING_NS = 1_000_000_000;
 
     private static final long SPARED_NS = 10_000_000_000L;

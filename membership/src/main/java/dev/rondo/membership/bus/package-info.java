@@ -10,12 +10,11 @@
  *       the tables from these reports.
  *   <li>{@link dev.rondo.membership.bus.Bus} exchanges messages with the other nodes.
  *       {@link dev.rondo.membership.bus.BusStack} lists its protocols, for discovery, failure detection and others.
- *       The messages of replication bypass them; see {@link dev.rondo.membership.bus.data}.
- *   <li>{@link dev.rondo.membership.bus.SealedServer} authenticates the nodes and encrypts their connections.
+ *   <li>{@link dev.rondo.membership.bus.BusSocketFactory} authenticates the nodes and encrypts their connections.
  * </ul>
  *
  * <p>Reading order: {@code BusConfig}, {@code ClusterListener}, {@code Cluster}, {@code Membership},
- * {@code Coordinator}, {@code Bus}, {@code BusStack}, {@code SealedServer}.
+ * {@code Coordinator}, {@code Bus}, {@code BusStack}, {@code BusSocketFactory}.
  */
 @NullMarked
 package dev.rondo.membership.bus;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.LocalCluster.FakeServer;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -74,26 +73,6 @@ class ClusterSplitTest {
         majority.forEach(s -> assertTrue(alone.cluster().healLink(s.id())));
         await().atMost(Duration.ofSeconds(80)).until(() -> cluster.isSettled(servers, 1));
         cluster.checkOnePrimaryPerSlot(servers);
-    }
-
-    /** Raft goes on between nodes that have no common view. */
-    @Test
-    void aNodeOutsideTheViewIsReachedAfterItHasJoinedAnew() throws IOException {
-        List<FakeServer> servers = splitOffTheThirdForGood();
-        FakeServer alone = servers.get(2);
-        List<FakeServer> majority = servers.subList(0, 2);
-        FakeServer other = servers.get(servers.get(0).cluster().isCoordinator() ? 1 : 0);
-        other.cluster().rejoin();
-        majority.forEach(s -> alone.cluster().healLink(s.id()));
-
-        byte[] news = {'n'};
-        await().atMost(Duration.ofSeconds(15))
-                .until(
-                        () -> { // before the node that is alone joins anew, too
-                            other.cluster().sendAnywhere(alone.id(), false, ByteBuffer.wrap(news));
-                            alone.cluster().sendAnywhere(other.id(), false, ByteBuffer.wrap(news));
-                            return !alone.messages.isEmpty() && !other.messages.isEmpty();
-                        });
     }
 
     /** Starts three nodes and cuts off the last one. The bus will not merge their views again. */

@@ -11,11 +11,10 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.Samples;
 import dev.rondo.membership.SlotTable;
 import dev.rondo.membership.bus.LocalCluster.FakeServer;
+import dev.rondo.membership.security.ClusterSecurity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -248,74 +247,42 @@ class ClusterTest {
     @Test
     void aPortInUseIsSaidInOneSentence() throws IOException {
         int port = cluster.freeBusPort();
-        for (int taken : List.of(port, port + 100)) {
-            try (ServerSocket socket = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
-                IOException e = assertThrows(
-                        IOException.class,
-                        () -> cluster.start(LocalCluster.member(1, port), LocalCluster.config(port, List.of())));
-                String message = String.valueOf(e.getMessage());
-                assertTrue(message.contains("port " + taken) && message.contains("already in use"), message);
-                assertTrue(socket.isBound());
-            }
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            IOException e = assertThrows(
+                    IOException.class,
+                    () -> cluster.start(LocalCluster.member(1, port), LocalCluster.config(port, List.of())));
+            String message = String.valueOf(e.getMessage());
+            assertTrue(message.contains("port " + port) && message.contains("already in use"), message);
+            assertTrue(socket.isBound());
         }
-    }
-
-    @Test
-    void messagesArriveInOrderWithTheirSender() throws IOException {
-        List<FakeServer> servers = cluster.startNodes(2);
-        eventually(() -> cluster.isSettled(servers, 1));
-        Cluster from = servers.get(0).cluster();
-        List<String> expected = new ArrayList<>();
-        Member sender = servers.get(0).node.member;
-        for (int i = 0; i < 2000; i++) {
-            byte[] bytes = ("xx" + i).getBytes(StandardCharsets.UTF_8);
-            assertTrue(from.send(servers.get(1).id(), bytes, 2, bytes.length - 2));
-            expected.add(sender.id().hex().substring(0, 4) + "/" + sender.incarnation() + ":" + i);
-        }
-        eventually(() -> servers.get(1).messages.size() == 2000);
-        assertEquals(expected, List.copyOf(servers.get(1).messages));
-        assertTrue(servers.get(1).cluster().sendUnordered(sender.id(), new byte[] {'!'}, 0, 1));
-        eventually(() -> servers.get(0).messages.size() == 1);
-        assertFalse(from.send(Samples.member(77).id(), new byte[1], 0, 1), "nobody by that id");
-
-        LinkStats link = from.links().get(servers.get(1).id());
-        assertTrue(link.sentBytes() > 2000 && link.receivedBytes() > 0 && link.createTimeMs() > 0, link.toString());
-    }
-
-    @Test
-    void aBigMessageArrivesWhole() throws IOException {
-        List<FakeServer> servers = cluster.startNodes(2);
-        eventually(() -> cluster.isSettled(servers, 1));
-        byte[] big = "0123456789abcdef".repeat(100_000).getBytes(StandardCharsets.UTF_8);
-        assertTrue(servers.get(0).cluster().sendAnywhere(servers.get(1).id(), true, ByteBuffer.wrap(big)));
-        eventually(() -> servers.get(1).messages.size() == 1);
-        assertTrue(String.valueOf(servers.get(1).messages.peek()).endsWith(new String(big, StandardCharsets.UTF_8)));
     }
 
     @Test
     void onlyNodesWithTheSecretFormACluster() throws IOException {
+        String secret = "the secret of the nodes";
+        ClusterSecurity security = ClusterSecurity.of("rondo", secret);
         int firstPort = cluster.freeBusPort();
         String seed = "127.0.0.1:" + firstPort;
         FakeServer one = cluster.start(
                 LocalCluster.member(1, firstPort),
-                LocalCluster.config(firstPort, List.of()).withSecret("s3cret"));
+                LocalCluster.config(firstPort, List.of()).withSecurity(security));
         int port = cluster.freeBusPort();
         FakeServer two = cluster.start(
                 LocalCluster.member(2, port),
-                LocalCluster.config(port, List.of(seed)).withSecret("s3cret"));
+                LocalCluster.config(port, List.of(seed)).withSecurity(security));
         eventually(() -> cluster.isSettled(List.of(one, two), 1));
         assertEquals(0, one.cluster().refusedCalls());
 
         String need = "; nodes of one cluster need the same cluster-";
         assertEquals(
                 "the node at " + seed + " has another cluster secret than this one" + need + "secret",
-                refusal(seed, config -> config.withSecret("wrong")));
+                refusal(seed, config -> config.withSecurity(ClusterSecurity.of("rondo", "not " + secret))));
         assertEquals(
                 "the node at " + seed + " has a cluster secret and this one has none" + need + "secret",
                 refusal(seed, config -> config));
         assertEquals(
                 "the node at " + seed + " belongs to the cluster 'rondo' and this one to 'other'" + need + "name",
-                refusal(seed, config -> config.withSecret("s3cret").withClusterName("other")));
+                refusal(seed, config -> config.withSecurity(ClusterSecurity.of("other", secret))));
         assertTrue(one.cluster().refusedCalls() >= 3, "each of the three has called at least once");
         assertEquals(2, one.table().members().size());
     }

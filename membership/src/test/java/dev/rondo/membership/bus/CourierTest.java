@@ -4,6 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage.KindCase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,9 +22,9 @@ import org.junit.jupiter.api.Test;
 class CourierTest {
 
     private static final Address TO = UUID.randomUUID();
-    private static final byte[] BODY = {7};
+    private static final ControlMessage TABLE = Mail.table(SlotTable.NONE);
 
-    private final Queue<MailKind> sent = new ConcurrentLinkedQueue<>();
+    private final Queue<KindCase> sent = new ConcurrentLinkedQueue<>();
     private final CountDownLatch room = new CountDownLatch(1);
 
     @AfterEach
@@ -29,11 +32,15 @@ class CourierTest {
         room.countDown();
     }
 
-    private static MailKind kind(Message message) {
-        return MailKind.of(message.getArray()[message.getOffset()]);
+    private static ControlMessage parse(Message message) throws IOException {
+        return ControlMessage.parseFrom(message.getArray());
     }
 
-    private void untilSent(MailKind... kinds) {
+    private static KindCase kind(Message message) throws IOException {
+        return parse(message).getKindCase();
+    }
+
+    private void untilSent(KindCase... kinds) {
         await().atMost(Duration.ofSeconds(20)).until(() -> sent.containsAll(List.of(kinds)));
     }
 
@@ -46,35 +53,35 @@ class CourierTest {
             sent.add(kind(message));
         };
         try (Courier courier = new Courier(full, "test")) {
-            courier.post(TO, MailKind.TABLE, BODY);
-            courier.post(TO, MailKind.MEMBERSHIP_STATUS, BODY);
-            untilSent(MailKind.MEMBERSHIP_STATUS);
-            assertEquals(List.of(MailKind.MEMBERSHIP_STATUS), List.copyOf(sent));
+            courier.post(TO, TABLE);
+            courier.post(TO, Mail.membershipQuery(0, 0));
+            untilSent(KindCase.MEMBERSHIP_QUERY);
+            assertEquals(List.of(KindCase.MEMBERSHIP_QUERY), List.copyOf(sent));
 
             room.countDown();
-            untilSent(MailKind.TABLE);
+            untilSent(KindCase.TABLE);
         }
     }
 
     @Test
     void ofWhatWaitsTheNewestOfEachKindIsSent() throws InterruptedException {
         CountDownLatch waiting = new CountDownLatch(1);
-        Queue<Byte> bodies = new ConcurrentLinkedQueue<>();
+        Queue<ControlMessage> bodies = new ConcurrentLinkedQueue<>();
         Courier.Outlet slow = message -> {
             waiting.countDown();
             room.await();
-            bodies.add(message.getArray()[message.getOffset() + 1]);
+            bodies.add(parse(message));
             sent.add(kind(message));
         };
         try (Courier courier = new Courier(slow, "test")) {
-            courier.post(TO, MailKind.REPORT, new byte[] {1});
+            courier.post(TO, Mail.reportRequest(1, 0));
             waiting.await();
-            courier.post(TO, MailKind.REPORT, new byte[] {2});
-            courier.post(TO, MailKind.REPORT, new byte[] {3});
-            courier.post(TO, MailKind.TABLE, new byte[] {4});
+            courier.post(TO, Mail.reportRequest(2, 0));
+            courier.post(TO, Mail.reportRequest(3, 0));
+            courier.post(TO, TABLE);
             room.countDown();
-            untilSent(MailKind.TABLE);
-            assertEquals(List.of((byte) 1, (byte) 3, (byte) 4), List.copyOf(bodies));
+            untilSent(KindCase.TABLE);
+            assertEquals(List.of(Mail.reportRequest(1, 0), Mail.reportRequest(3, 0), TABLE), List.copyOf(bodies));
         }
     }
 
@@ -83,8 +90,8 @@ class CourierTest {
         for (Throwable failure : List.of(new IOException("gone"), new StackOverflowError())) {
             sent.clear();
             Courier.Outlet failing = message -> {
-                if (kind(message) == MailKind.REPORT) {
-                    sent.add(MailKind.REPORT);
+                if (kind(message) == KindCase.REPORT_REQUEST) {
+                    sent.add(KindCase.REPORT_REQUEST);
                     if (failure instanceof Error error) {
                         throw error;
                     }
@@ -93,11 +100,11 @@ class CourierTest {
                 sent.add(kind(message));
             };
             try (Courier courier = new Courier(failing, "test")) {
-                courier.post(TO, MailKind.REPORT, BODY);
-                untilSent(MailKind.REPORT);
-                courier.post(TO, MailKind.TABLE, BODY);
-                untilSent(MailKind.TABLE);
-                assertTrue(sent.contains(MailKind.TABLE));
+                courier.post(TO, Mail.reportRequest(1, 0));
+                untilSent(KindCase.REPORT_REQUEST);
+                courier.post(TO, TABLE);
+                untilSent(KindCase.TABLE);
+                assertTrue(sent.contains(KindCase.TABLE));
             }
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Samples;
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -18,8 +19,8 @@ class ExcludedTest {
     void theTableIsEncodedOnceForAllNodesThatItLacks() throws IOException {
         List<Identity> nodes = Samples.members(4).stream().map(Identity::of).toList();
         SlotTable table = SlotTable.builder(1, Samples.members(2)).build();
-        Map<Identity, byte[]> notices = new HashMap<>();
-        Excluded excluded = new Excluded(nodes.get(0), (to, kind, body) -> notices.put(to, body));
+        Map<Identity, ControlMessage> notices = new HashMap<>();
+        Excluded excluded = new Excluded(nodes.get(0), (to, body) -> notices.put(to, body));
         excluded.viewChanges(nodes, nodes.subList(0, 1), 0, 0);
 
         excluded.work(true, table, 0);
@@ -29,7 +30,7 @@ class ExcludedTest {
         assertSame(notices.get(nodes.get(2)), notices.get(nodes.get(3)));
     }
 
-    private static SlotTable tableIn(byte[] notice) throws IOException {
-        return Mail.readMembershipStatus(notice, 0, notice.length).table();
+    private static SlotTable tableIn(ControlMessage notice) throws IOException {
+        return Mail.readMembershipStatus(notice.getMembershipStatus()).table();
     }
 }

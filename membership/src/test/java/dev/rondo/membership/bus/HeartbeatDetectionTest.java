@@ -1,6 +1,5 @@
 package dev.rondo.membership.bus;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,8 +13,6 @@ import org.jgroups.util.MessageBatch;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 class HeartbeatDetectionTest {
     private final Address sender = UUID.randomUUID();
@@ -29,16 +26,12 @@ class HeartbeatDetectionTest {
         stack.close();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void everyMessageToAMemberIsAHeartbeat(Delivery delivery) {
+    @Test
+    void everyMessageToAMemberIsAHeartbeat() {
         stack.install(1, sender, receiver);
-        delivery.mark(message);
-        boolean isExpress = Delivery.isExpress(message);
 
         assertTrue(isHeartbeat(false));
         assertTrue(isHeartbeat(true));
-        assertEquals(isExpress, Delivery.isExpress(message));
     }
 
     @Test

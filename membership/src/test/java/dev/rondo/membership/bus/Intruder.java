@@ -1,80 +1,93 @@
 package dev.rondo.membership.bus;
 
+import dev.rondo.membership.proto.Hello;
+import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.membership.security.HelloCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.EOFException;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.jgroups.Message;
+import org.jgroups.Version;
+import org.jgroups.blocks.cs.Connection;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.ByteArrayDataOutputStream;
 import org.jgroups.util.Util;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody on loopback who knows all of the bus but perhaps its secret, and sends what he likes. With the secret he is
- * heard as a node is: so a test can show that it is the secret that he lacks.
+ * A caller that knows all about the bus, except perhaps its secret. With the secret, it is heard like a node. So a test
+ * can show that only the secret keeps it out.
  */
 final class Intruder implements Closeable {
 
     private static final int TIMEOUT_MS = 20_000;
 
-    private final Socket socket;
-    private final DataOutputStream out;
     private final ByteArrayOutputStream recording = new ByteArrayOutputStream();
-    private @Nullable FrameSeal seal;
+    private final Socket tcp;
+    private Socket secure;
 
     /** Connects, and says nothing. */
     Intruder(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(TIMEOUT_MS);
-        out = new DataOutputStream(socket.getOutputStream());
+        tcp = new Socket(InetAddress.getLoopbackAddress(), port) {
+            @Override
+            public OutputStream getOutputStream() throws IOException {
+                return new FilterOutputStream(super.getOutputStream()) {
+                    @Override
+                    public void write(byte[] bytes, int offset, int length) throws IOException {
+                        recording.write(bytes, offset, length);
+                        out.write(bytes, offset, length);
+                    }
+                };
+            }
+        };
+        tcp.setSoTimeout(TIMEOUT_MS);
+        secure = tcp;
     }
 
-    /** Connects and greets as the node that listens on {@code claimedPort}. */
-    static Intruder handshake(int port, int claimedPort, BusKey key) throws IOException {
-        Intruder intruder = new Intruder(port);
-        InetAddress here = InetAddress.getLoopbackAddress();
-        Handshake.Call call = new Handshake.Call(key, new IpAddress(here, claimedPort));
-        intruder.frame(call.hello());
-        Handshake.Seals seals = call.answered(intruder.frame()).seals();
-        intruder.seal = seals == null ? null : seals.outgoing();
-        return intruder;
+    /** Returns the answer. */
+    Hello greet(Hello hello) throws IOException {
+        raw(HelloCodec.encode(hello));
+        return HelloCodec.read(tcp.getInputStream());
     }
 
-    /** Sends a message to all protocols of the node, sealed as well as the intruder can. */
+    /** Continues with its own key, whatever the answer was, and claims to be the node on {@code claimedPort}. */
+    void prove(ClusterSecurity own, int claimedPort) throws IOException {
+        secure = own.agreeWith(own.hello()).secure(tcp, BusSocketFactory.SERVICE, true);
+        IpAddress address = new IpAddress(InetAddress.getLoopbackAddress(), claimedPort);
+        ByteArrayDataOutputStream bytes = new ByteArrayDataOutputStream();
+        bytes.write(Connection.cookie);
+        bytes.writeShort(Version.version);
+        bytes.writeShort(address.serializedSize());
+        address.writeTo(bytes);
+        write(secure, bytes.getBuffer().bytes());
+    }
+
+    /** Sends a message to the protocols of the node. */
     void say(Message message) throws IOException {
         ByteArrayDataOutputStream bytes = new ByteArrayDataOutputStream();
         Util.writeMessage(message, bytes, message.getDest() == null);
-        say(bytes.getBuffer().bytes());
+        byte[] packet = bytes.getBuffer().bytes();
+        write(
+                secure,
+                ByteBuffer.allocate(Integer.BYTES + packet.length)
+                        .putInt(packet.length)
+                        .put(packet)
+                        .array());
     }
 
-    /** Sends bytes, sealed as well as the intruder can. */
-    void say(byte[] content) throws IOException {
-        FrameSeal used = seal == null ? new FrameSeal(null) : seal;
-        ByteBuffer frame = used.seal(content, 0, content.length);
-        frame(Arrays.copyOfRange(frame.array(), frame.arrayOffset() + frame.position(), frame.limit()));
-    }
-
-    private void frame(byte[] bytes) throws IOException {
-        ByteArrayOutputStream frame = new ByteArrayOutputStream();
-        DataOutputStream data = new DataOutputStream(frame);
-        data.writeInt(bytes.length);
-        data.write(bytes);
-        raw(frame.toByteArray());
-    }
-
-    /** Sends bytes as they are; that the other side has hung up meanwhile is no failure. */
+    /** Sends bytes past TLS. */
     void raw(byte[] bytes) throws IOException {
-        recording.writeBytes(bytes);
+        write(tcp, bytes);
+    }
+
+    private static void write(Socket socket, byte[] bytes) throws IOException {
         try {
-            out.write(bytes);
+            socket.getOutputStream().write(bytes);
         } catch (SocketException hungUp) {
             // what the test is about
         }
@@ -85,20 +98,10 @@ final class Intruder implements Closeable {
         return recording.toByteArray();
     }
 
-    /** Reads a frame; throws when the other side hangs up instead. */
-    byte[] frame() throws IOException {
-        DataInputStream in = new DataInputStream(socket.getInputStream());
-        int length = in.readInt();
-        if (length < 0) {
-            throw new EOFException("hung up, and said so");
-        }
-        return in.readNBytes(length);
-    }
-
-    /** Reads until the other side hangs up; throws when it does not. */
+    /** Reads until the other side hangs up. Throws if it does not hang up. */
     void awaitHangup() throws IOException {
         try {
-            socket.getInputStream().readAllBytes();
+            tcp.getInputStream().readAllBytes();
         } catch (SocketException reset) {
             // hung up as well
         }
@@ -106,6 +109,6 @@ final class Intruder implements Closeable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        tcp.close();
     }
 }

@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -56,14 +55,11 @@ final class LocalCluster implements AutoCloseable {
     /** A node that keeps the rules of tables; its state is guarded by the whole cluster's lock. */
     final class FakeServer implements ClusterListener {
         final SimulatedCluster.Node node;
-        final Queue<String> messages = new ConcurrentLinkedQueue<>();
         final Queue<String> refusals = new ConcurrentLinkedQueue<>();
         final AtomicInteger doubtsEnded = new AtomicInteger();
         final Queue<NodeId> farewells = new ConcurrentLinkedQueue<>();
         /** So many of the next calls fail, before they have done anything. */
         final AtomicInteger failuresToCome = new AtomicInteger();
-        /** Whether every message that begins with a question mark is answered, on the thread that brings it. */
-        volatile boolean answering;
 
         volatile List<Member> seen = List.of();
         volatile Set<Identity> suspects = Set.of();
@@ -130,16 +126,6 @@ final class LocalCluster implements AutoCloseable {
         @Override
         public void suspected(Set<Identity> members) {
             suspects = members;
-        }
-
-        @Override
-        public void received(NodeId from, long fromIncarnation, byte[] buffer, int offset, int length) {
-            messages.add(from.hex().substring(0, 4) + "/" + fromIncarnation + ":"
-                    + new String(buffer, offset, length, StandardCharsets.UTF_8));
-            if (answering && length > 0 && buffer[offset] == '?') {
-                cluster().answer(from, new byte[] {'!'}, 0, 1);
-                cluster().sendUnordered(from, new byte[] {'.'}, 0, 1);
-            }
         }
 
         @Override

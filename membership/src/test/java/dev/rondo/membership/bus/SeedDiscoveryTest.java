@@ -1,11 +1,11 @@
 package dev.rondo.membership.bus;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
@@ -59,8 +59,8 @@ class SeedDiscoveryTest {
         try (LoneProtocol lone = new LoneProtocol(discovery, SELF)) {
             lone.knows(Map.of(SELF, place, MEMBER, place, THIRD, place));
             lone.install(1, SELF, MEMBER, THIRD);
-            lone.onSend(answer -> Objects.requireNonNull(
-                            discovery.readPingData(answer.getArray(), answer.getOffset(), answer.getLength()))
+            lone.onSend(answer -> assertDoesNotThrow(
+                            () -> Discovery.deserialize(answer.getArray(), answer.getOffset(), answer.getLength()))
                     .forEach(node -> told.add(node.getAddress())));
             PingHeader header = new PingHeader(PingHeader.GET_MBRS_REQ);
             discovery.up(new BytesMessage(SELF)

@@ -1,13 +1,10 @@
 package dev.rondo.server.cluster;
 
 import dev.rondo.membership.SlotTable;
+import dev.rondo.membership.proto.PlacementProtos;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.rdb.FileFormat;
 import dev.rondo.server.rdb.Folders;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
@@ -44,7 +41,7 @@ final class KnownTable {
         Path file = folder.resolve(FILE_NAME);
         try {
             SlotTable table = Files.exists(file)
-                    ? SlotTable.read(new DataInputStream(new ByteArrayInputStream(FileFormat.SLOT_TABLE.read(file))))
+                    ? SlotTable.fromProto(PlacementProtos.SlotTable.parseFrom(FileFormat.SLOT_TABLE.read(file)))
                     : SlotTable.NONE;
             return new KnownTable(file, table);
         } catch (FileFormat.UnknownVersionException e) {
@@ -73,10 +70,9 @@ final class KnownTable {
             return;
         }
         try {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            newest.write(new DataOutputStream(bytes));
             Path temporary = file.resolveSibling("temp-" + FILE_NAME);
-            Files.write(temporary, FileFormat.SLOT_TABLE.withLabel(bytes.toByteArray()));
+            Files.write(
+                    temporary, FileFormat.SLOT_TABLE.withLabel(newest.toProto().toByteArray()));
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }

@@ -254,7 +254,7 @@ public final class Config {
 
     /** Nodes with different names never form one cluster. */
     public static final Directive<String> CLUSTER_NAME = add(atStart("cluster-name", "rondo", string()));
-    /** The secret that authenticates nodes and encrypts their traffic. */
+    /** The secret that authenticates nodes and encrypts their traffic, with at least 16 characters. */
     public static final Directive<String> CLUSTER_SECRET =
             add(atStart("cluster-secret", "", string()).with(Trait.SECRET));
     /** A file that contains only {@code cluster-secret}. */

@@ -1,11 +1,12 @@
 package dev.rondo.server.settings;
 
 import dev.rondo.membership.bus.BusConfig;
+import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,7 @@ final class BusSecret {
     private BusSecret() {}
 
     /**
-     * Returns the same bus configuration with the configured secret.
+     * Returns the same bus configuration with the configured name and secret.
      *
      * @throws StartException if the bus would be open to other machines, or if directives contradict one another
      */
@@ -54,11 +55,15 @@ final class BusSecret {
             log.warn("Passwords do not protect the ports between nodes: whoever reaches them can act as any user."
                     + " Only cluster-secret, without cluster-secret-optional, keeps strangers out");
         }
-        return bus.withSecret(secret.isEmpty() ? null : secret, isOptional ? "" : nullIfEmpty(old));
-    }
-
-    private static @Nullable String nullIfEmpty(String text) {
-        return text.isEmpty() ? null : text;
+        String name = config.get(Config.CLUSTER_NAME);
+        String[] secrets =
+                Stream.of(secret, old).filter(each -> !each.isEmpty()).toArray(String[]::new);
+        try {
+            return bus.withSecurity(
+                    isOptional ? ClusterSecurity.withOptionalSecret(name, secret) : ClusterSecurity.of(name, secrets));
+        } catch (IllegalArgumentException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static boolean isLoopback(String host) throws StartException {

@@ -91,9 +91,9 @@ public final class ClusterAddress {
     private int busPort() throws StartException {
         int configured = config.get(Config.CLUSTER_PORT);
         int port = configured == 0 ? BindAddresses.mainPort(config) + BUS_PORT_OFFSET : configured;
-        if (port + BusConfig.FAILURE_PORT_OFFSET > MAX_PORT) {
+        if (port + BusConfig.TRANSPORT_PORT_OFFSET > MAX_PORT) {
             throw new StartException("the cluster bus needs the ports " + port + " and "
-                    + (port + BusConfig.FAILURE_PORT_OFFSET) + ", but " + MAX_PORT
+                    + (port + BusConfig.TRANSPORT_PORT_OFFSET) + ", but " + MAX_PORT
                     + " is the highest there is; choose a lower --port or a --cluster-port");
         }
         return port;
@@ -111,7 +111,6 @@ public final class ClusterAddress {
         // Nodes that start together become ready at different times, up to about the duration of one start apart.
         int startedInMs = (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
         return bus.withJoinTimeout(Math.max(bus.joinTimeoutMs(), startedInMs))
-                .withClusterName(config.get(Config.CLUSTER_NAME))
                 .withReplicas(config.get(Config.REPLICAS))
                 .withMaxMovingSlots(config.get(Config.REBALANCE_SLOTS))
                 .withLostSlots(config.get(Config.LOST_SLOTS).equals("reset") ? LostSlots.RESET : LostSlots.WAIT)

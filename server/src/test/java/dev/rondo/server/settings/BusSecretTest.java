@@ -1,10 +1,12 @@
 package dev.rondo.server.settings;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.BusConfig;
+import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
@@ -13,6 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** What a node makes of the directives for its bus's secret. 192.0.2.1 is reserved for documentation. */
 class BusSecretTest {
+    private static final String NEW = "the secret of this year";
+    private static final String OLD = "the secret of last year";
 
     private BusConfig bus(String host, String... settings) throws StartException, ConfigException {
         Config config = new Config();
@@ -33,10 +37,13 @@ class BusSecretTest {
                 + " password; give all nodes the same --cluster-secret, or say --cluster-allow-open-bus yes if you"
                 + " trust everybody in that network";
         assertEquals(refusal, refusal("192.0.2.1"));
-        assertEquals(refusal, refusal("192.0.2.1", "cluster-secret", "s3cret", "cluster-secret-optional", "yes"));
-        assertEquals("s3cret", bus("192.0.2.1", "cluster-secret", "s3cret").secret());
-        assertNull(bus("192.0.2.1", "cluster-allow-open-bus", "yes").secret());
-        assertNull(bus("127.0.0.1").secret());
+        assertEquals(refusal, refusal("192.0.2.1", "cluster-secret", NEW, "cluster-secret-optional", "yes"));
+        assertTrue(bus("192.0.2.1", "cluster-secret", NEW).security().hello().getRequiresTls());
+        assertFalse(bus("192.0.2.1", "cluster-allow-open-bus", "yes")
+                .security()
+                .hello()
+                .getRequiresTls());
+        assertFalse(bus("127.0.0.1").security().hello().getRequiresTls());
     }
 
     /** A node without protection for clients can get a password later, but not a secret. */
@@ -51,17 +58,23 @@ class BusSecretTest {
 
     @Test
     void anOldSecretIsOneThatAnotherReplaces() throws Exception {
-        assertNull(bus("127.0.0.1", "cluster-secret", "new").oldSecret());
         assertEquals(
-                "old",
-                bus("127.0.0.1", "cluster-secret", "new", "cluster-old-secret", "old")
-                        .oldSecret());
+                ClusterSecurity.of("rondo", NEW, OLD).hello(),
+                bus("127.0.0.1", "cluster-secret", NEW, "cluster-old-secret", OLD)
+                        .security()
+                        .hello());
         assertEquals(
-                "",
-                bus("127.0.0.1", "cluster-secret", "new", "cluster-secret-optional", "yes")
-                        .oldSecret());
-        String alone = refusal("127.0.0.1", "cluster-old-secret", "old");
+                ClusterSecurity.withOptionalSecret("rondo", NEW).hello(),
+                bus("127.0.0.1", "cluster-secret", NEW, "cluster-secret-optional", "yes")
+                        .security()
+                        .hello());
+        String alone = refusal("127.0.0.1", "cluster-old-secret", OLD);
         assertEquals(alone, refusal("127.0.0.1", "cluster-secret-optional", "yes"));
-        refusal("127.0.0.1", "cluster-secret", "new", "cluster-old-secret", "old", "cluster-secret-optional", "yes");
+        refusal("127.0.0.1", "cluster-secret", NEW, "cluster-old-secret", OLD, "cluster-secret-optional", "yes");
+    }
+
+    @Test
+    void aShortSecretIsRefused() {
+        assertTrue(refusal("127.0.0.1", "cluster-secret", "short").contains("at least 16 characters"));
     }
 }

@@ -17,10 +17,15 @@ import org.jgroups.util.MessageBatch;
  * <p>A silent member is asked once more before it is excluded. This question and its answer overtake other messages.
  * The answer always keeps its sender in the view, because it proves that the sender hears this node.
  *
+ * <p>Plain {@code FD_ALL3} fails {@code HeartbeatDetectionTest}.
+ *
  * <p>Any thread. Public because JGroups creates it by reflection; not for other use.
  */
 public final class HeartbeatDetection extends FD_ALL3 {
     private static final short VERIFICATION = ClassConfigurator.getProtocolId(VERIFY_SUSPECT2.class);
+
+    /** JGroups has no flags for applications, so this one is borrowed from a protocol that is not in the stack. */
+    private static final Message.Flag TO_OUTSIDER = Message.Flag.RSVP_NB;
 
     private volatile Set<Address> inView = Set.of();
 
@@ -39,12 +44,12 @@ public final class HeartbeatDetection extends FD_ALL3 {
     public Object down(Message message) {
         Address receiver = message.getDest();
         if (receiver != null && !inView.contains(receiver)) {
-            message.setFlag(BusFlags.TO_OUTSIDER);
-        } else if (message.isFlagSet(BusFlags.TO_OUTSIDER)) { // a repetition, and the receiver is a member again
-            message.clearFlag(BusFlags.TO_OUTSIDER);
+            message.setFlag(TO_OUTSIDER);
+        } else if (message.isFlagSet(TO_OUTSIDER)) { // a repetition, and the receiver is a member again
+            message.clearFlag(TO_OUTSIDER);
         }
         if (message.getHeader(VERIFICATION) != null) {
-            // A suspect must answer quickly. Ordered messages can wait longer, behind a view or a copy of a slot.
+            // A suspect must answer quickly. Ordered messages can wait longer, behind a view.
             message.setFlag(Message.Flag.OOB);
         }
         return super.down(message);
@@ -52,13 +57,13 @@ public final class HeartbeatDetection extends FD_ALL3 {
 
     @Override
     public Object up(Message message) {
-        return message.isFlagSet(BusFlags.TO_OUTSIDER) ? up_prot.up(message) : super.up(message);
+        return message.isFlagSet(TO_OUTSIDER) ? up_prot.up(message) : super.up(message);
     }
 
     @Override
     public void up(MessageBatch batch) {
         for (Message message : batch) {
-            if (!message.isFlagSet(BusFlags.TO_OUTSIDER)) {
+            if (!message.isFlagSet(TO_OUTSIDER)) {
                 super.up(batch);
                 return;
             }

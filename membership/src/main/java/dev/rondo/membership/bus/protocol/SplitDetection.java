@@ -7,7 +7,7 @@ import org.jgroups.protocols.MERGE3;
 /**
  * Finds nodes with different views, and has them merged. It gives up a comparison of views if this node's view changes
  * meanwhile. Plain {@code MERGE3} would start a merge of views that no longer exist, which can exclude a healthy
- * member.
+ * member. So it fails {@code SplitDetectionTest}.
  *
  * <p>Any thread. Public because JGroups creates it by reflection; not for other use.
  */

@@ -1,7 +1,6 @@
 package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.stats.Linger;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -82,7 +81,6 @@ public final class PeerStream implements AutoCloseable {
     private long sent; // sender thread only
     private long sentAtNs; // sender thread only
     private final AnswerPolicy answers; // sender thread only
-    private final Linger linger; // sender thread only
 
     /**
      * Creates a stream that only collects records until {@link #start}.
@@ -105,7 +103,6 @@ public final class PeerStream implements AutoCloseable {
                 settings.messageBytes() - HEADER_BYTES,
                 Math.min(limitBytes, settings.unacknowledgedBytes()),
                 acknowledgedAtNs);
-        this.linger = new Linger(settings.lingerNs());
         this.tail = new byte[settings.messageBytes()];
         this.id = id;
         this.limitBytes = limitBytes;
@@ -394,11 +391,9 @@ public final class PeerStream implements AutoCloseable {
     }
 
     private void linger() {
-        long fromNs = settings.nanoTime().getAsLong();
         isLingering = true;
-        LockSupport.parkNanos(linger.ns());
+        LockSupport.parkNanos(settings.lingerNs());
         isLingering = false;
-        linger.woke(settings.nanoTime().getAsLong() - fromNs - linger.ns());
     }
 
     /** Must not hold the lock, which event loops need, and which others take while they replace the stream. */

@@ -27,7 +27,7 @@ public final class CommandSpec {
     }
 
     /** The threads that run a command. */
-    public enum Lane {
+    public enum RunsOn {
         /** The event loop of the client that sends it. */
         EVENT_LOOP,
         /** The threads for scripts. */
@@ -79,7 +79,7 @@ public final class CommandSpec {
     private Predicate<byte[][]> readsUnnamedKeys = arguments -> false;
     private int[] databaseArguments = {};
     private boolean runsInTransactionState;
-    private Lane lane = Lane.EVENT_LOOP;
+    private RunsOn runsOn = RunsOn.EVENT_LOOP;
     private TransactionRole transactionRole = TransactionRole.NONE;
     private ScriptArgument scriptArgument = ScriptArgument.NONE;
     private Redaction redaction = arguments -> arguments;
@@ -279,8 +279,8 @@ public final class CommandSpec {
     /**
      * Sets the threads for a command that runs code of its client. Such code would block an event loop for too long.
      */
-    public CommandSpec on(Lane newLane) {
-        lane = newLane;
+    public CommandSpec on(RunsOn thread) {
+        runsOn = thread;
         return this;
     }
 
@@ -524,8 +524,8 @@ public final class CommandSpec {
         return present;
     }
 
-    public Lane lane() {
-        return lane;
+    public RunsOn runsOn() {
+        return runsOn;
     }
 
     public Routing routing() {

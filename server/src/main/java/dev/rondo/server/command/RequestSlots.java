@@ -29,7 +29,7 @@ public record RequestSlots(CommandSpec spec, byte[][] arguments, List<Transactio
         List<byte[]> keys = spec.keysOrNone(arguments);
         if (!keys.isEmpty()) {
             keys.forEach(key -> slots.add(KeySlot.of(key)));
-        } else if (spec.isWholeKeyspace() || spec.hasKeys() && spec.lane() != CommandSpec.Lane.EVENT_LOOP) {
+        } else if (spec.isWholeKeyspace() || spec.hasKeys() && spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
             slots.add(CommitLedger.ALL_SLOTS);
         }
     }

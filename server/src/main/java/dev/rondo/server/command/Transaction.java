@@ -42,7 +42,7 @@ public final class Transaction implements KeyWatcher {
     private boolean grows;
     private boolean writes;
     private boolean wholeKeyspace;
-    private CommandSpec.Lane lane = CommandSpec.Lane.EVENT_LOOP;
+    private CommandSpec.RunsOn runsOn = CommandSpec.RunsOn.EVENT_LOOP;
     private volatile boolean touched;
     private long queuedBytes;
     private long argumentBytes;
@@ -84,7 +84,7 @@ public final class Transaction implements KeyWatcher {
         grows |= spec.is(Flag.DENYOOM);
         writes |= spec.is(Flag.WRITE) || spec.is(Flag.MAY_REPLICATE);
         wholeKeyspace |= spec.isWholeKeyspace();
-        lane = spec.lane().compareTo(lane) > 0 ? spec.lane() : lane;
+        runsOn = spec.runsOn().compareTo(runsOn) > 0 ? spec.runsOn() : runsOn;
     }
 
     /** The queued commands. The list keeps them when the transaction ends. */
@@ -137,8 +137,8 @@ public final class Transaction implements KeyWatcher {
     }
 
     /** The threads that can run all queued commands. */
-    public CommandSpec.Lane lane() {
-        return lane;
+    public CommandSpec.RunsOn runsOn() {
+        return runsOn;
     }
 
     public boolean isWholeKeyspace() {
@@ -155,7 +155,7 @@ public final class Transaction implements KeyWatcher {
         grows = false;
         writes = false;
         wholeKeyspace = false;
-        lane = CommandSpec.Lane.EVENT_LOOP;
+        runsOn = CommandSpec.RunsOn.EVENT_LOOP;
         unwatch();
     }
 

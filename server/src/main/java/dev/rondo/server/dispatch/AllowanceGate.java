@@ -34,7 +34,7 @@ final class AllowanceGate {
 
     /** Whether the gates refuse a request if memory is exhausted. */
     static boolean needsMemory(Client client, CommandSpec spec) {
-        boolean isScript = spec.lane() != CommandSpec.Lane.EVENT_LOOP && spec.hasKeys();
+        boolean isScript = spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP && spec.hasKeys();
         return spec.is(Flag.DENYOOM) || isScript && !spec.is(Flag.READONLY) || client.isInTransaction();
     }
 

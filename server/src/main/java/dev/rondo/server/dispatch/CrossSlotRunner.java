@@ -86,7 +86,7 @@ final class CrossSlotRunner {
         if (!admission.isServed(client, SlotUse.ofGroup(true, false), first)) {
             reply.error(node.ownership().refusal(first, client));
         } else if (admission.admitGrowth(client, spec, spec.is(Flag.DENYOOM), reply) == Verdict.RUNS) {
-            begin(transactions, new Request(client, spec, arguments, spec.lane(), List.of(keys)), reply);
+            begin(transactions, new Request(client, spec, arguments, spec.runsOn(), List.of(keys)), reply);
         }
         return true;
     }
@@ -101,7 +101,7 @@ final class CrossSlotRunner {
     /** Whether a command can have keys in several slots. */
     static boolean isSuitable(CommandSpec spec) {
         boolean usesKeys = spec.is(Flag.READONLY) || spec.is(Flag.WRITE) || spec.is(TransactionRole.WATCH);
-        boolean isScript = spec.lane() != CommandSpec.Lane.EVENT_LOOP;
+        boolean isScript = spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP;
         return isScript || usesKeys && !spec.is(Flag.BLOCKING) && !spec.is(Flag.NETWORK_IO);
     }
 
@@ -137,7 +137,7 @@ final class CrossSlotRunner {
         }
         if (admission.admitGrowth(client, exec, transaction.grows(), reply) == Verdict.RUNS) {
             keys.addAll(transaction.watchedKeys());
-            begin(transactions, new Request(client, exec, arguments, transaction.lane(), keys), reply);
+            begin(transactions, new Request(client, exec, arguments, transaction.runsOn(), keys), reply);
         }
         return true;
     }
@@ -182,17 +182,17 @@ final class CrossSlotRunner {
         final Client client;
         final CommandSpec spec;
         final byte[][] arguments;
-        final CommandSpec.Lane lane;
+        final CommandSpec.RunsOn runsOn;
         private final Set<Key> keys;
         private final boolean isWatching;
         private volatile Map<Key, Long> versions = Map.of(); // of the keys, once they are copied
         private volatile List<byte[]> pieces = List.of(); // of the reply
 
-        Request(Client client, CommandSpec spec, byte[][] arguments, CommandSpec.Lane lane, List<byte[]> keys) {
+        Request(Client client, CommandSpec spec, byte[][] arguments, CommandSpec.RunsOn runsOn, List<byte[]> keys) {
             this.client = client;
             this.spec = spec;
             this.arguments = arguments;
-            this.lane = lane;
+            this.runsOn = runsOn;
             this.keys = keys.stream().map(Key::new).collect(Collectors.toCollection(LinkedHashSet::new));
             this.isWatching = spec.is(TransactionRole.WATCH)
                     || isExec() && !client.transaction().watchedVersions().isEmpty();
@@ -209,12 +209,12 @@ final class CrossSlotRunner {
         }
 
         boolean isForLane() {
-            return lane != CommandSpec.Lane.EVENT_LOOP;
+            return runsOn != CommandSpec.RunsOn.EVENT_LOOP;
         }
 
         /** The request as a lane for scripts takes it. */
         ScriptRequest onLane(ScriptRequest.@Nullable Copies copies) {
-            return new ScriptRequest(client, spec, arguments, lane, copies);
+            return new ScriptRequest(client, spec, arguments, runsOn, copies);
         }
 
         boolean grows() {

@@ -393,16 +393,16 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             return;
         }
         boolean executes = client.isInTransaction() && execution.isExec(spec);
-        CommandSpec.Lane lane = executes ? client.transaction().lane() : spec.lane();
+        CommandSpec.RunsOn runsOn = executes ? client.transaction().runsOn() : spec.runsOn();
         if (client.fence().isUp() && staysBehindFence(client, spec, arguments, reply)) {
             return;
         }
         if (executes && crossSlots.beginExec(client, spec, arguments, reply)) {
             return;
         }
-        if (lane != CommandSpec.Lane.EVENT_LOOP) {
+        if (runsOn != CommandSpec.RunsOn.EVENT_LOOP) {
             if (!crossSlots.beginScript(client, spec, arguments, reply)) {
-                scripts.start(new ScriptRequest(client, spec, arguments, lane), reply);
+                scripts.start(new ScriptRequest(client, spec, arguments, runsOn), reply);
             }
         } else if (executes) {
             transactions.run(client, spec, arguments, reply);

@@ -86,7 +86,7 @@ public final class LogReplayer implements Storage.Replay {
     private void runOnKeys(Keyspace keyspace, @Nullable CommandSpec spec, byte[][] arguments, long nowMs)
             throws LoadException {
         byte[][] keys = spec == null || !spec.hasKeys() ? null : spec.keys(arguments);
-        if (spec == null || keys == null || spec.lane() != CommandSpec.Lane.EVENT_LOOP) {
+        if (spec == null || keys == null || spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
             throw new LoadException("the command " + Ascii.string(arguments[0]) + ", which can't be replayed");
         }
         locks.clear();

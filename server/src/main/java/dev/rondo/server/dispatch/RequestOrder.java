@@ -54,7 +54,7 @@ public final class RequestOrder {
             return;
         }
         Set<Integer> slots = request.find();
-        boolean isScript = request.spec().lane() != CommandSpec.Lane.EVENT_LOOP;
+        boolean isScript = request.spec().runsOn() != CommandSpec.RunsOn.EVENT_LOOP;
         if (!isScript || slots.stream().anyMatch(slot -> Refusals.isOfNode(error, slot))) {
             // A gateway lifts the fence only for the slot of the first key.
             slots.stream().limit(client.isShared() ? 1 : slots.size()).forEach(slot -> client.fence()

@@ -65,7 +65,7 @@ public final class ScriptLanes {
 
     private final Supplier<Node> node;
     private final LongSupplier thresholdMs;
-    private final ScriptTurn turn;
+    private final ScriptTurn permit;
     private final ScriptCache cache = new ScriptCache();
     private final FunctionLibraries libraries;
     private final LibraryChanges libraryChanges;
@@ -81,7 +81,7 @@ public final class ScriptLanes {
 
     /** Starts no thread yet. After {@code thresholdMs}, a script is overdue and other clients stop waiting for it. */
     public ScriptLanes(Supplier<Node> node, boolean isCluster, LongSupplier thresholdMs) {
-        this.turn = new ScriptTurn(!isCluster);
+        this.permit = new ScriptTurn(!isCluster);
         this.node = node;
         this.thresholdMs = thresholdMs;
         this.libraries = new FunctionLibraries(() -> node.get().clock().nowMs());
@@ -104,8 +104,8 @@ public final class ScriptLanes {
     }
 
     /** Decides which script may run now. */
-    ScriptTurn turn() {
-        return turn;
+    ScriptTurn permit() {
+        return permit;
     }
 
     long thresholdMs() {
@@ -123,7 +123,8 @@ public final class ScriptLanes {
     }
 
     private static boolean isForFirst(ScriptRequest request) {
-        return request.lane() == CommandSpec.Lane.FUNCTIONS || request.client().isInTransaction();
+        return request.runsOn() == CommandSpec.RunsOn.FUNCTIONS
+                || request.client().isInTransaction();
     }
 
     /**
@@ -132,7 +133,7 @@ public final class ScriptLanes {
      * @return the error if the first lane can't take the request; null if it has taken it
      */
     @Nullable String moveToFirst(ScriptRequest request) {
-        String refusal = refusal(CommandSpec.Lane.FUNCTIONS);
+        String refusal = refusal(CommandSpec.RunsOn.FUNCTIONS);
         if (refusal == null) {
             first.add(request);
         }
@@ -165,7 +166,7 @@ public final class ScriptLanes {
 
     /** Whether the request loads a small script, or runs one that will probably end soon. */
     boolean isShort(ScriptRequest request) {
-        if (request.lane() != CommandSpec.Lane.SCRIPTS || request.client().isInTransaction()) {
+        if (request.runsOn() != CommandSpec.RunsOn.SCRIPTS || request.client().isInTransaction()) {
             return false;
         }
         if (request.spec().scriptArgument() == ScriptArgument.SOURCE_TO_LOAD) {
@@ -268,13 +269,13 @@ public final class ScriptLanes {
      * runs at a time.
      */
     public void betweenScripts(Runnable action) throws InterruptedException {
-        while (!turn.tryBegin(TimeUnit.SECONDS.toMillis(1))) {
+        while (!permit.tryAcquire(TimeUnit.SECONDS.toMillis(1))) {
             log.debug("A snapshot waits for a script");
         }
         try {
             action.run();
         } finally {
-            turn.end();
+            permit.release();
         }
     }
 
@@ -298,24 +299,24 @@ public final class ScriptLanes {
         lanes = List.copyOf(started);
     }
 
-    private List<ScriptRunner> lanesFor(CommandSpec.Lane lane) {
+    private List<ScriptRunner> lanesFor(CommandSpec.RunsOn runsOn) {
         List<ScriptRunner> all = lanes;
-        return all.size() <= 1 || lane == CommandSpec.Lane.SCRIPTS
+        return all.size() <= 1 || runsOn == CommandSpec.RunsOn.SCRIPTS
                 ? all.subList(Math.min(1, Math.max(0, all.size() - 1)), all.size())
                 : all.subList(0, 1);
     }
 
     /** Returns the error if all lanes for the request are busy with overdue scripts; null if one can take it. */
     @Nullable String refusal(ScriptRequest request) {
-        return refusal(isForFirst(request) ? CommandSpec.Lane.FUNCTIONS : CommandSpec.Lane.SCRIPTS);
+        return refusal(isForFirst(request) ? CommandSpec.RunsOn.FUNCTIONS : CommandSpec.RunsOn.SCRIPTS);
     }
 
-    private @Nullable String refusal(CommandSpec.Lane lane) {
-        if (turn.isNeeded()) {
+    private @Nullable String refusal(CommandSpec.RunsOn runsOn) {
+        if (permit.isNeeded()) {
             return busyError(); // of the only script, on a lane or on its way there from an event loop
         }
         ScriptRun last = null;
-        for (ScriptRunner each : lanesFor(lane)) {
+        for (ScriptRunner each : lanesFor(runsOn)) {
             last = each.present();
             if (last == null || !last.isOverdue()) {
                 return null;
@@ -347,13 +348,13 @@ public final class ScriptLanes {
             runner.lookIfInline();
         }
         if (!lanes.isEmpty()) {
-            sendBack(CommandSpec.Lane.FUNCTIONS, first);
-            sendBack(CommandSpec.Lane.SCRIPTS, others);
+            sendBack(CommandSpec.RunsOn.FUNCTIONS, first);
+            sendBack(CommandSpec.RunsOn.SCRIPTS, others);
         }
     }
 
-    private void sendBack(CommandSpec.Lane lane, BlockingQueue<LaneTask> queue) {
-        if (queue.isEmpty() || refusal(lane) == null) {
+    private void sendBack(CommandSpec.RunsOn runsOn, BlockingQueue<LaneTask> queue) {
+        if (queue.isEmpty() || refusal(runsOn) == null) {
             return;
         }
         List<LaneTask> waiting = new ArrayList<>();

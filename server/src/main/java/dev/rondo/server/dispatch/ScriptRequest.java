@@ -23,7 +23,7 @@ public final class ScriptRequest implements LaneTask {
     private final Client client;
     private final CommandSpec spec;
     private final byte[][] arguments;
-    private final CommandSpec.Lane lane;
+    private final CommandSpec.RunsOn runsOn;
     private final @Nullable Copies copies;
 
     /**
@@ -35,18 +35,19 @@ public final class ScriptRequest implements LaneTask {
      */
     record Copies(Keyspace keyspace, Set<Key> keys, boolean isFull, Consumer<@Nullable List<byte[]>> ended) {}
 
-    /** {@code lane} is the kind of lane that the request needs. */
-    ScriptRequest(Client client, CommandSpec spec, byte[][] arguments, CommandSpec.Lane lane) {
-        this(client, spec, arguments, lane, null);
+    /** {@code runsOn} is the kind of lane that the request needs. */
+    ScriptRequest(Client client, CommandSpec spec, byte[][] arguments, CommandSpec.RunsOn runsOn) {
+        this(client, spec, arguments, runsOn, null);
     }
 
     /** As the other constructor, for a request that runs on copies of its keys. */
-    ScriptRequest(Client client, CommandSpec spec, byte[][] arguments, CommandSpec.Lane lane, @Nullable Copies copies) {
+    ScriptRequest(
+            Client client, CommandSpec spec, byte[][] arguments, CommandSpec.RunsOn runsOn, @Nullable Copies copies) {
         this.copies = copies;
         this.client = client;
         this.spec = spec;
         this.arguments = arguments;
-        this.lane = lane;
+        this.runsOn = runsOn;
     }
 
     @Override
@@ -134,7 +135,7 @@ public final class ScriptRequest implements LaneTask {
         return arguments;
     }
 
-    CommandSpec.Lane lane() {
-        return lane;
+    CommandSpec.RunsOn runsOn() {
+        return runsOn;
     }
 }

@@ -104,7 +104,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     boolean isFunction() {
-        return request.lane() == CommandSpec.Lane.FUNCTIONS;
+        return request.runsOn() == CommandSpec.RunsOn.FUNCTIONS;
     }
 
     public long elapsedMs() {

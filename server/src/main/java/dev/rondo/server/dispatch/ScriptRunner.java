@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  * loop, for short scripts, or to a thread of {@link ScriptLanes}. If a short script takes too long or has to wait, it
  * moves to another thread together with its runner. Used by one thread at a time, except for {@link #present},
  * {@link #memoryBytes} and {@link #lookIfInline}.
- *
- * <p>The class is long because a request takes the same way here as in {@link Dispatcher}: gates, locks, run, commit.
  */
 public final class ScriptRunner {
     /** Result of a script that an event loop tried to run. */
@@ -49,7 +47,7 @@ public final class ScriptRunner {
         /** The script continues in another thread, with {@link #proceed}. */
         MOVES,
         /** Another script runs on this server. The request must come again when that script has ended. */
-        NOT_ITS_TURN,
+        NO_PERMIT,
         /** Another script occupies a slot that this one needs. The client waits, or has received an error. */
         NOT_NOW
     }
@@ -57,7 +55,7 @@ public final class ScriptRunner {
     /** Maximum time for which an event loop runs a script. */
     private static final long MAX_INLINE_NS = 500_000;
 
-    private static final long TURN_WAIT_MS = 100;
+    private static final long PERMIT_WAIT_MS = 100;
 
     private final Node node;
     private final ScriptLanes lanes;
@@ -75,7 +73,7 @@ public final class ScriptRunner {
     private volatile @Nullable ScriptRun present;
     private @Nullable Code unfinished; // rest of a script that continues in another thread
     private volatile boolean isInline; // on an event loop
-    private boolean hasTurn;
+    private boolean hasPermit;
 
     ScriptRunner(Node node, ScriptLanes lanes) {
         this.node = node;
@@ -121,7 +119,7 @@ public final class ScriptRunner {
 
     /** Runs a request in a thread that may wait. The client is suspended until it gets the reply. */
     void serve(ScriptRequest request) {
-        if (!awaitTurn(request)) {
+        if (!awaitPermit(request)) {
             return;
         }
         execution.beginBatch(node.clock().nowMs());
@@ -134,11 +132,11 @@ public final class ScriptRunner {
     /**
      * Waits until this script may run. Returns false if another script takes too long; the request then comes again.
      */
-    private boolean awaitTurn(ScriptRequest request) {
+    private boolean awaitPermit(ScriptRequest request) {
         try {
-            while (!hasTurn) {
-                hasTurn = lanes.turn().tryBegin(TURN_WAIT_MS);
-                if (!hasTurn && lanes.refusal(request) != null) {
+            while (!hasPermit) {
+                hasPermit = lanes.permit().tryAcquire(PERMIT_WAIT_MS);
+                if (!hasPermit && lanes.refusal(request) != null) {
                     request.retryLater();
                     return false;
                 }
@@ -152,13 +150,13 @@ public final class ScriptRunner {
 
     /** Waits until no other script runs. Then runs the request, or sends it back to the event loop of its client. */
     void serveOrSendBack(ScriptRequest request, BooleanSupplier runsHere) {
-        if (!awaitTurn(request)) {
+        if (!awaitPermit(request)) {
             return;
         }
         if (runsHere.getAsBoolean()) {
             serve(request);
         } else {
-            endTurn();
+            releasePermit();
             request.retryLater();
         }
     }
@@ -224,16 +222,16 @@ public final class ScriptRunner {
                 interpreter.giveUp();
                 run.end();
             } finally {
-                hasTurn &= !run.isHalfDone(); // this turn never ends, so that no snapshot can begin
-                endTurn();
+                hasPermit &= !run.isHalfDone(); // the permit is kept, so that no snapshot can begin
+                releasePermit();
             }
         }
     }
 
-    private void endTurn() {
-        if (hasTurn) {
-            hasTurn = false;
-            lanes.turn().end();
+    private void releasePermit() {
+        if (hasPermit) {
+            hasPermit = false;
+            lanes.permit().release();
         }
     }
 
@@ -241,7 +239,7 @@ public final class ScriptRunner {
     void release() {
         ScriptRun run = present;
         if (run == null) {
-            endTurn();
+            releasePermit();
         } else {
             end(run);
         }
@@ -277,9 +275,9 @@ public final class ScriptRunner {
         if (admission.isOutOfMemory() || !chooseSlots(request)) {
             return Outcome.NOT_BEGUN;
         }
-        hasTurn = lanes.turn().tryBegin();
-        if (!hasTurn) {
-            return Outcome.NOT_ITS_TURN;
+        hasPermit = lanes.permit().tryAcquire();
+        if (!hasPermit) {
+            return Outcome.NO_PERMIT;
         }
         try {
             return runInline(request, to);
@@ -311,7 +309,7 @@ public final class ScriptRunner {
         } finally {
             locks.unlock();
             if (!begun) {
-                endTurn();
+                releasePermit();
             }
         }
         isInline = true;

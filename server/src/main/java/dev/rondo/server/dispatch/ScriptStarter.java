@@ -46,7 +46,7 @@ final class ScriptStarter {
                 }
             }
             case NOT_NOW -> {}
-            case NOT_ITS_TURN -> {
+            case NO_PERMIT -> {
                 if (trySuspend(request, reply)) {
                     node.scripts().sendBackLater(request);
                 }

@@ -197,7 +197,7 @@ final class TransactionRunner {
     private void runQueued(ScriptRun run, ReplyWriter reply) {
         runQueued(Client.of(call), reply, queued -> {
             call.keyspace(run.request().keyspace(databases)); // an earlier command may be SELECT
-            if (queued.spec().lane() != CommandSpec.Lane.EVENT_LOOP) {
+            if (queued.spec().runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
                 execution.run(queued.spec(), queued.arguments(), System.nanoTime());
                 return;
             }

@@ -135,7 +135,7 @@ final class Request implements Link.ReplyHandler {
 
     /** Names the command. A script can return any error after it has written, and BLPOP may wait on its node. */
     Request of(CommandSpec spec) {
-        isScript = spec.lane() != CommandSpec.Lane.EVENT_LOOP;
+        isScript = spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP;
         timeout = spec.blockTimeout();
         blocksSinceNs = System.nanoTime();
         return this;

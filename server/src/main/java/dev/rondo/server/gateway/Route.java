@@ -53,7 +53,7 @@ enum Route {
     }
 
     private static boolean mayTakeLong(CommandSpec spec) {
-        return spec.is(Flag.BLOCKING) || spec.is(Flag.NETWORK_IO) || spec.lane() != CommandSpec.Lane.EVENT_LOOP;
+        return spec.is(Flag.BLOCKING) || spec.is(Flag.NETWORK_IO) || spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP;
     }
 
     /** Whether a command can be queued in a transaction, which another node may run. */

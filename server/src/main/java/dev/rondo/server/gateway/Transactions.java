@@ -113,7 +113,7 @@ final class Transactions {
         List<Integer> slots = transaction.slots();
         int slot = slots.isEmpty() ? NONE : slots.get(0);
         boolean crossesSlots = slots.size() > 1;
-        boolean takesLong = transaction.lane() != CommandSpec.Lane.EVENT_LOOP || crossesSlots;
+        boolean takesLong = transaction.runsOn() != CommandSpec.RunsOn.EVENT_LOOP || crossesSlots;
         List<byte[][]> commands = new ArrayList<>();
         commands.add(new byte[][] {MULTI});
         transaction.queue().forEach(queued -> commands.add(queued.arguments()));

@@ -31,7 +31,7 @@ final class ClientInput {
     private byte[] leftover = NOTHING; // the rest of the input that was processed last
     private final WaitingInput waiting = new WaitingInput(); // what comes after that
     private volatile long waitingGrewAtNs = System.nanoTime();
-    private boolean isTurnDue; // whether a task will go on with the waiting input
+    private boolean isContinuationDue; // whether a task will go on with the waiting input
     private int processedBytes; // size of the input that is being processed
     private boolean hasEnded; // whether the client has closed its side
     private boolean isCutOff; // whether further input is dropped, because the node stops
@@ -134,7 +134,7 @@ final class ClientInput {
         return connection.isSuspended()
                 && !connection.awaitsEndOfPipeline()
                 && !hasEnded
-                && waiting.bytes() < WaitingInput.TURN_BYTES
+                && waiting.bytes() < WaitingInput.SLICE_BYTES
                 && decoder.isAuthenticated();
     }
 
@@ -164,15 +164,15 @@ final class ClientInput {
         if (leftover.length > 0 && !mustWait()) {
             processLeftover();
         }
-        if (waiting.isEmpty() || mustWait() || connection.isClosing() || isTurnDue) {
+        if (waiting.isEmpty() || mustWait() || connection.isClosing() || isContinuationDue) {
             return;
         }
         leftover = waiting.takeBehind(leftover);
         processLeftover();
         if (!waiting.isEmpty()) {
-            isTurnDue = true;
+            isContinuationDue = true;
             connection.executeAfterOthers(() -> {
-                isTurnDue = false;
+                isContinuationDue = false;
                 connection.continueReading();
             });
         }

@@ -25,7 +25,7 @@ final class ClientOutput {
     static final int SPILL_BYTES = 64 * 1024;
     /** Maximum size of replies that go to the socket in one piece. The last reply usually crosses the size above. */
     private static final int MAX_DIRECT_BYTES = 2 * SPILL_BYTES;
-    /** Maximum number of chunks of held output in a row. Then it is the turn of other clients. */
+    /** Maximum number of chunks of held output in a row. Then the loop serves other clients. */
     private static final int CHUNKS_AT_ONCE = 4;
 
     final PushQueue pushes = new PushQueue();

@@ -29,8 +29,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to its event loop, apart from {@link #resume}, {@link #push}, {@link #close} and the getters, which any
  * thread may call.
- *
- * <p>The class is long because commands reach a connection only through it, so it has a short method for each need.
  */
 public final class Connection extends ChannelInboundHandlerAdapter {
     static final AttributeKey<Boolean> FROM_NODE = AttributeKey.valueOf(Connection.class, "fromNode");
@@ -133,7 +131,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Notes every push, and all input and output that is still pending at the end of a turn. It does not note that they
+     * Notes every push, and all input and output that is still pending after an event. It does not note that they
      * shrink. So the task that looks must go on until it has seen that nothing is pending.
      */
     public Activity activity() {
@@ -141,10 +139,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Must end every turn of this connection on its loop: a read, a task, or the release of held output. While output
+     * Must follow every event of this connection: a read, a task, or the release of held output. While output
      * moves from one place to the next, a measurement can see none of it. So old output is noted again.
      */
-    private void endTurn() {
+    private void afterEvent() {
         if (pendingInputBytes() > 0 || pendingOutputBytes() > 0) {
             activity.note();
         }
@@ -285,7 +283,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Sends the held output that may leave now, as far as the client takes it. Event loop only. */
     public void releaseHeld() {
         output.release();
-        endTurn();
+        afterEvent();
         if (input.readsAhead()) {
             input.updateReading();
         }
@@ -334,7 +332,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Sends the replies that were written. Every read ends with this call. */
     void flush() {
         output.flush();
-        endTurn();
+        afterEvent();
         enforceOutputLimit();
     }
 
@@ -600,7 +598,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private void runOrClose(Runnable task) {
         try {
             task.run();
-            endTurn();
+            afterEvent();
         } catch (RuntimeException | Error e) {
             exceptionCaught(context, e);
         }

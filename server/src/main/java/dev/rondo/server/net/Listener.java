@@ -75,12 +75,12 @@ public final class Listener implements AutoCloseable {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
     /** A port, and the objects that the connections to it share on each event loop. */
-    private static final class Door {
+    private static final class Service {
         final int port;
         private final Supplier<RequestHandler> handlers;
         private final Map<EventLoop, Worker> workers = new ConcurrentHashMap<>();
 
-        Door(int port, Supplier<RequestHandler> handlers) {
+        Service(int port, Supplier<RequestHandler> handlers) {
             this.port = port;
             this.handlers = handlers;
         }
@@ -97,7 +97,7 @@ public final class Listener implements AutoCloseable {
     private final EventLoopGroup loops;
     private final List<Channel> channels = new ArrayList<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-    private final List<Door> doors = new ArrayList<>();
+    private final List<Service> services = new ArrayList<>();
     /** Number of admitted channels. It is separate since a channel joins {@link #connections} only a moment later. */
     private final AtomicInteger admitted = new AtomicInteger();
 
@@ -110,7 +110,7 @@ public final class Listener implements AutoCloseable {
     /** Prepares the event loops; {@link #open} starts to accept. Each loop takes one handler from {@code handlers}. */
     public Listener(ListenerSettings settings, Supplier<RequestHandler> handlers, NetworkStats stats) {
         this.settings = settings;
-        this.doors.add(new Door(settings.port(), handlers));
+        this.services.add(new Service(settings.port(), handlers));
         this.stats = stats;
         this.loops =
                 new MultiThreadIoEventLoopGroup(settings.eventLoops(), new DefaultThreadFactory("client"), loop -> {
@@ -125,7 +125,7 @@ public final class Listener implements AutoCloseable {
      * port without TLS}. All other settings and limits are common. Must be called before {@link #bind}.
      */
     public void alsoOn(int port, Supplier<RequestHandler> handlers) {
-        doors.add(new Door(port, handlers));
+        services.add(new Service(port, handlers));
     }
 
     /**
@@ -181,19 +181,19 @@ public final class Listener implements AutoCloseable {
     /** Listens on every address. Clients that connect have to wait until {@link #serve}. */
     public void bind() throws IOException {
         TlsEntrance withTls = tlsEntrance;
-        Door main = doors.get(0);
+        Service main = services.get(0);
         if (withTls == null || main.port != 0) {
             bind(main.port, channel -> accept(channel, main));
         }
         if (withTls != null) {
             bind(withTls.port(), channel -> acceptWithTls(channel, main, withTls));
         }
-        for (Door door : doors.subList(1, doors.size())) {
+        for (Service service : services.subList(1, services.size())) {
             bind(
-                    door.port,
+                    service.port,
                     withTls != null && main.port == 0
-                            ? channel -> acceptWithTls(channel, door, withTls)
-                            : channel -> accept(channel, door));
+                            ? channel -> acceptWithTls(channel, service, withTls)
+                            : channel -> accept(channel, service));
         }
     }
 
@@ -268,25 +268,25 @@ public final class Listener implements AutoCloseable {
 
     /** Whether all ports for clients use TLS. */
     boolean isTlsOnly() {
-        return tlsEntrance != null && doors.get(0).port == 0;
+        return tlsEntrance != null && services.get(0).port == 0;
     }
 
     void accept(Channel channel) {
-        accept(channel, doors.get(0));
+        accept(channel, services.get(0));
     }
 
-    private void accept(Channel channel, Door door) {
+    private void accept(Channel channel, Service service) {
         if (admit(channel)) {
-            letIn(channel, door);
+            letIn(channel, service);
         } else {
             reject(channel, TOO_MANY);
         }
     }
 
     /** The client of a rejected connection does not learn the reason, because it expects a handshake first. */
-    private void acceptWithTls(Channel channel, Door door, TlsEntrance entrance) {
+    private void acceptWithTls(Channel channel, Service service, TlsEntrance entrance) {
         if (admit(channel)) {
-            entrance.shakeHands(channel, secured -> letIn(secured, door));
+            entrance.shakeHands(channel, secured -> letIn(secured, service));
         } else {
             stats.connectionsRejected.increment();
             channel.close();
@@ -305,11 +305,11 @@ public final class Listener implements AutoCloseable {
         return true;
     }
 
-    private void letIn(Channel channel, Door door) {
+    private void letIn(Channel channel, Service service) {
         if (!Addresses.isFromThisHost(channel) && isProtected.getAsBoolean()) {
             reject(channel, DENIED);
         } else {
-            channel.pipeline().addLast(new Connection(door.workerOf(channel.eventLoop()), this));
+            channel.pipeline().addLast(new Connection(service.workerOf(channel.eventLoop()), this));
         }
     }
 

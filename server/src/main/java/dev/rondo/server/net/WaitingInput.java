@@ -11,7 +11,7 @@ import java.util.Deque;
  */
 final class WaitingInput {
     /** {@link #takeBehind} joins short pieces until it has this many bytes. */
-    static final int TURN_BYTES = 16 * 1024;
+    static final int SLICE_BYTES = 16 * 1024;
     /** Counted for each piece, because a client can send single bytes. */
     private static final int OVERHEAD_BYTES = 24;
 
@@ -37,7 +37,7 @@ final class WaitingInput {
     byte[] takeBehind(byte[] start) {
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
         joined.writeBytes(start);
-        while (!pieces.isEmpty() && joined.size() - start.length < TURN_BYTES) {
+        while (!pieces.isEmpty() && joined.size() - start.length < SLICE_BYTES) {
             byte[] piece = pieces.remove();
             joined.writeBytes(piece);
             resize(bytes - piece.length - OVERHEAD_BYTES);

@@ -91,7 +91,7 @@ public final class FunctionCommands {
         return command(name, -3)
                 .flags(Flag.NOSCRIPT, Flag.STALE, Flag.SKIP_MONITOR, Flag.NO_MANDATORY_KEYS, Flag.MOVABLEKEYS)
                 .acl(Category.SCRIPTING)
-                .on(CommandSpec.Lane.FUNCTIONS)
+                .on(CommandSpec.RunsOn.FUNCTIONS)
                 .scriptArgument(ScriptArgument.FUNCTION);
     }
 
@@ -106,7 +106,7 @@ public final class FunctionCommands {
         return telling(name, arity)
                 .flags(Flag.WRITE)
                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                .on(CommandSpec.Lane.FUNCTIONS)
+                .on(CommandSpec.RunsOn.FUNCTIONS)
                 .routing(Routing.LOCAL);
     }
 

@@ -58,7 +58,7 @@ public final class ScriptCommands {
                                 sub("load", 3)
                                         .flags(Flag.STALE)
                                         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                                        .on(CommandSpec.Lane.SCRIPTS)
+                                        .on(CommandSpec.RunsOn.SCRIPTS)
                                         .scriptArgument(ScriptArgument.SOURCE_TO_LOAD)
                                         .runs(this::load))
                         .container());
@@ -69,7 +69,7 @@ public final class ScriptCommands {
         return command(name, -3)
                 .flags(Flag.NOSCRIPT, Flag.STALE, Flag.SKIP_MONITOR, Flag.NO_MANDATORY_KEYS, Flag.MOVABLEKEYS)
                 .acl(Category.SCRIPTING)
-                .on(CommandSpec.Lane.SCRIPTS);
+                .on(CommandSpec.RunsOn.SCRIPTS);
     }
 
     private static CommandSpec writing(String name) {

@@ -7,7 +7,8 @@ import java.util.Arrays;
 
 /**
  * Applies effects to slots, and also the changes of {@linkplain Slot#metadata metadata}. These look like a command
- * that no client can send. So the log, the checkpoints and the followers need nothing else for transactions. Thread-safe.
+ * that no client can send. So the log, the checkpoints and the followers need nothing else for transactions.
+ * Thread-safe.
  */
 public final class NotedEffects implements EffectApplier {
     /** The empty name of the command. Its arguments are the name of the note, and the content unless it is removed. */

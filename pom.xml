@@ -65,7 +65,6 @@
     <jqwik.version>1.10.1</jqwik.version>
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <asm.version>9.10.1</asm.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <palantir.version>2.74.0</palantir.version>
@@ -216,11 +215,6 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.ow2.asm</groupId>
-        <artifactId>asm</artifactId>
-        <version>${asm.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -503,7 +497,6 @@
             <version>3.11.2</version>
             <configuration>
               <doclint>all,-missing</doclint>
-              <excludePackageNames>jdk.*</excludePackageNames>
               <quiet>true</quiet>
             </configuration>
             <executions>

@@ -103,11 +103,6 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -120,9 +115,6 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <excludes>
-            <exclude>jdk/**</exclude> <!-- only for the compiler -->
-          </excludes>
           <archive>
             <manifest>
               <mainClass>dev.rondo.server.Rondo</mainClass>

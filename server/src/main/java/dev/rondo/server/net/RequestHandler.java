@@ -27,8 +27,7 @@ public interface RequestHandler {
     /**
      * Answers one request. Writes exactly one reply, unless the connection was suspended or the client wants none.
      *
-     * @param arguments the command's name and arguments, never empty; the handler may keep the arrays, unless
-     *     {@link #tryReclaim} returns true
+     * @param arguments the command's name and arguments, never empty; the handler may keep the arrays
      */
     void request(Connection connection, byte[][] arguments, ReplyWriter reply);
 

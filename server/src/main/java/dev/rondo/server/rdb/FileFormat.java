@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * misread the new files.
  *
  * <p>Each file begins with a label, the line {@code #rondo-format KIND VERSION}. Redis takes it for a comment in an AOF
- * and in its manifest. In an RDB file, the label is the first auxiliary field. Files of Redis have no label. The WAL has
+ * and in its manifest. In an RDB file, the label is the first auxiliary field. Files of Redis have none. The WAL has
  * one, but the Raft engine writes and checks it, because that engine depends on no other part.
  */
 public enum FileFormat {

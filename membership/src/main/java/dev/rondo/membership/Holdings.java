@@ -72,6 +72,7 @@ public final class Holdings {
     }
 
     /** Creates holdings without outdated or unmerged slots, and with unknown origins. */
+    @SuppressWarnings("NullAway") // it does not see the @Nullable of a type argument
     public static Holdings of(BitSet primary, BitSet inSync, IntToLongFunction seqOf) {
         return of(primary, inSync, new BitSet(), new BitSet(), seqOf, SlotMap.all(null));
     }

@@ -1,5 +1,7 @@
 package dev.rondo.server;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.membership.SlotTable;
 import dev.rondo.server.cluster.ClusterCommands;
 import dev.rondo.server.cluster.ClusterInfo;
@@ -73,7 +75,6 @@ import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -142,33 +143,33 @@ final class Assembly {
                 new DataTypes(seams.types()));
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
-        this.replayer = new Replayer(databases, () -> node.get().commands(), stats);
+        this.replayer = new Replayer(databases, () -> node().commands(), stats);
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(clustered), this::holdBack);
         this.cluster = clustered ? rollback.add(clusterService(databases), ClusterService::close) : null;
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
         this.departure = cluster == null ? null : new Departure(cluster, databases.get(0), seams.redirectTime());
         Users users = new Users();
         Clients clients = new Clients(clock, users);
-        this.scripts = new ScriptLanes(node::get, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
+        this.scripts = new ScriptLanes(this::node, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
         NetworkStats network = new NetworkStats();
         Info info = new Info();
         ConfiguredTls tls = new ConfiguredTls();
         NodeParts parts = nodeParts(info, network, tls);
         this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
         node.set(newNode(databases, parts, users, clients, observers));
-        this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node.get()), network);
+        this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node()), network);
         rollback.add(listener, Listener::close);
         tls.apply(config, listener);
-        this.nodeInfo = new NodeInfo(node::get, config, network, broker, watchdog, listener::port);
+        this.nodeInfo = new NodeInfo(this::node, config, network, broker, watchdog, listener::port);
         nodeInfo.addTo(info);
         if (cluster != null) {
             connect(cluster, info);
         }
-        if (gateway != null) {
-            open(gateway, info);
+        if (cluster != null && gateway != null) {
+            open(cluster, gateway, info);
         }
         if (config.get(Config.REPLICA_PORT) > 0) {
-            listener.alsoOn(config.get(Config.REPLICA_PORT), () -> new Dispatcher(node.get(), true));
+            listener.alsoOn(config.get(Config.REPLICA_PORT), () -> new Dispatcher(node(), true));
         }
         this.liveConfig =
                 new LiveConfig(config, listener, this::listenerSettings, clients, databases, events, observers);
@@ -176,18 +177,8 @@ final class Assembly {
         this.health = new Health(databases, listener, housekeeping, watchdog, cluster, raft, this::isClosing);
         this.monitoring = config.get(Config.METRICS_PORT) == 0 ? null : newMonitoring(rollback);
         this.stopSequence = new StopSequence(
-                config,
-                directory,
-                node.get(),
-                ports(),
-                cluster,
-                raft,
-                departure,
-                housekeeping,
-                reports,
-                heap,
-                watchdog);
-        config.whenChanged(() -> MemoryFigures.measure(node.get())); // compares a new limit with the present use
+                config, directory, node(), ports(), cluster, raft, departure, housekeeping, reports, heap, watchdog);
+        config.whenChanged(() -> MemoryFigures.measure(node())); // compares a new limit with the present use
         listener.protectWhile(() -> config.get(Config.PROTECTED_MODE)
                 && users.defaultAccount().user().needsNoPassword());
         assembled.complete(null);
@@ -203,9 +194,9 @@ final class Assembly {
                 ? null
                 : new ClusterJoin(cluster, raft, address, directory, replayer, history, seams.tables(), startNs);
         PeriodicTasks tasks = new PeriodicTasks(
-                node.get(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster, raft);
+                node(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster, raft);
         return new StartSequence(
-                config, addresses, node.get(), liveConfig, ports(), join, news -> logLibrary(news, 0), tasks, health);
+                config, addresses, node(), liveConfig, ports(), join, news -> logLibrary(news, 0), tasks, health);
     }
 
     StopSequence stopSequence() {
@@ -232,7 +223,7 @@ final class Assembly {
 
     private NodeParts nodeParts(Info info, NetworkStats network, ConfiguredTls tls) {
         return new NodeParts(
-                node::get,
+                this::node,
                 config,
                 info,
                 network,
@@ -268,9 +259,14 @@ final class Assembly {
                 storage);
     }
 
+    /** Parts that are made before the node ask for it only when they run. */
+    private Node node() {
+        return requireNonNull(node.get());
+    }
+
     private Console newConsole(ConfiguredTls tls, Users users, Rollback rollback) {
         ConsoleNodes nodes = new ConsoleNodes(cluster, tls, addresses.forLocalClients(), config);
-        return rollback.add(new Console(nodes, users, node.get().commands()), Console::close);
+        return rollback.add(new Console(nodes, users, node().commands()), Console::close);
     }
 
     private Monitoring newMonitoring(Rollback rollback) {
@@ -278,7 +274,7 @@ final class Assembly {
     }
 
     private Lull newLull() {
-        return new Lull(() -> node.get().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
+        return new Lull(() -> node().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
     }
 
     /** A part can fail on a thread of its own while the constructor still runs. The stop then waits for all parts. */
@@ -305,12 +301,10 @@ final class Assembly {
     /** The parts that have metrics. */
     private List<Consumer<Metrics>> metrics() {
         List<Consumer<Metrics>> parts = new ArrayList<>();
-        parts.add(new NodeMetrics(node.get(), config, watchdog)::addTo);
+        parts.add(new NodeMetrics(node(), config, watchdog)::addTo);
         if (cluster != null) {
             parts.add(new ClusterMetrics(
-                    cluster,
-                    node.get().databases().get(0),
-                    node.get().commitMode().figures())::addTo);
+                    cluster, node().databases().get(0), node().commitMode().figures())::addTo);
         }
         if (raft != null) {
             parts.add(raft::addTo);
@@ -325,10 +319,9 @@ final class Assembly {
         List<CommandFamily> families = BuiltIns.families(seams.types(), () -> config.get(Config.MAX_BULK_BYTES));
         List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
         commands.addAll(Commands.ofNode(parts, families));
-        commands.addAll(new ClusterCommands(
-                        cluster,
-                        () -> stopSequence.leave(),
-                        () -> node.get().observers().load().slots())
+        commands.addAll(new ClusterCommands(cluster, () -> stopSequence.leave(), () -> node().observers()
+                        .load()
+                        .slots())
                 .commands());
         commands.addAll(
                 new RondoCommands(cluster, config, gateway == null ? List.of() : gateway.subcommands()).commands());
@@ -338,8 +331,8 @@ final class Assembly {
     }
 
     /** Lets in the gateways of other nodes, and opens the port of this node's own one if it has one. */
-    private void open(Gateway own, Info info) {
-        cluster.transport().accept(Purpose.GATEWAY, listener.loops(), (caller, link) -> listener.acceptFromNode(link));
+    private void open(ClusterService of, Gateway own, Info info) {
+        of.transport().accept(Purpose.GATEWAY, listener.loops(), (caller, link) -> listener.acceptFromNode(link));
         int port = config.get(Config.GATEWAY_PORT);
         if (port > 0) {
             listener.alsoOn(port, own::newHandler);
@@ -350,7 +343,7 @@ final class Assembly {
     /** Connects the parts that only a cluster has with the other parts. */
     private void connect(ClusterService of, Info info) {
         of.whenAskedToLeave(() -> stopSequence.leave());
-        Clients clients = node.get().clients();
+        Clients clients = node().clients();
         of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
         of.whenSettingsChange(new ClusterDirectives(config, of::change)::follow);
         scripts.functions().announceTo(news -> {
@@ -360,10 +353,10 @@ final class Assembly {
         of.replication().limitFullSyncs(() -> config.get(Config.COPY_RATE));
         new ClusterInfo(
                         of,
-                        node.get().databases().get(0),
+                        node().databases().get(0),
                         () -> departure != null && departure.isUnderWay(),
                         () -> config.get(Config.COMMIT_MODE),
-                        node.get().commitMode().figures())
+                        node().commitMode().figures())
                 .addTo(info);
         if (raft != null) {
             raft.addTo(info);
@@ -388,7 +381,7 @@ final class Assembly {
         }
 
         private Replication replication() {
-            return Objects.requireNonNull(cluster).replication();
+            return requireNonNull(cluster).replication();
         }
     }
 
@@ -431,14 +424,14 @@ final class Assembly {
             of.governBy(made);
             return made;
         } catch (IOException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         }
     }
 
     private ClusterService clusterService(Databases databases) throws StartException {
         Journal journal = ConfiguredCommits.isRaft(config)
                 ? Journal.NONE
-                : storage.slotLog(command -> node.get().commands().keysOf(command), history);
+                : storage.slotLog(command -> node().commands().keysOf(command), history);
         return new ClusterService(
                 address.member(directory),
                 databases.get(0),
@@ -446,7 +439,7 @@ final class Assembly {
                 () -> config.get(Config.OUTPUT_LIMITS)
                         .of(OutputLimits.ClientClass.REPLICA)
                         .hardBytes(),
-                command -> node.get().commands().keysOf(command),
+                command -> node().commands().keysOf(command),
                 seams.effects().apply(replayer::apply),
                 new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
                 ReplicationSettings.DEFAULT.with(journal, eventLoops()),
@@ -458,7 +451,7 @@ final class Assembly {
     /** Called, under the slot's lock, when this node no longer serves the slot. */
     private void slotLeft(Slot slot) {
         broker.dropShardSubscribers(slot.index());
-        node.get().observers().load().left(slot);
+        node().observers().load().left(slot);
     }
 
     /** Passes messages that clients publish on this node to the other nodes. */

@@ -50,7 +50,10 @@ final class HeldSlots {
         private final long[] sequences = new long[KeySlot.SLOTS];
         private final long[] versions = new long[KeySlot.SLOTS];
         private final SlotMap.Builder<Long> terms = new SlotMap.Builder<>(0L);
+
+        @SuppressWarnings("NullAway") // it does not see the @Nullable of a type argument
         private final SlotMap.Builder<@Nullable Identity> origins = new SlotMap.Builder<>(null);
+
         private final Followers followers = replication.followers();
         private final boolean onlyAcknowledged = replication.requiresConfirmation();
         private final boolean isAlone = replication.isAlone();
@@ -75,7 +78,7 @@ final class HeldSlots {
                         hold(isReplaced ? unmerged : primary, state);
                         followers.add(slot);
                         if (onlyAcknowledged) {
-                            origins.from(i, isAlone && !state.hasAcknowledgedOwnWrite() ? state.origin() : null);
+                            originFrom(i, isAlone && !state.hasAcknowledgedOwnWrite() ? state.origin() : null);
                             restored.set(i, state.isOnlyFromDisk());
                         }
                     }
@@ -108,9 +111,14 @@ final class HeldSlots {
             }
         }
 
+        @SuppressWarnings("NullAway") // it does not see the @Nullable of a type argument
+        private void originFrom(int slot, @Nullable Identity origin) {
+            origins.from(slot, origin);
+        }
+
         private void holdReplica(BitSet kind, SlotState state) {
             hold(kind, state);
-            origins.from(state.slot().index(), state.origin());
+            originFrom(state.slot().index(), state.origin());
         }
 
         private void hold(BitSet kind, SlotState state) {

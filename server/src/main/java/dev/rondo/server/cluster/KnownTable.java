@@ -45,7 +45,7 @@ final class KnownTable {
                     : SlotTable.NONE;
             return new KnownTable(file, table);
         } catch (FileFormat.UnknownVersionException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         } catch (IOException e) {
             throw new StartException(
                     "the slot table in " + file + " can't be read: " + e.getMessage()

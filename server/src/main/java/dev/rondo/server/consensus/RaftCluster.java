@@ -1,5 +1,7 @@
 package dev.rondo.server.consensus;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.SlotTable;
@@ -401,7 +403,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             } else {
                 file.join(theirs);
             }
-            GroupHost opened = open(file.cluster());
+            GroupHost opened = open(requireNonNull(file.cluster()));
             opened.start();
             host = opened;
         } catch (IOException e) {

@@ -222,7 +222,7 @@ public final class Storage {
                 appendLog.rewrites().run();
             }
         } catch (FileFormat.UnknownVersionException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         } catch (IOException e) {
             throw new StartException("the data can't be loaded: " + e.getMessage(), e);
         } catch (OutOfMemoryError e) {

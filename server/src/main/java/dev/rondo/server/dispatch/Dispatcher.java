@@ -268,7 +268,7 @@ public final class Dispatcher implements ClientHome, RequestHandler {
             client.replyDropped();
         }
         String error = request == null ? null : reply.errorAt(start);
-        if (error != null) {
+        if (request != null && error != null) {
             RequestOrder.failed(client, request, error);
         }
         if (held != null && held.ledger().size() > firstCommit) {

@@ -81,6 +81,7 @@ final class Link implements Upstream.Events {
     private long usedAtNs = System.nanoTime();
 
     /** Only the {@link Dialer} creates links. */
+    @SuppressWarnings("NullAway.Init") // the upstream is set when the link is opened
     Link(Dialer linkFactory, Member member, boolean isToThisNode, boolean isShared) {
         this.linkFactory = linkFactory;
         this.member = member;

@@ -232,7 +232,10 @@ final class Peers {
 
     private @Nullable Link takeIdle(Member member) {
         Deque<Link> links = idle.get(member.id());
-        Link link = links == null ? null : links.pollLast();
+        if (links == null) {
+            return null;
+        }
+        Link link = links.pollLast();
         while (link != null && (link.isClosed() || link.member.incarnation() != member.incarnation())) {
             link.close("the node has restarted");
             link = links.pollLast();

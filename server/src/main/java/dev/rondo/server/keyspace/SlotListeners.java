@@ -45,7 +45,10 @@ public final class SlotListeners {
     public void touchedQuietly(byte[] key) {
         assert slot.isLockedByMe();
         List<SlotObserver> present = observers;
-        for (int i = present == null ? 0 : present.size(); i > 0; i--) { // backwards: it may remove itself
+        if (present == null) {
+            return;
+        }
+        for (int i = present.size(); i > 0; i--) { // backwards: it may remove itself
             present.get(i - 1).touched(key);
         }
     }
@@ -94,7 +97,10 @@ public final class SlotListeners {
     /** Tells the observers that any key may have changed, for example because a fault interrupted a change. */
     public void doubt() {
         List<SlotObserver> present = observers;
-        for (int i = present == null ? 0 : present.size(); i > 0; i--) { // backwards: it may remove itself
+        if (present == null) {
+            return;
+        }
+        for (int i = present.size(); i > 0; i--) { // backwards: it may remove itself
             present.get(i - 1).cleared();
         }
     }

@@ -65,6 +65,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private String remoteAddress = "?:0";
     private String localAddress = "?:0";
 
+    @SuppressWarnings("NullAway.Init") // the rest is set when Netty supplies the channel
     Connection(Worker worker, Listener listener) {
         this.worker = worker;
         this.listener = listener;

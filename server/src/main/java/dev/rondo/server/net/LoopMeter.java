@@ -18,6 +18,7 @@ final class LoopMeter implements IoHandler, IoHandlerContext {
     private long rounds;
     private long busyNs;
 
+    @SuppressWarnings("NullAway.Init") // the loop is made after its handler
     LoopMeter(IoHandler io) {
         this.io = io;
     }

@@ -68,7 +68,7 @@ public final class KnownPeers {
                             .distinct()
                             .toList());
         } catch (FileFormat.UnknownVersionException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         } catch (IOException e) {
             throw new StartException(
                     "the addresses of the other nodes in " + file + " can't be read: " + e.getMessage(), e);

@@ -27,6 +27,7 @@ public final class RequestDecoder {
     private static final int MAX_USUAL_NUMBER = 99_999;
     private static final int SHORTEST_LINE_BYTES = 4;
     private static final int NONE = -1;
+    private static final byte[][] NO_REQUEST = {};
     private static final byte[] EMPTY = {};
 
     private @Nullable MemoryBudget budget;
@@ -38,7 +39,7 @@ public final class RequestDecoder {
     private int position;
     private int scanned; // how far usualRequest has come
 
-    private byte[] @Nullable [] arguments;
+    private byte[][] arguments = NO_REQUEST;
     private int expectedArguments;
     private int argumentCount;
     private int bulkLength = NONE;
@@ -78,7 +79,7 @@ public final class RequestDecoder {
     /** Goes back to {@code end}, where a request of the current input ended. Discards everything decoded after it. */
     public void rewind(int end) {
         position = end;
-        arguments = null;
+        arguments = NO_REQUEST;
         expectedArguments = 0;
         argumentCount = 0;
         bulkLength = NONE;
@@ -103,12 +104,12 @@ public final class RequestDecoder {
 
     /** Whether the decoder has consumed the beginning of a request, and waits for the rest. */
     public boolean isWithinRequest() {
-        return arguments != null;
+        return arguments.length > 0;
     }
 
     /** The memory in bytes that the incomplete request takes. */
     long heldBytes() {
-        long held = arguments == null ? 0 : 8L * arguments.length;
+        long held = 8L * arguments.length;
         for (int i = 0; i < argumentCount; i++) {
             held += arguments[i].length + ARRAY_OVERHEAD_BYTES;
         }
@@ -210,7 +211,7 @@ public final class RequestDecoder {
 
     private byte[][] take() {
         byte[][] result = arguments;
-        arguments = null;
+        arguments = NO_REQUEST;
         expectedArguments = 0;
         argumentCount = 0;
         requestBytes = 0;
@@ -256,7 +257,7 @@ public final class RequestDecoder {
             bulk = new byte[bulkRoom(available)];
             bulkReceived = 0;
         }
-        return continueBulk(input, limit);
+        return continueBulk(bulk, input, limit);
     }
 
     /**
@@ -273,11 +274,9 @@ public final class RequestDecoder {
     }
 
     /** Takes the received bytes of a large argument out of the input. The array grows as bytes arrive. */
-    private boolean continueBulk(byte[] input, int limit) throws ProtocolException {
+    private boolean continueBulk(byte[] begun, byte[] input, int limit) throws ProtocolException {
         int wanted = Math.min(bulkLength - bulkReceived, limit - position);
-        if (bulkReceived + wanted > bulk.length) {
-            growBulk(bulkRoom(bulkReceived + wanted));
-        }
+        bulk = bulkReceived + wanted > begun.length ? grown(begun, bulkRoom(bulkReceived + wanted)) : begun;
         System.arraycopy(input, position, bulk, bulkReceived, wanted);
         bulkReceived += wanted;
         position += wanted;
@@ -291,14 +290,14 @@ public final class RequestDecoder {
     }
 
     /** The reservation ends at once, because the received bytes count as memory of the client. */
-    private void growBulk(int capacity) throws ProtocolException {
+    private byte[] grown(byte[] begun, int capacity) throws ProtocolException {
         if (budget != null && capacity > MemoryBudget.UNRESERVED_BYTES) {
-            if (!budget.tryReserve(capacity - bulk.length)) {
+            if (!budget.tryReserve(capacity - begun.length)) {
                 throw ProtocolException.tooLarge();
             }
-            budget.release(capacity - bulk.length);
+            budget.release(capacity - begun.length);
         }
-        bulk = Arrays.copyOf(bulk, capacity);
+        return Arrays.copyOf(begun, capacity);
     }
 
     private boolean bulkHeader(byte[] input, int limit) throws ProtocolException {

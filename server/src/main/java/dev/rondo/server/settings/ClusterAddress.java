@@ -56,7 +56,7 @@ public final class ClusterAddress {
                     config.get(Config.ZONE),
                     config.get(Config.WEIGHT));
         } catch (FileFormat.UnknownVersionException e) {
-            throw new StartException(e.getMessage(), e);
+            throw new StartException(e);
         } catch (IOException e) {
             throw new StartException("the node's id can't be kept: " + e.getMessage(), e);
         }

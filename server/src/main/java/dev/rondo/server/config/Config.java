@@ -85,7 +85,7 @@ public final class Config {
     /** The folder for the node's identity and data. */
     public static final Directive<String> DIR =
             add(atStart("dir", ".", folder()).with(Trait.PROTECTED));
-    /** 0 = one event loop for each core but one, which is left to the bus, the JVM and the system. */
+    /** The number of threads that run commands; 0 = one for each core but one. */
     public static final Directive<Integer> IO_THREADS = add(atStart("io-threads", 0, integer(0, 128)));
 
     /** Runs per second of periodic tasks, such as expiry. */

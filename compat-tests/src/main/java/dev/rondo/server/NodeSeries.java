@@ -41,8 +41,8 @@ public final class NodeSeries {
     private static final long THREADS_END_MS = 2000;
     private static final long MOST_HEAP_LEFT_BYTES = 48L << 20;
     /** Threads that belong to the JVM or to a library, and not to a node. */
-    private static final Pattern COMMON_THREADS =
-            Pattern.compile("(ForkJoinPool|globalEventExecutor|process reaper|Attach Listener).*");
+    private static final Pattern COMMON_THREADS = Pattern.compile(
+            "CompletableFutureDelayScheduler|(ForkJoinPool|globalEventExecutor|process reaper|Attach Listener).*");
 
     private volatile @Nullable NodeLifecycle running;
 

@@ -35,7 +35,7 @@ class LeftoversTest {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     /** The threads of JGroups have the name of the cluster between commas. */
     private static final String NODE_THREADS =
-            "slot-sync|cluster-retry|stream-to.*|data-.*|pulse|housekeeping|reports|raft|.*,rondo,.*";
+            "slot-sync|cluster-retry|stream-to.*|data-.*|pulse|housekeeping|reports|raft|rondo-bus-.*|.*,rondo,.*";
 
     /** How many objects, that somebody still refers to, are of a class whose name contains a word. */
     private static int living(String word) {

@@ -36,7 +36,7 @@ final class BusServerSocket extends ServerSocket {
     private static final int MAX_ADDRESS_BYTES = 64;
 
     private final BusSocketFactory factory;
-    private final Thread acceptor = new Thread(this::acceptAll, "rondo-bus-acceptor");
+    private final Thread acceptor = new Thread(RestartingThreads.undying(this::acceptAll), "rondo-bus-acceptor");
     private final Queue<BusSocket> beforeHello = new ArrayBlockingQueue<>(MAX_UNPROVEN);
     private final Queue<BusSocket> afterHello = new ArrayBlockingQueue<>(MAX_UNPROVEN);
     private final BlockingQueue<BusSocket> proven = new ArrayBlockingQueue<>(MAX_UNPROVEN);
@@ -57,7 +57,7 @@ final class BusServerSocket extends ServerSocket {
         while (!isClosed()) {
             try {
                 startHandshake(super.accept());
-            } catch (IOException | OutOfMemoryError e) { // no file handle or no thread is left
+            } catch (IOException e) { // for example, no file handle is left
                 if (!isClosed()) {
                     failures.happened(e.toString());
                     Util.sleep(PAUSE_AFTER_FAILURE_MS);

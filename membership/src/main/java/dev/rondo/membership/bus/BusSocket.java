@@ -98,6 +98,9 @@ final class BusSocket extends Socket {
         } catch (IOException | InterruptedException | RuntimeException e) {
             factory.failed(remote, e);
             abortSoon(); // the reader has yet to find out whether the peer has said goodbye
+        } catch (Error e) {
+            abort();
+            throw e;
         }
     }
 

@@ -33,7 +33,9 @@ public final class BusTcp extends TCP {
     private volatile SuspicionListener listener = (member, answered) -> {};
 
     /** Called by JGroups. */
-    public BusTcp() {}
+    public BusTcp() {
+        setThreadFactory(new RestartingThreads());
+    }
 
     BrokenLinks brokenLinks() {
         return broken;

@@ -108,8 +108,9 @@ public final class Transport implements AutoCloseable {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            String port =
-                    "transport port " + address.getPort() + " (bus port + " + BusConfig.TRANSPORT_PORT_OFFSET + ")";
+            String port = "transport port " + address.getPort() + " (bus port "
+                    + (address.getPort() - BusConfig.TRANSPORT_PORT_OFFSET) + " + " + BusConfig.TRANSPORT_PORT_OFFSET
+                    + ")";
             String reason = String.valueOf(bound.cause().getMessage());
             throw new BindException(
                     reason.contains("in use")

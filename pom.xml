@@ -67,6 +67,7 @@
     <awaitility.version>4.3.0</awaitility.version>
 
     <errorprone.version>2.42.0</errorprone.version>
+    <nullaway.version>0.12.10</nullaway.version>
     <palantir.version>2.74.0</palantir.version>
     <!-- How many classes of unit tests run side by side. Some of them mostly wait. -->
     <test.forks>4</test.forks>
@@ -300,7 +301,7 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <!-- Without it, the JVM makes a class for each kind of concatenation when it first runs: a node starts later. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF</arg>
+              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -XepOpt:NullAway:AnnotatedPackages=dev.rondo -XepOpt:NullAway:AssertsEnabled=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -308,8 +309,29 @@
                 <artifactId>error_prone_core</artifactId>
                 <version>${errorprone.version}</version>
               </path>
+              <path>
+                <groupId>com.uber.nullaway</groupId>
+                <artifactId>nullaway</artifactId>
+                <version>${nullaway.version}</version>
+              </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <!-- The same checks without NullAway: an unexpected null fails a test anyway. -->
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs>
+                  <arg>-Xlint:all,-processing,-classfile,-requires-automatic</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDstringConcat=inline</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:NullAway:OFF</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -471,6 +493,16 @@
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override" />
               </configuration>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.self="override">
+                      <arg>-XDstringConcat=inline</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
             </plugin>
           </plugins>
         </pluginManagement>

@@ -102,6 +102,7 @@ final class Positions {
     }
 
     /** Takes ownership of {@code held}. */
+    @SuppressWarnings("NullAway") // it does not see the @Nullable of a type argument
     static Positions fromProto(PlacementProtos.Positions proto, BitSet held) {
         long[] sequences = new long[held.cardinality()];
         Arrays.setAll(sequences, proto::getSequences);

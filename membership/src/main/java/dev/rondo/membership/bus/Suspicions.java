@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Members with closed sockets, until the bus has checked whether they are gone. This takes a few hundred milliseconds,
@@ -51,9 +52,10 @@ final class Suspicions {
     Set<Identity> among(List<Identity> view, long nowNs) {
         words.keySet().retainAll(view);
         words.values().removeIf(word -> word.untilNs - nowNs <= 0);
-        Set<Identity> suspects = new HashSet<>(words.keySet());
-        suspects.removeIf(member -> words.get(member).answered);
-        return suspects;
+        return words.entrySet().stream()
+                .filter(each -> !each.getValue().answered)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /** Time until the next suspicion ends by itself; {@link Long#MAX_VALUE} if there is none. */

@@ -3,7 +3,6 @@ package dev.rondo.server.lua;
 import dev.rondo.server.lua.library.MathLibrary;
 import dev.rondo.server.lua.library.StringLibrary;
 import dev.rondo.server.lua.library.TableLibrary;
-import dev.rondo.server.resp.Ascii;
 
 /** Runs chunks of Lua source with the standard libraries, as scripts see them. */
 final class Chunks {
@@ -53,7 +52,7 @@ final class Chunks {
     }
 
     Closure compile(String source) throws SyntaxError {
-        return new Closure(Prototype.compile(Ascii.bytes(source), 0, "@user_script"), globals);
+        return new Closure(Prototype.compile(LuaString.of(source).bytes(), 0, "@user_script"), globals);
     }
 
     /** The first result as text, or the error. */

@@ -22,9 +22,8 @@
   <modules>
     <module>membership</module>
     <module>server</module>
-    <module>server/junit</module>
-    <module>compat-tests</module>
     <module>examples</module>
+    <module>compat-tests</module>
   </modules>
 
   <properties>
@@ -99,8 +98,73 @@
       </dependency>
       <dependency>
         <groupId>dev.rondo</groupId>
-        <artifactId>rondo-server</artifactId>
+        <artifactId>rondo-core</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-types</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-lua</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-types</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-raft</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-testkit</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>dev.rondo</groupId>
@@ -392,6 +456,13 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
+          <configuration>
+            <archive>
+              <manifest>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>

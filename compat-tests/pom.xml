@@ -11,8 +11,17 @@
   </parent>
 
   <artifactId>rondo-compat-tests</artifactId>
+  <packaging>pom</packaging>
   <name>Rondo compatibility tests</name>
   <description>Real clients, tools and faults against real processes</description>
+
+  <modules>
+    <module>testkit</module>
+    <module>clients</module>
+    <module>differential</module>
+    <module>chaos</module>
+    <module>bench</module>
+  </modules>
 
   <properties>
     <!-- Tests that need more than a JDK and redis-server: ./rondo test includes them where they can run. -->
@@ -23,7 +32,6 @@
     <maven.source.skip>true</maven.source.skip>
   </properties>
 
-  <!-- jetcd, Selenium and Redisson ask for different versions of these. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -60,87 +68,21 @@
 
   <dependencies>
     <dependency>
-      <groupId>dev.rondo</groupId>
-      <artifactId>rondo-server</artifactId>
-      <!-- jetcd brings the full protobuf-java, which has the same classes. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>protobuf-javalite</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.rondo</groupId>
-      <artifactId>rondo-examples</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-      <version>${gson.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.maven</groupId>
-      <artifactId>maven-artifact</artifactId>
-      <version>${maven-artifact.version}</version>
-      <!-- Only its order of versions is used. -->
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>compile</scope>
     </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.profiler</groupId>
-      <artifactId>async-profiler</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.redisson</groupId>
-      <artifactId>redisson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <version>${jetcd.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <version>${selenium.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.data</groupId>
-      <artifactId>spring-data-redis</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
-    <finalName>rondo-compat-tests</finalName>
+    <testResources>
+      <testResource>
+        <directory>..</directory>
+        <includes>
+          <include>logback-test.xml</include>
+        </includes>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

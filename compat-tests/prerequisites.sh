@@ -41,7 +41,7 @@ require_redis() {
 # Installs the clients that are tried in Node.js beside their scripts, from the registry that npm is configured for.
 # Whatever goes wrong says only why they are not tried: it sets $node_clients to that, or to nothing.
 install_node_clients() {
-    folder=$root/compat-tests/src/test/node
+    folder=$root/compat-tests/clients/src/test/node
     node_clients="Not tried: ioredis, node-redis, BullMQ and Spring Boot. For that, install Node.js, 20 or newer, and npm"
     for program in node npm timeout; do
         command -v "$program" >/dev/null || {

@@ -6,20 +6,27 @@
 
   <parent>
     <groupId>dev.rondo</groupId>
-    <artifactId>rondo</artifactId>
+    <artifactId>rondo-server-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>rondo-junit</artifactId>
-  <packaging>pom</packaging>
   <name>Rondo for JUnit</name>
-  <description>The one dependency for tests against a real cluster: the server with its extension, and JUnit Jupiter</description>
+  <description>The one dependency for tests against a real cluster: the extension, a node, Jedis and JUnit Jupiter</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
-      <artifactId>rondo-server</artifactId>
+      <artifactId>rondo-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-node</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

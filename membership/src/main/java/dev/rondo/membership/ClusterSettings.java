@@ -29,7 +29,9 @@ public record ClusterSettings(SortedMap<String, Value> values) {
 
     /** The directive for the number of replicas of each slot besides the primary. */
     public static final String REPLICAS = "replicas";
-    /** The directive that says what to do with a slot when no reachable member has its data; see {@link LostSlots}. */
+    /**
+     * The directive that says what to do with a slot when no reachable member has its data; see {@code LostSlotPolicy}.
+     */
     public static final String LOST_SLOTS = "lost-slots";
     /** The directive for the maximum number of slots that move for balance at the same time. */
     public static final String MOVING_SLOTS = "rebalance-slots";
@@ -168,7 +170,7 @@ public record ClusterSettings(SortedMap<String, Value> values) {
                 + " on any of its nodes) or start this node with commit-mode " + theirs.text;
     }
 
-    List<PlacementProtos.Setting> toProto() {
+    public List<PlacementProtos.Setting> toProto() {
         List<PlacementProtos.Setting> settings = new ArrayList<>();
         values.forEach((name, value) -> settings.add(PlacementProtos.Setting.newBuilder()
                 .setName(name)
@@ -178,7 +180,7 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         return settings;
     }
 
-    static ClusterSettings fromProto(List<PlacementProtos.Setting> settings) {
+    public static ClusterSettings fromProto(List<PlacementProtos.Setting> settings) {
         SortedMap<String, Value> values = new TreeMap<>();
         settings.forEach(each -> values.put(each.getName(), new Value(each.getVersion(), each.getText())));
         return new ClusterSettings(values);

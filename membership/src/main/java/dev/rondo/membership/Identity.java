@@ -27,14 +27,14 @@ public record Identity(NodeId id, long incarnation) {
         return new Identity(member.id(), member.incarnation());
     }
 
-    PlacementProtos.Identity toProto() {
+    public PlacementProtos.Identity toProto() {
         return PlacementProtos.Identity.newBuilder()
                 .setId(id.toProto())
                 .setIncarnation(incarnation)
                 .build();
     }
 
-    static Identity fromProto(PlacementProtos.Identity proto) {
+    public static Identity fromProto(PlacementProtos.Identity proto) {
         return new Identity(NodeId.fromProto(proto.getId()), proto.getIncarnation());
     }
 }

@@ -124,7 +124,7 @@ public record Member(
         return host + ":" + mainPort();
     }
 
-    PlacementProtos.Member toProto() {
+    public PlacementProtos.Member toProto() {
         return PlacementProtos.Member.newBuilder()
                 .setIdentity(Identity.of(this).toProto())
                 .setHost(host)
@@ -137,7 +137,7 @@ public record Member(
                 .build();
     }
 
-    static Member fromProto(PlacementProtos.Member proto) {
+    public static Member fromProto(PlacementProtos.Member proto) {
         Identity identity = Identity.fromProto(proto.getIdentity());
         return new Member(
                 identity.id(),

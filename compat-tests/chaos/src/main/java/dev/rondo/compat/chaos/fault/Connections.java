@@ -1,0 +1,95 @@
+package dev.rondo.compat.chaos.fault;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.rondo.compat.testkit.resp.Reply;
+import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.server.keyspace.KeySlot;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of one client, at most one to each node, and the node that it asks for each slot. The client asks a
+ * random node first, and stays with it until it redirects or fails. For one thread.
+ */
+public final class Connections implements AutoCloseable {
+    private final ChaosCluster cluster;
+    private final Port port;
+    private final int timeoutMs;
+    private final SplittableRandom random;
+    private final int[] placeOfSlot = new int[KeySlot.SLOTS];
+    private final Map<Integer, RespConnection> open = new HashMap<>();
+
+    /** Opens no connection yet. */
+    public Connections(ChaosCluster cluster, Port port, int timeoutMs, SplittableRandom random) {
+        this.cluster = cluster;
+        this.port = port;
+        this.timeoutMs = timeoutMs;
+        this.random = random;
+        Arrays.fill(placeOfSlot, -1);
+    }
+
+    /** The port of all these connections. */
+    public Port port() {
+        return port;
+    }
+
+    /** The node to ask for this key. */
+    public int placeOf(String key) {
+        int slot = slotOf(key);
+        if (placeOfSlot[slot] < 0) {
+            placeOfSlot[slot] = anyMember();
+        }
+        return placeOfSlot[slot];
+    }
+
+    /** Makes the next request for this key go to a random node. */
+    public void forget(String key) {
+        placeOfSlot[slotOf(key)] = -1;
+    }
+
+    /** Notes the new node of a slot if the reply is MOVED. Returns whether it is. */
+    public boolean follow(Reply reply) {
+        if (!reply.isError() || !reply.asText().startsWith("MOVED ")) {
+            return false;
+        }
+        String[] words = reply.asText().split(" ");
+        placeOfSlot[Integer.parseInt(words[1])] = cluster.placeOf(words[2]);
+        return true;
+    }
+
+    /** Returns the connection to a node, or null if none can be opened. */
+    public @Nullable RespConnection to(int place) {
+        try {
+            return open.computeIfAbsent(place, absent -> cluster.connect(place, port, timeoutMs));
+        } catch (UncheckedIOException | IllegalStateException e) {
+            return null;
+        }
+    }
+
+    /** Closes a connection that has failed. */
+    public void drop(RespConnection broken) {
+        open.values().remove(broken);
+        broken.close();
+    }
+
+    /** If no node runs, returns any place, which refuses the connection. */
+    private int anyMember() {
+        List<Integer> members = cluster.members();
+        return members.isEmpty() ? random.nextInt(cluster.places()) : members.get(random.nextInt(members.size()));
+    }
+
+    private static int slotOf(String key) {
+        return KeySlot.of(key.getBytes(ISO_8859_1));
+    }
+
+    @Override
+    public void close() {
+        open.values().forEach(RespConnection::close);
+    }
+}

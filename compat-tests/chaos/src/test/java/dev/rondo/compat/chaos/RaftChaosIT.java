@@ -1,0 +1,65 @@
+package dev.rondo.compat.chaos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.chaos.check.Probing;
+import dev.rondo.compat.chaos.check.Report;
+import dev.rondo.compat.chaos.check.Settings;
+import dev.rondo.compat.chaos.fault.FaultKind;
+import dev.rondo.compat.chaos.fault.Loopback;
+import dev.rondo.compat.chaos.fault.Repetition;
+import dev.rondo.compat.chaos.scenario.ScenarioKind;
+import dev.rondo.compat.testkit.RondoNodes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Commit mode {@code raft}: the replies to all clients fit together under faults, and those of bad nodes do not. */
+@Tag("in-pairs")
+class RaftChaosIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+    @Test
+    void repliesAreLinearizableAlthoughAllNodesAreKilled() throws Exception {
+        Report report = run(FaultKind.KILL_ALL, ScenarioKind.allFor("raft"), RondoNodes.commandLineAsUsersDo());
+
+        assertEquals(List.of(), report.verdict().violations(), report::toString);
+        assertEquals(2, report.verdict().conclusions().size(), report::toString);
+        assertEquals(13, report.verdict().scenarios().size(), report::toString);
+        assertEquals(1, report.faults().size(), report::toString);
+    }
+
+    @Test
+    void nodesThatAcknowledgeBeforeAMajorityHasItAreFoundOut() throws Exception {
+        Report report = run(
+                FaultKind.KILL_CUT_OFF,
+                Set.of(),
+                RondoNodes.commandLine(BrokenNode.class, BrokenNode.Defect.EARLY_ACKNOWLEDGEMENT.name()));
+
+        List<String> violations = report.verdict().violations();
+        assertTrue(violations.stream().anyMatch(each -> each.contains("NOT LINEARIZABLE")), report::toString);
+    }
+
+    private static Report run(FaultKind fault, Set<ScenarioKind> scenarios, List<String> node) throws Exception {
+        Settings settings = new Settings(
+                7,
+                Long.MAX_VALUE,
+                3,
+                "raft",
+                8,
+                800,
+                scenarios,
+                Set.of(fault),
+                0,
+                Probing.ALL_RANGES,
+                PATIENCE,
+                PATIENCE,
+                List.of());
+        ChaosRun.Plan once = (cluster, probes) ->
+                new Repetition(cluster, probes::areServedSince, fault, 1, Duration.ZERO, settings.seed());
+        return new ChaosRun(settings, new Loopback(4), place -> node, once, System.out).run();
+    }
+}

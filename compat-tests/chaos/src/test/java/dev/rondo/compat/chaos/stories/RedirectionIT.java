@@ -1,0 +1,102 @@
+package dev.rondo.compat.chaos.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.testkit.RondoCluster;
+import dev.rondo.compat.testkit.ServerProcess;
+import dev.rondo.compat.testkit.resp.Reply;
+import dev.rondo.compat.testkit.resp.RespConnection;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What nodes of a cluster answer for keys that are not theirs, in Redis's words. */
+class RedirectionIT {
+    private static RondoCluster cluster;
+
+    @BeforeAll
+    static void threeNodes() {
+        cluster = RondoCluster.shared();
+    }
+
+    @AfterAll
+    static void close() {
+        cluster.close();
+    }
+
+    @Test
+    void foreignAndMixedSlotsAreRefusedButDoNotDisturb() {
+        String movedTo = "MOVED 866 127.0.0.1:" + cluster.primaryOf("hello").port();
+        try (RespConnection stranger = cluster.strangerTo("hello").connect()) {
+            assertEquals(Reply.error(movedTo), stranger.command("SET", "hello", "world"));
+            assertEquals(Reply.error(movedTo), stranger.command("GET", "hello"));
+            assertEquals(Reply.error(movedTo), stranger.command("DEL", "hello", "{hello}2"));
+            assertEquals(
+                    Reply.error("CROSSSLOT Keys in request don't hash to the same slot"),
+                    stranger.command("MSET", "a", "1", "b", "2"));
+            assertEquals(Reply.status("OK"), stranger.command("MULTI"));
+            assertEquals(Reply.error(movedTo), stranger.command("SET", "hello", "world"));
+            assertEquals(
+                    Reply.error("EXECABORT Transaction discarded because of previous errors."),
+                    stranger.command("EXEC"));
+        }
+    }
+
+    @Test
+    void aClusterUsesNoDatabaseButTheFirst() {
+        try (RespConnection primary = cluster.primaryOf("hello").connect()) {
+            assertEquals(Reply.error("ERR SELECT is not allowed in cluster mode"), primary.command("SELECT", "1"));
+            assertEquals(
+                    Reply.error("ERR Copying to another database is not allowed in cluster mode"),
+                    primary.command("COPY", "hello", "{hello}2", "DB", "1"));
+            primary.command("MULTI");
+            primary.command("SWAPDB", "0", "1");
+            assertEquals(
+                    Reply.error("ERR SWAPDB is not allowed in cluster mode"),
+                    primary.command("EXEC").asList().get(0));
+        }
+    }
+
+    @Test
+    void aReplicaServesReadsOnlyWhenAskedTo() {
+        String movedTo = "MOVED 866 127.0.0.1:" + cluster.primaryOf("hello").port();
+        cluster.primaryOf("hello").ask("SET", "hello", "world");
+        try (RespConnection replica = cluster.replicaOf("hello").connect()) {
+            assertEquals(Reply.error(movedTo), replica.command("GET", "hello"));
+
+            assertEquals(Reply.status("OK"), replica.command("READONLY"));
+
+            Awaitility.await().untilAsserted(() -> assertEquals(Reply.bulk("world"), replica.command("GET", "hello")));
+            assertEquals(Reply.error(movedTo), replica.command("SET", "hello", "other"));
+            assertEquals(Reply.status("OK"), replica.command("READWRITE"));
+            assertEquals(Reply.error(movedTo), replica.command("GET", "hello"));
+        }
+    }
+
+    @Test
+    void aSlotWithoutAnyOwnerAliveIsDownAndNeverSilentlyEmpty() {
+        try (RondoCluster dying = RondoCluster.start(3)) {
+            List<ServerProcess> owners = dying.ownersOf("hello");
+            ServerProcess survivor = dying.strangerTo("hello");
+            dying.primaryOf("hello").ask("SET", "hello", "world");
+            owners.forEach(ServerProcess::pause);
+            owners.forEach(dying::kill);
+
+            try (RespConnection connection = survivor.connect()) {
+                Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+                    assertDown(connection.command("GET", "hello"));
+                    assertDown(connection.command("SET", "hello", "again"));
+                });
+                assertEquals(Reply.status("PONG"), connection.command("PING"));
+            }
+        }
+    }
+
+    private static void assertDown(Reply reply) {
+        assertTrue(reply.isError() && reply.asText().startsWith("CLUSTERDOWN "), reply.toString());
+    }
+}

@@ -1,0 +1,140 @@
+package dev.rondo.compat.clients;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.testkit.JavaProgram;
+import dev.rondo.compat.testkit.RedisServers;
+import dev.rondo.compat.testkit.RondoCluster;
+import dev.rondo.compat.testkit.SampleValues;
+import dev.rondo.compat.testkit.ServerProcess;
+import dev.rondo.compat.testkit.resp.Reply;
+import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.server.cli.Rondo;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** A running redis-server moves into a cluster while its clients write. */
+class LiveImportIT {
+    private static final int KEYS = 300;
+
+    /** Writes to random keys, also by commands over several of them, until it is stopped. */
+    private static final class Writer implements AutoCloseable {
+        private final AtomicBoolean stopped = new AtomicBoolean();
+        private final Thread thread;
+
+        Writer(ServerProcess redis) {
+            thread = new Thread(() -> {
+                Random random = new Random(1);
+                try (RespConnection connection = redis.connect()) {
+                    while (!stopped.get()) {
+                        write(connection, random);
+                    }
+                }
+            });
+            thread.start();
+        }
+
+        private static void write(RespConnection connection, Random random) {
+            String one = "key " + random.nextInt(KEYS);
+            String other = "key " + random.nextInt(KEYS);
+            switch (random.nextInt(8)) {
+                case 0 -> connection.command("MSET", one, "1", other, "2");
+                case 1 -> connection.command("DEL", one, other);
+                case 2 -> connection.command("RENAME", one, other);
+                case 3 ->
+                    connection.command("SET", one, "with expiry", "PX", Integer.toString(1 + random.nextInt(500)));
+                case 4 -> connection.command("EVAL", "redis.call('SET', KEYS[1], ARGV[1])", "1", one, other);
+                case 5 -> connection.command("COPY", one, other, "REPLACE");
+                default -> connection.command("SET", one, "value " + random.nextInt());
+            }
+        }
+
+        @Override
+        public void close() {
+            end();
+        }
+
+        void end() {
+            stopped.set(true);
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Test
+    void aClusterFollowsARunningRedisServer() {
+        try (ServerProcess redis = RedisServers.plain();
+                RespConnection source = redis.connect();
+                RondoCluster cluster = RondoCluster.shared()) {
+            for (SampleValues value : SampleValues.values()) {
+                value.write(source, value.name());
+            }
+            try (Writer writer = new Writer(redis);
+                    JavaProgram program = JavaProgram.start(
+                            Rondo.class,
+                            "import",
+                            "--from",
+                            "127.0.0.1:" + redis.port(),
+                            "--to",
+                            "127.0.0.1:" + cluster.anyNode().port(),
+                            "--follow")) {
+                program.awaitLine("The target has what the source has, and follows it.");
+                source.command(
+                        "FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 5 end)");
+                writer.end();
+                source.command("SET", "last", "write");
+                Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> cluster.primaryOf("last")
+                        .ask("GET", "last")
+                        .equals(Reply.bulk("write")));
+                assertEquals(Reply.integer(5), cluster.anyNode().ask("FCALL", "f", "0"));
+                for (SampleValues value : SampleValues.values()) {
+                    assertSame(source, cluster, value.name());
+                }
+                for (int i = 0; i < KEYS; i++) {
+                    assertSame(source, cluster, "key " + i);
+                }
+            }
+        }
+    }
+
+    /** A key can expire between two readings. Also, the import copies the keys of one batch in any order. */
+    private static void assertSame(RespConnection source, RondoCluster cluster, String key) {
+        try (RespConnection target = cluster.primaryOf(key).connect()) {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .ignoreException(IllegalStateException.class) // it has expired between TYPE and GET
+                    .untilAsserted(
+                            () -> assertEquals(SampleValues.read(source, key), SampleValues.read(target, key), key));
+        }
+    }
+
+    @Test
+    void withoutFollowItEndsWhenEverythingIsCopied() {
+        try (ServerProcess redis = RedisServers.plain();
+                RespConnection source = redis.connect();
+                RondoCluster cluster = RondoCluster.start(2)) {
+            source.command("SET", "a", "1");
+            source.command("SET", "b", "2");
+            List<String> said = JavaProgram.run(
+                    Rondo.class,
+                    "import",
+                    "--from",
+                    "127.0.0.1:" + redis.port(),
+                    "--to",
+                    "127.0.0.1:" + cluster.anyNode().port());
+            assertTrue(
+                    said.get(said.size() - 1).startsWith("2 keys and 0 function libraries were copied"),
+                    said.toString());
+            assertEquals(Reply.bulk("2"), cluster.primaryOf("b").ask("GET", "b"));
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.rondo.compat.differential;
+
+import dev.rondo.compat.testkit.resp.Escaped;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * A command to send, with the rule for comparing its replies.
+ *
+ * @param args name and arguments, binary-safe: one char per byte
+ */
+public record Command(List<String> args, ReplyRule rule) {
+    public Command {
+        args = List.copyOf(args);
+    }
+
+    /** The command's name in upper case. */
+    public String name() {
+        return args.isEmpty() ? "" : args.get(0).toUpperCase(Locale.ROOT);
+    }
+
+    /**
+     * Whether this command can be a login. If a login fails while other replies wait to be sent, as in a pipeline or a
+     * transaction, redis-server 7.2 never answers it. So logins must be sent alone.
+     */
+    boolean mayLogIn() {
+        return name().equals("AUTH") || name().equals("HELLO");
+    }
+
+    Command withArgs(List<String> other) {
+        return new Command(other, rule);
+    }
+
+    /** Returns a form that can be pasted into redis-cli. */
+    @Override
+    public String toString() {
+        return args.stream()
+                .map(arg -> arg.matches("[!#-\\[\\]-~]+") ? arg : Escaped.quoted(arg))
+                .collect(Collectors.joining(" "));
+    }
+}

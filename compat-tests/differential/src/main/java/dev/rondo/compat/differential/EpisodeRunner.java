@@ -1,0 +1,247 @@
+package dev.rondo.compat.differential;
+
+import dev.rondo.compat.testkit.resp.Reply;
+import dev.rondo.compat.testkit.resp.RespConnection;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Plays an episode, which is a list of steps, on two emptied servers, and finds the first difference. Successive steps
+ * on one connection are sent as one pipeline. An episode does not depend on earlier ones, so it can be repeated, also
+ * in parts.
+ */
+public final class EpisodeRunner {
+    private static final int LONGEST_PIPELINE = 200;
+
+    /** The comparison after the last step. */
+    @FunctionalInterface
+    interface Ending {
+        /** Compares the keyspaces. */
+        Ending KEYSPACES = (steps, model, candidate) -> new KeyspaceComparison(model, candidate).run(steps);
+
+        /** Returns the first difference, if any. Leaves scratch keys behind, so nothing can be compared afterwards. */
+        Optional<Mismatch> compare(int steps, Side model, Side candidate);
+    }
+
+    private static final String SECRET_CHANGE = "the rest of an episode is left out: BITFIELD has created a key,"
+            + " although OVERFLOW FAIL refused every change; redis-server does not tell those who watch the key";
+
+    /** The model's reply is not valid RESP, so no later reply can be read. */
+    private static final String BROKEN_REPLY = "the rest of an episode is left out: a script threw a table with a line"
+            + " end in its error, which redis-server sends as it is since Redis 7.2";
+
+    private final int modelPort;
+    private final int candidatePort;
+    private final Differences differences;
+    private final Ending ending;
+    private final boolean withEvents;
+    private final Map<String, Integer> explained = new TreeMap<>();
+
+    public EpisodeRunner(int modelPort, int candidatePort, Differences differences) {
+        this(modelPort, candidatePort, differences, Ending.KEYSPACES, false);
+    }
+
+    EpisodeRunner(int modelPort, int candidatePort, Differences differences, Ending ending) {
+        this(modelPort, candidatePort, differences, ending, false);
+    }
+
+    private EpisodeRunner(
+            int modelPort, int candidatePort, Differences differences, Ending ending, boolean withEvents) {
+        this.withEvents = withEvents;
+        this.modelPort = modelPort;
+        this.candidatePort = candidatePort;
+        this.differences = differences;
+        this.ending = ending;
+    }
+
+    /** Returns a runner that also compares keyspace events. */
+    public EpisodeRunner comparingEvents() {
+        return new EpisodeRunner(modelPort, candidatePort, differences, ending, true);
+    }
+
+    /** How often each known difference has occurred so far, by reason. */
+    public Map<String, Integer> explained() {
+        return Map.copyOf(explained);
+    }
+
+    /** Plays the steps. If there is a difference, fails with a minimised episode. For tests. */
+    public void assertSame(List<Step> steps) {
+        Optional<Mismatch> mismatch = play(steps);
+        if (mismatch.isPresent()) {
+            throw new AssertionError(
+                    new Minimiser(this).minimise(steps, mismatch.get()).toString());
+        }
+    }
+
+    Optional<Mismatch> play(List<Step> steps) {
+        try (Side model = Side.emptied(modelPort, withEvents);
+                Side candidate = Side.emptied(candidatePort, withEvents)) {
+            Optional<Mismatch> mismatch = playSteps(steps, model, candidate);
+            return mismatch.isPresent() ? mismatch : compareEnds(steps, model, candidate);
+        } catch (EndOfEpisodeException e) {
+            explained.merge(String.valueOf(e.getMessage()), 1, Integer::sum);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Mismatch> playSteps(List<Step> steps, Side model, Side candidate) {
+        List<ReplyComparison> comparisons = new ArrayList<>();
+        for (int i = 0; i < Step.CONNECTIONS; i++) {
+            comparisons.add(new ReplyComparison(differences, explained));
+        }
+        boolean hidesAChange = steps.stream().anyMatch(step -> mayHideAChange(step.command()));
+        int from = 0;
+        while (from < steps.size()) {
+            int connection = steps.get(from).connection();
+            int to = endOfPipeline(steps, from);
+            List<Step> pipeline = steps.subList(from, to);
+            send(pipeline, model.client(connection));
+            send(pipeline, candidate.client(connection));
+            Optional<Mismatch> mismatch = comparePipeline(
+                    pipeline,
+                    from,
+                    model.client(connection),
+                    candidate.client(connection),
+                    comparisons.get(connection),
+                    hidesAChange);
+            if (mismatch.isEmpty()) {
+                mismatch = compareEvents(steps.subList(firstExecuted(steps, from), to), to - 1, model, candidate);
+            }
+            if (mismatch.isPresent()) {
+                return mismatch;
+            }
+            from = to;
+        }
+        return Optional.empty();
+    }
+
+    /** The first step that may run in the pipeline that begins at {@code from}: an open transaction can end in it. */
+    private static int firstExecuted(List<Step> steps, int from) {
+        int first = from;
+        for (int i = from - 1; i >= 0; i--) {
+            Command command = steps.get(i).command();
+            if (steps.get(i).connection() == steps.get(from).connection()) {
+                if (command.name().equals("EXEC")) {
+                    break;
+                }
+                first = command.name().equals("MULTI") ? i : first;
+            }
+        }
+        return first;
+    }
+
+    private static Optional<Mismatch> compareEvents(List<Step> pipeline, int lastIndex, Side model, Side candidate) {
+        Predicate<String> isOfOldVersions = eventsOfOldVersions(pipeline);
+        List<String> expected = model.takeEvents();
+        List<String> actual = candidate.takeEvents();
+        expected.removeIf(isOfOldVersions);
+        actual.removeIf(isOfOldVersions);
+        if (pipeline.stream().anyMatch(step -> step.command().name().startsWith("SORT"))) {
+            // Redis looks up the keys of a BY pattern in the order of a hash table, which changes with each start.
+            KeyspaceEventLog.sortRunsOfMisses(expected);
+            KeyspaceEventLog.sortRunsOfMisses(actual);
+        }
+        return KeyspaceEventLog.difference(lastIndex, expected, actual);
+    }
+
+    /**
+     * Matches events that Redis before 7.2 may report differently:
+     *
+     * <ul>
+     *   <li>SCAN with TYPE reported key misses.
+     *   <li>LPOS reported a key miss where it should have refused the rank.
+     *   <li>Consumers that received nothing were not created.
+     * </ul>
+     */
+    private static Predicate<String> eventsOfOldVersions(List<Step> pipeline) {
+        boolean missesDiffer = pipeline.stream()
+                .map(Step::command)
+                .anyMatch(command ->
+                        command.name().equals("SCAN") || command.name().equals("LPOS"));
+        return event -> missesDiffer && KeyspaceEventLog.isMiss(event) || KeyspaceEventLog.isOfConsumer(event);
+    }
+
+    private static int endOfPipeline(List<Step> steps, int from) {
+        int connection = steps.get(from).connection();
+        int to = from + 1;
+        while (to < steps.size()
+                && to - from < LONGEST_PIPELINE
+                && steps.get(to).connection() == connection
+                && !steps.get(to).command().mayLogIn()) {
+            to++;
+        }
+        return to;
+    }
+
+    private static void send(List<Step> pipeline, RespConnection client) {
+        pipeline.forEach(step -> client.queue(step.command().args()));
+        client.flush();
+    }
+
+    private static Optional<Mismatch> comparePipeline(
+            List<Step> pipeline,
+            int firstIndex,
+            RespConnection model,
+            RespConnection candidate,
+            ReplyComparison comparison,
+            boolean hidesAChange) {
+        for (int i = 0; i < pipeline.size(); i++) {
+            Command command = pipeline.get(i).command();
+            Reply expected = readFromModel(model, command);
+            Reply actual = readOrFailure(candidate);
+            Optional<String> difference = comparison.difference(command, expected, actual);
+            if (difference.isPresent()) {
+                if (hidesAChange && isRefusedOnlyBy(actual, expected, command)) {
+                    throw new EndOfEpisodeException(SECRET_CHANGE, null);
+                }
+                return Optional.of(new Mismatch(firstIndex + i, command.name(), difference.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean mayHideAChange(Command command) {
+        return command.name().equals("BITFIELD") && command.args().stream().anyMatch("FAIL"::equalsIgnoreCase);
+    }
+
+    /** Whether the candidate has not run a transaction, because a watched key has changed, but the model has. */
+    private static boolean isRefusedOnlyBy(Reply candidate, Reply model, Command command) {
+        return command.name().equals("EXEC") && candidate.isNil() && !model.isNil() && !model.isError();
+    }
+
+    private static Reply readFromModel(RespConnection model, Command command) {
+        try {
+            return model.read();
+        } catch (UncheckedIOException e) {
+            throw new IllegalStateException("the model gave no reply to " + command, e);
+        } catch (IllegalStateException e) {
+            throw new EndOfEpisodeException(BROKEN_REPLY, e);
+        }
+    }
+
+    /**
+     * Reads a reply of the candidate. A missing or invalid reply becomes an error reply, which counts as a difference.
+     */
+    private static Reply readOrFailure(RespConnection candidate) {
+        try {
+            return candidate.read();
+        } catch (UncheckedIOException e) {
+            return Reply.error("(no reply: " + e.getMessage() + ")");
+        } catch (IllegalStateException | NumberFormatException e) {
+            return Reply.error("(not RESP: " + e.getMessage() + ")");
+        }
+    }
+
+    private Optional<Mismatch> compareEnds(List<Step> steps, Side model, Side candidate) {
+        try {
+            return ending.compare(steps.size(), model, candidate);
+        } catch (UncheckedIOException | IllegalStateException e) {
+            return Optional.of(new Mismatch(steps.size(), "keyspace", "the keyspace cannot be read: " + e));
+        }
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * A fuzzer for all parsers of bytes from outside. To cover another parser, add a line to
- * {@link dev.rondo.compat.bytes.ByteTargets} and a folder of examples.
- */
-@NullMarked
-package dev.rondo.compat.bytes;
-
-import org.jspecify.annotations.NullMarked;

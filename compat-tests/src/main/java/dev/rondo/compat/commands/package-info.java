@@ -1,5 +1,0 @@
-/** Compares what Rondo and redis-server reply to COMMAND, and lists the commands that Rondo lacks. */
-@NullMarked
-package dev.rondo.compat.commands;
-
-import org.jspecify.annotations.NullMarked;

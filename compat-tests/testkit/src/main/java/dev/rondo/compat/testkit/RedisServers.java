@@ -1,0 +1,51 @@
+package dev.rondo.compat.testkit;
+
+import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.server.bootstrap.process.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+
+/** Starts redis-server processes, which are the model for every command. They do not save any data. */
+public final class RedisServers {
+    private RedisServers() {}
+
+    /**
+     * Directives that make the server look for blocked clients with an expired timeout 500 times a second instead of
+     * 10.
+     */
+    public static String[] prompt() {
+        return new String[] {"--hz", "500", "--dynamic-hz", "no"};
+    }
+
+    public static ServerProcess plain(String... directives) {
+        return launch(directives).awaitPong();
+    }
+
+    /** Starts a Redis Cluster of one node that owns all slots. It keeps serving if some slots are removed. */
+    public static ServerProcess clusterOfOne(String... directives) {
+        List<String> all =
+                new ArrayList<>(List.of("--cluster-enabled", "yes", "--cluster-require-full-coverage", "no"));
+        all.addAll(List.of(directives));
+        ServerProcess server = launch(all.toArray(String[]::new)).awaitPong();
+        try (RespConnection connection = server.connect()) {
+            connection.command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(20))
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() -> connection.command("CLUSTER", "INFO").asText().startsWith("cluster_state:ok"));
+        }
+        return server;
+    }
+
+    private static ServerProcess launch(String... directives) {
+        int port = FreePorts.takeOne();
+        Path folder = ServerProcess.newFolder("redis-" + port);
+        List<String> command = new ArrayList<>(List.of("redis-server", "--port", Integer.toString(port)));
+        command.addAll(List.of("--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", folder.toString()));
+        command.addAll(List.of(directives));
+        return new ServerProcess("redis-server", port, folder, command).launch();
+    }
+}

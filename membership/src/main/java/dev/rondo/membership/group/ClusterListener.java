@@ -1,0 +1,74 @@
+package dev.rondo.membership.group;
+
+import dev.rondo.membership.Identity;
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.report.SlotInventory;
+import dev.rondo.membership.placement.table.SlotTable;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Callbacks from {@link Cluster} to its node.
+ *
+ * <p>The membership thread calls all methods, one at a time. They may take locks for a short time, but
+ * must not wait for the network, because failover waits for them.
+ */
+public interface ClusterListener {
+
+    /**
+     * The slots that this node serves now, and those that it has complete copies of. Called only after
+     * {@link #tableChanged} has returned for the newest table. The result must include what that table gave this node,
+     * such as promotions and slots that start empty.
+     */
+    SlotInventory slotInventory();
+
+    /**
+     * Called when there is a newer table. When this method returns, the node follows {@code next}, and
+     * {@link #slotInventory} reflects it.
+     *
+     * @param previous the table before; {@link SlotTable#NONE} at first
+     * @param next the table with the higher epoch, already returned by {@link Cluster#table()}
+     */
+    void tableChanged(SlotTable previous, SlotTable next);
+
+    /**
+     * Called with the directives that belong to the cluster, by name: once at first, and when their values change.
+     * Called before {@link #tableChanged}.
+     */
+    default void settingsChanged(Map<String, String> values) {}
+
+    /** Called when the set of reachable members changes. The list includes this node and is sorted by id. */
+    void viewChanged(List<Member> reachable);
+
+    /**
+     * Called when the set of members with closed sockets changes. {@link #viewChanged} still counts them as reachable.
+     * It soon follows without them, unless they answer. The set is empty when no such member is left.
+     */
+    void suspected(Set<Identity> members);
+
+    /**
+     * Called when the cluster refuses this node. The node gets no slots and should stop.
+     *
+     * @param sentence the reason, in one plain sentence for the user
+     */
+    void refused(String sentence);
+
+    /**
+     * Called when other nodes say that they have excluded this node. Until {@link #standingClear}, it should not act as
+     * a member. Also called by the thread that announces {@link NodeCondition#WITHDRAWN}, so it must not block.
+     */
+    void standingInDoubt();
+
+    /**
+     * Called when a doubt whether this node was excluded has ended. The node follows its newest table again. If there
+     * was a newer table, {@link #tableChanged} was called first.
+     *
+     * @param trueAtNs the time, by {@link System#nanoTime}, at which this was true
+     */
+    void standingClear(long trueAtNs);
+
+    /** Called when an operator asks this node, through another one, to hand over its slots and to stop. */
+    void askedToLeave(NodeId through);
+}

@@ -1,0 +1,551 @@
+package dev.rondo.membership.group;
+
+import dev.rondo.membership.ClusterSettings;
+import dev.rondo.membership.Identity;
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.membership.proto.ControlProtos.ControlMessage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The membership thread and its work. The thread takes views, tables and questions from the {@link ControlInbox},
+ * reports what this node holds, and calls the listener. While this node leads, it also executes the steps of the
+ * {@link Coordinator}. Any thread may read the table and the members. All other state is confined to the membership
+ * thread.
+ *
+ * <p>The class is long because all of this happens in one order, on one thread.
+ */
+final class Membership implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+    /** Delay before failed work is tried again. */
+    private static final long RETRY_NS = 200_000_000;
+
+    /**
+     * If the thread wakes up later than planned by this time, the process did not run. The silence of other nodes in
+     * that time means nothing.
+     */
+    private static final long STANDSTILL_NS = 100_000_000;
+
+    /** Minimum time between two reports of changes. Each report walks through all slots. */
+    private static final long REPORT_INTERVAL_NS = 100_000_000;
+
+    private static final long NOT_DUE = Long.MAX_VALUE;
+    /** 1.5 times the timeout of failure detection, in nanoseconds for each millisecond of that timeout. */
+    private static final long ALONE_PER_HEARTBEAT_TIMEOUT_NS = 1_500_000;
+
+    private final ClusterListener listener;
+    private final Identity identity;
+    private final ScheduledThreadPoolExecutor executor;
+    private final AtomicBoolean awake = new AtomicBoolean();
+    private final AtomicBoolean rejoining = new AtomicBoolean();
+    private final Bus bus;
+    private final MembershipCheck membershipCheck;
+    private final ControlInbox mailbox;
+    private final Debounce nextReport = new Debounce(REPORT_INTERVAL_NS);
+
+    // Read by all threads.
+    private volatile Member self;
+    /** The cluster's directives, including changes that were made here since the newest table. */
+    private volatile ClusterSettings settings;
+
+    private volatile SlotTable table = SlotTable.NONE;
+    private volatile List<Member> reachable;
+    private volatile boolean coordinates;
+    private volatile @Nullable NodeId leader;
+    private volatile boolean started;
+    private volatile boolean closed;
+
+    // Confined to the membership thread.
+    /** When the thread last woke up. All work until its next sleep uses this time. */
+    private long nowNs = System.nanoTime();
+    /** When the thread must wake up at the latest. */
+    private long dueNs = NOT_DUE;
+
+    private final Coordinator coordinator;
+    /** Members that tables have named. They stay while they are in the view or in the newest table. */
+    private final Map<Identity, Member> known = new HashMap<>();
+
+    private final Suspicions suspicions = new Suspicions();
+    private Set<Identity> suspects = Set.of();
+    private Bus.ViewOfBus view = new Bus.ViewOfBus(0, List.of(), Set.of(), 0);
+    /** The table that the listener follows, and the members that it was last notified of. */
+    private SlotTable actedBy = SlotTable.NONE;
+
+    /** The cluster of the last table that has named this node, also before a restart. */
+    private long clusterId;
+
+    private List<Member> told;
+    private Map<String, String> toldSettings;
+    private long answeredRound;
+    private long reportNumber;
+    private @Nullable Future<?> alarm;
+    private boolean refusedOnce;
+
+    /** Joins the bus; for the parameters see {@link Cluster#start(BusConfig, Member, SlotTable, ClusterListener)}. */
+    Membership(BusConfig config, Member self, SlotTable knownTable, ClusterListener listener) throws IOException {
+        this.listener = listener;
+        this.self = self;
+        this.settings = config.settings();
+        this.toldSettings = Map.of();
+        this.identity = Identity.of(self);
+        this.reachable = List.of(self);
+        this.told = reachable;
+        this.clusterId = knownTable.clusterId();
+        this.coordinator = new Coordinator(config, knownTable, new SplittableRandom());
+        long aloneNs = config.heartbeatTimeoutMs() * ALONE_PER_HEARTBEAT_TIMEOUT_NS;
+        this.membershipCheck = new MembershipCheck(identity, this::post, listener, this::apply, aloneNs);
+        this.mailbox = new ControlInbox(membershipCheck, this::wake);
+        this.executor = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "rondo-membership-" + config.busPort());
+            thread.setDaemon(true);
+            return thread;
+        });
+        executor.setRemoveOnCancelPolicy(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        try {
+            this.bus = new Bus(config, identity, mailbox);
+        } catch (IOException e) {
+            executor.shutdownNow();
+            throw e;
+        }
+        started = true;
+        wake();
+    }
+
+    // ---- any thread ------------------------------------------------------------------------------------------------
+
+    Bus bus() {
+        return bus;
+    }
+
+    SlotTable table() {
+        return table;
+    }
+
+    Member self() {
+        return self;
+    }
+
+    Identity identity() {
+        return identity;
+    }
+
+    List<Member> reachable() {
+        return reachable;
+    }
+
+    boolean coordinates() {
+        return coordinates;
+    }
+
+    @Nullable NodeId leader() {
+        return leader;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    void holdingsChanged() {
+        if (nextReport.request(System.nanoTime())) {
+            wake();
+        }
+    }
+
+    void setWeight(int weight) {
+        synchronized (this) {
+            self = self.withWeight(weight);
+        }
+        reportSoon();
+    }
+
+    /** Changes directives for the whole cluster. */
+    void change(Map<String, String> values) {
+        synchronized (this) {
+            settings = settings.changed(values, System.currentTimeMillis());
+        }
+        reportSoon();
+    }
+
+    void reportSoon() {
+        if (nextReport.requestUrgently(System.nanoTime())) {
+            wake();
+        }
+    }
+
+    void doubtMembership() {
+        if (membershipCheck.doubt()) {
+            wake();
+        }
+    }
+
+    void announce(NodeCondition condition) {
+        membershipCheck.withdrawn(condition == NodeCondition.WITHDRAWN); // before any other node can take over
+        bus.announce(condition);
+    }
+
+    void execute(Runnable task) {
+        executor.execute(task);
+    }
+
+    /** Notifies the other nodes and stops. */
+    @Override
+    public void close() {
+        closed = true;
+        bus.close();
+        executor.shutdownNow();
+    }
+
+    /** Stops without notifying the other nodes, as a crash of the process would. */
+    void crash() {
+        closed = true;
+        executor.shutdownNow();
+        bus.crash();
+    }
+
+    private void wake() {
+        if (started && !awake.getAndSet(true)) {
+            try {
+                executor.execute(this::work);
+            } catch (RejectedExecutionException e) {
+                LOG.trace("closed", e);
+            }
+        }
+    }
+
+    // ---- the membership thread -------------------------------------------------------------------------------------
+
+    private void work() {
+        awake.set(false);
+        if (closed) {
+            return; // new input only shows that this node leaves
+        }
+        nowNs = System.nanoTime();
+        long missedNs = dueNs == NOT_DUE ? 0 : nowNs - dueNs;
+        if (missedNs > STANDSTILL_NS) {
+            coordinator.stoodStill(missedNs);
+            membershipCheck.stoodStill(missedNs);
+        }
+        long waitNs;
+        try {
+            waitNs = takeAll();
+        } catch (RuntimeException | Error e) { // the executor would swallow it
+            LOG.error("the membership of this node stumbled; it tries again", e);
+            waitNs = RETRY_NS;
+        }
+        dueNs = waitNs == NOT_DUE ? NOT_DUE : nowNs + Math.max(waitNs, 0);
+        try {
+            if (alarm != null) {
+                alarm.cancel(false);
+            }
+            alarm = waitNs == NOT_DUE || closed
+                    ? null
+                    : executor.schedule(this::wake, Math.max(waitNs, 0), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.trace("closed", e);
+        }
+    }
+
+    /**
+     * Does all pending work and returns the maximum time until the next run. A view or table counts as taken only after
+     * the listener was notified, so that the next run repairs a failure.
+     */
+    private long takeAll() {
+        takeView();
+        long suspectedNs = takeSuspicions();
+        takeTable();
+        takeReports();
+        takeRefusal();
+        takeFarewell();
+        long inquiryNs = inquire();
+        report();
+        long waitNs = Math.min(suspectedNs, Math.min(inquiryNs, coordinate()));
+        Identity missing = membershipCheck.missing(view.members(), nowNs);
+        if (missing != null) {
+            rejoin(missing);
+        }
+        return Math.min(waitNs, nextReport.waitNs(nowNs));
+    }
+
+    private void rejoin(Identity missing) {
+        if (rejoining.getAndSet(true)) {
+            return;
+        }
+        LOG.warn(
+                "node {} goes on without this one, which hears it, and the bus does not bring them together;"
+                        + " joining anew: {}",
+                missing.id(),
+                bus.state());
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        bus.rejoin();
+                    } catch (IOException | RuntimeException | Error e) {
+                        LOG.error("this node could not join anew; it tries again", e);
+                    } finally {
+                        rejoining.set(false);
+                    }
+                },
+                "rondo-bus-rejoin");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void takeView() {
+        Bus.ViewOfBus next = mailbox.view();
+        if (next == null) {
+            return;
+        }
+        membershipCheck.viewChanges(view.members(), next.members(), table.epoch(), nowNs);
+        view = next;
+        leader = next.members().isEmpty() ? null : next.members().get(0).id();
+        coordinates = !next.members().isEmpty() && next.members().get(0).equals(identity);
+        if (coordinates) {
+            coordinator.lead(next.id(), next.members(), nowNs);
+            coordinator.awaits(next.awaited());
+            coordinator.withdrawn(next.withdrawn());
+        } else {
+            coordinator.rest();
+            mailbox.takeReports();
+        }
+        tellReachable();
+        mailbox.isTaken(next);
+    }
+
+    /** Runs after {@link #takeView}, so that a member that has left never counts as present in between. */
+    private long takeSuspicions() {
+        mailbox.takeClosedSockets().forEach((member, answered) -> {
+            if (answered) {
+                suspicions.answered(member, nowNs);
+            } else {
+                suspicions.closed(member, nowNs);
+            }
+        });
+        Set<Identity> next = suspicions.among(view.members(), nowNs);
+        if (!next.equals(suspects)) {
+            listener.suspected(next);
+            suspects = next;
+        }
+        return suspicions.waitNs(nowNs);
+    }
+
+    private void takeTable() {
+        SlotTable next = mailbox.takeTable();
+        if (next != null && isForAnotherIncarnation(next)) {
+            coordinator.adopt(next);
+        } else if (next != null) {
+            adopt(next);
+        }
+        act();
+    }
+
+    /**
+     * Tables go to the whole view, also to a node that is not admitted yet. Its id may belong to another process, for
+     * example if its folder is a copy. It must not take the slots of that process for its own.
+     */
+    private boolean isForAnotherIncarnation(SlotTable next) {
+        Member named = next.member(identity.id());
+        return table.member(identity.id()) == null && named != null && named.incarnation() != identity.incarnation();
+    }
+
+    private void apply(SlotTable next) {
+        adopt(next);
+        act();
+    }
+
+    private void adopt(SlotTable next) {
+        coordinator.adopt(next);
+        if (next.epoch() > table.epoch()) {
+            table = next;
+            synchronized (this) {
+                settings = settings.follow(next.settings());
+            }
+            next.members().forEach(member -> known.put(Identity.of(member), member));
+            bus.accept(next.members().stream().map(Identity::of).collect(Collectors.toSet()));
+        }
+    }
+
+    /** Makes the node follow the newest table, unless it does so already. */
+    private void act() {
+        SlotTable next = table;
+        if (next.epoch() > actedBy.epoch()) {
+            tellReachable();
+            tellSettings();
+            listener.tableChanged(actedBy, next);
+            nextReport.request(nowNs); // confirms the table
+            actedBy = next;
+            clusterId = next.member(identity.id()) == null ? clusterId : next.clusterId();
+        }
+    }
+
+    private void tellSettings() {
+        Map<String, String> values = settings.texts();
+        if (!values.equals(toldSettings)) {
+            listener.settingsChanged(values);
+            toldSettings = values;
+        }
+    }
+
+    /** Notifies the listener of the members of the view with known addresses, if they have changed. */
+    private void tellReachable() {
+        List<Member> next = new ArrayList<>();
+        next.add(self);
+        for (Identity other : view.members()) {
+            Member member = known.get(other);
+            if (member != null && !other.id().equals(identity.id())) {
+                next.add(member);
+            }
+        }
+        known.keySet().removeIf(other -> !view.members().contains(other) && table.member(other.id()) == null);
+        next.sort(Comparator.comparing(Member::id));
+        if (!next.equals(told)) {
+            reachable = List.copyOf(next);
+            listener.viewChanged(reachable);
+            told = reachable;
+        }
+    }
+
+    private void takeReports() {
+        mailbox.takeReports().forEach((from, mail) -> {
+            if (view.members().contains(from)) {
+                coordinator.report(from, mail.report(), mail.round(), mail.number(), nowNs);
+            }
+        });
+    }
+
+    private void takeRefusal() {
+        String sentence = mailbox.takeRefusal();
+        if (sentence != null) {
+            refused(sentence);
+        }
+    }
+
+    private void refused(String sentence) {
+        if (!refusedOnce) {
+            refusedOnce = true;
+            listener.refused(sentence);
+        }
+    }
+
+    private void takeFarewell() {
+        Identity through = mailbox.takeFarewell();
+        if (through != null) {
+            listener.askedToLeave(through.id());
+        }
+    }
+
+    private long inquire() {
+        return membershipCheck.work(view.members(), table.epoch(), coordinator.newest(), nowNs);
+    }
+
+    private void post(Identity to, ControlMessage message) {
+        bus.post(to, message);
+    }
+
+    /** Sends a report if one was requested or if there is news. */
+    private void report() {
+        ControlInbox.Question question = mailbox.takeQuestion();
+        if (question != null && !view.members().contains(question.from())) {
+            // The sender has a view that this node will get soon, or that does not contain this node.
+            mailbox.putBack(question);
+            question = null;
+        }
+        if (question != null) {
+            answeredRound = question.request().getRound();
+            boolean news =
+                    question.request().getNewestEpoch() < coordinator.newest().epoch();
+            sendReport(question.from(), news ? coordinator.newest() : SlotTable.NONE);
+        } else if (nextReport.waitNs(nowNs) == 0) {
+            sendReport(view.members().isEmpty() ? identity : view.members().get(0), SlotTable.NONE);
+        }
+    }
+
+    private void sendReport(Identity to, SlotTable with) {
+        nextReport.running(nowNs);
+        if (to.equals(identity)) {
+            reportToMyself();
+        } else {
+            ControlMessage message =
+                    ControlCodec.report(new ControlCodec.Report(answeredRound, ++reportNumber, myReport(with)));
+            bus.post(to, message);
+        }
+    }
+
+    private SlotReport myReport(SlotTable with) {
+        return new SlotReport(self, actedBy.epoch(), with, listener.slotInventory(), settings, clusterId);
+    }
+
+    private void reportToMyself() {
+        long round = coordinator.round();
+        coordinator.report(identity, myReport(SlotTable.NONE), round, ++reportNumber, nowNs);
+    }
+
+    /**
+     * Executes the next step of the coordinator while this node leads; returns the maximum time until the next step.
+     */
+    private long coordinate() {
+        if (!coordinator.leads() || !membershipCheck.isSure()) {
+            return NOT_DUE; // other nodes may have excluded this one, so what it knows about them may be old
+        }
+        if (mailbox.view() != null) {
+            return 0; // another node may have become the coordinator while this thread was stuck
+        }
+        Coordinator.Step step = coordinator.step(nowNs);
+        ControlMessage question = ControlCodec.reportRequest(coordinator.round(), coordinator.knownEpoch());
+        for (Identity member : step.ask()) {
+            if (member.equals(identity)) {
+                reportToMyself();
+            } else {
+                bus.post(member, question);
+            }
+        }
+        if (!step.remind().isEmpty()) {
+            ControlMessage newest = ControlCodec.table(coordinator.newest());
+            step.remind().forEach(member -> bus.post(member, newest));
+        }
+        step.refuse().forEach((member, sentence) -> {
+            LOG.warn("refused node {}: {}", member.id(), sentence);
+            if (member.equals(identity)) {
+                refused(sentence);
+            } else {
+                bus.post(member, ControlCodec.refusal(sentence));
+            }
+        });
+        if (step.publish() != null) {
+            publish(step.publish());
+        }
+        boolean again = !step.ask().isEmpty() || !step.remind().isEmpty() || step.publish() != null;
+        return again ? 0 : step.waitNs();
+    }
+
+    private void publish(SlotTable next) {
+        ControlMessage message = ControlCodec.table(next);
+        for (Identity member : view.members()) {
+            if (!member.equals(identity)) {
+                bus.post(member, message);
+            }
+        }
+        LOG.debug("published {}", next);
+        apply(next);
+    }
+}

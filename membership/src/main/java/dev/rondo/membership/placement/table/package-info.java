@@ -1,0 +1,5 @@
+/** The slot table: the primary and the replicas of each slot. */
+@NullMarked
+package dev.rondo.membership.placement.table;
+
+import org.jspecify.annotations.NullMarked;

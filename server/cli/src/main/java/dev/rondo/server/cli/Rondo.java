@@ -1,0 +1,129 @@
+package dev.rondo.server.cli;
+
+import dev.rondo.server.bootstrap.NodeLifecycle;
+import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.bootstrap.process.Background;
+import dev.rondo.server.bootstrap.process.HeapWatch;
+import dev.rondo.server.bootstrap.process.LogFile;
+import dev.rondo.server.bootstrap.process.LogSetup;
+import dev.rondo.server.bootstrap.process.PidFile;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.ConfigReader;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.Systemd;
+import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The command line: {@code rondo server --port 7001 ...}. */
+public final class Rondo {
+    private static final Logger log = LoggerFactory.getLogger(Rondo.class);
+
+    /** Arguments of "server" that ask for help or for the version. */
+    private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
+
+    private static final byte[] OUT_OF_HEAP = Ascii.bytes("rondo: " + HeapWatch.SENTENCE + "\n");
+
+    private Rondo() {}
+
+    /** Runs a subcommand; the process ends with its exit code. */
+    public static void main(String[] args) throws InterruptedException {
+        LogSetup.install();
+        boolean isServer =
+                args.length > 0 && args[0].equals("server") && Stream.of(args).noneMatch(HELP::contains);
+        System.exit(isServer ? server(List.of(args)) : Subcommands.run(args));
+    }
+
+    /** Stops the node in order, after a signal or after the main thread's exit. */
+    private static void stop(NodeLifecycle server, PidFile pidFile) {
+        server.close();
+        pidFile.close();
+        haltAfter(server);
+    }
+
+    /**
+     * Ends the JVM with the exit code of a node. Otherwise the exit code would report the signal, although an orderly
+     * stop is not a failure.
+     */
+    public static void haltAfter(NodeLifecycle server) {
+        try {
+            Runtime.getRuntime().halt(server.awaitStop());
+        } catch (InterruptedException e) {
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private static void tellThatItServes(@Nullable Systemd systemd) {
+        if (Background.isHere()) {
+            Background.detach();
+        } else if (systemd != null) {
+            try {
+                systemd.tell("READY=1");
+            } catch (IOException e) {
+                log.warn("systemd can't be told that the node serves", e);
+            }
+        }
+    }
+
+    /** Creates a node that has the process for itself. {@code startNs} is when its start began. */
+    public static NodeLifecycle prepare(Config config, long startNs) throws StartException {
+        LogFile.open(config);
+        // Both apply to the whole process: no client with TLS may keep a core busy with further handshakes, and a
+        // thread of a library must not end without a log entry.
+        System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        Thread.setDefaultUncaughtExceptionHandler(Rondo::threadEnded);
+        NodeLifecycle server = NodeLifecycle.prepare(config, TestHooks.NONE, startNs);
+        server.ownJvm(Rondo::haltOutOfHeap);
+        return server;
+    }
+
+    private static void threadEnded(Thread thread, Throwable cause) {
+        try {
+            log.error("The thread {} has ended by itself", thread.getName(), cause);
+        } finally {
+            if (cause instanceof OutOfMemoryError) {
+                haltOutOfHeap();
+            }
+        }
+    }
+
+    /** Ends the process as a crash would. An orderly stop needs memory, and could wait for threads that are gone. */
+    private static void haltOutOfHeap() {
+        try {
+            System.err.write(OUT_OF_HEAP, 0, OUT_OF_HEAP.length); // unlike the log, this needs no memory
+            log.error(HeapWatch.SENTENCE);
+        } finally {
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private static int server(List<String> arguments) throws InterruptedException {
+        try {
+            Config config = ConfigReader.read(arguments.subList(1, arguments.size()), System.getenv());
+            Systemd systemd = Systemd.of(config.get(Config.SUPERVISED));
+            if (systemd != null) {
+                systemd.checkReachable();
+            } else if (config.get(Config.DAEMONIZE) && !Background.isHere()) {
+                return Background.start(Rondo.class, arguments);
+            }
+            long upMs = ManagementFactory.getRuntimeMXBean().getUptime();
+            NodeLifecycle server = prepare(config, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs));
+            PidFile pidFile = PidFile.write(config);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server, pidFile), "shutdown"));
+            server.open();
+            tellThatItServes(systemd);
+            return server.awaitStop();
+        } catch (ConfigException | StartException | IOException e) {
+            System.err.println("rondo: " + e.getMessage());
+            return 1;
+        }
+    }
+}

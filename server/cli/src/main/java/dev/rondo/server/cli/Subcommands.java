@@ -1,0 +1,110 @@
+package dev.rondo.server.cli;
+
+import dev.rondo.server.bootstrap.Commands;
+import dev.rondo.server.cli.admin.Admin;
+import dev.rondo.server.cli.transfer.Export;
+import dev.rondo.server.cli.transfer.Import;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Directive;
+import dev.rondo.server.metrics.Version;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * The subcommands of the command line and their help. Nodes start without this class: loading picocli would take a
+ * tenth of their start.
+ */
+final class Subcommands {
+    private Subcommands() {}
+
+    /** Runs a subcommand other than server, or prints help. Returns the exit code. */
+    static int run(String[] args) throws InterruptedException {
+        CommandSpec root = CommandSpec.create()
+                .name("rondo")
+                .version("Rondo " + Version.rondo() + ", compatible with Redis " + Version.REDIS);
+        root.usageMessage().description("A Redis-compatible cluster that forms, balances and heals itself.");
+        root.mixinStandardHelpOptions(true);
+        root.addSubcommand("server", serverSpec());
+        root.addSubcommand("demo", demoSpec());
+        root.addSubcommand("admin", Admin.spec());
+        root.addSubcommand("import", Import.spec());
+        root.addSubcommand("export", Export.spec());
+        CommandLine line = new CommandLine(root);
+        ParseResult result;
+        try {
+            result = line.parseArgs(args);
+        } catch (CommandLine.ParameterException e) {
+            System.err.println("rondo: " + e.getMessage());
+            return 1;
+        }
+        Integer helped = CommandLine.executeHelpRequest(result);
+        if (helped != null) {
+            return helped;
+        }
+        if (!result.hasSubcommand()) {
+            line.usage(System.out);
+            return 1;
+        }
+        ParseResult subcommand = result.subcommand();
+        return switch (subcommand.commandSpec().name()) {
+            case "demo" -> demo();
+            case "admin" -> Admin.run(subcommand, System.out, System.err);
+            case "import" -> Import.run(subcommand, keysOf(), System.out, System.err);
+            case "export" -> Export.run(subcommand, System.out, System.err);
+            default -> throw new IllegalStateException("server runs without picocli");
+        };
+    }
+
+    /** Returns the keys of any command with data. */
+    private static UnaryOperator<byte[][]> keysOf() {
+        return new CommandTable(Commands.ofData(() -> Long.MAX_VALUE))::keysOf;
+    }
+
+    private static CommandSpec demoSpec() {
+        CommandSpec spec = CommandSpec.create();
+        spec.usageMessage().description("Runs a cluster of three nodes on this machine until it is stopped.");
+        spec.mixinStandardHelpOptions(true);
+        return spec;
+    }
+
+    private static int demo() throws InterruptedException {
+        try {
+            return new Demo(System.out, Path.of("data", "demo")).run();
+        } catch (IOException e) {
+            System.err.println("rondo: " + e.getMessage());
+            return 1;
+        }
+    }
+
+    private static CommandSpec serverSpec() {
+        CommandSpec spec = CommandSpec.create();
+        spec.usageMessage().description("Runs a node. Every directive of the configuration is an option.");
+        spec.mixinStandardHelpOptions(true);
+        spec.addPositional(PositionalParamSpec.builder()
+                .type(Path.class)
+                .paramLabel("FILE")
+                .arity("0..1")
+                .index("0")
+                .description("a file of directives in the form of redis.conf; options count more")
+                .build());
+        Config defaults = new Config();
+        for (Directive<?> directive : Config.directives()) {
+            spec.addOption(OptionSpec.builder(
+                            directive.names().stream().map(name -> "--" + name).toArray(String[]::new))
+                    .type(String[].class)
+                    .paramLabel("VALUE")
+                    .description("default: " + defaults.text(directive))
+                    .arity(directive.takesSeveralWords() ? "1..*" : "1")
+                    .hidden(!directive.doesSomething())
+                    .build());
+        }
+        return spec;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.rondo.server.cli.support;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Lets a program finish its work after Ctrl-C. The process then ends with the program's own exit code. Thread-safe. */
+public final class GracefulExit {
+    private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+    private volatile boolean isAsked;
+
+    /** From now on, Ctrl-C only asks the program to end. */
+    public void begin() {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            isAsked = true;
+            Runtime.getRuntime().halt(exitCode.join());
+        }));
+    }
+
+    /** Whether the program must end. */
+    public boolean isAsked() {
+        return isAsked;
+    }
+
+    /** Must be called as the last action of the program, with its exit code. Returns the code. */
+    public int with(int code) {
+        exitCode.complete(code);
+        return code;
+    }
+}

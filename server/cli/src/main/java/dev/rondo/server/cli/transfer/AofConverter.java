@@ -1,0 +1,162 @@
+package dev.rondo.server.cli.transfer;
+
+import dev.rondo.server.net.RespClient;
+import dev.rondo.server.persistence.aof.file.AofDirectory;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Turns an append-only log into a snapshot. To do so, it starts a server without a cluster on a copy of the log. Nobody
+ * else can log in to this server, or read its files.
+ */
+public final class AofConverter implements AutoCloseable {
+    private static final String HOST = "127.0.0.1";
+    private static final String MANIFEST = ".manifest";
+    private static final int PASSWORD_BYTES = 32;
+    private static final int TIMEOUT_MS = 1000;
+    private static final int SAVE_TIMEOUT_MS = 3_600_000;
+    private static final long POLL_MS = 100;
+    private static final int TOLD_LINES = 5;
+
+    private final Path folder;
+    private final String password;
+    private final int port;
+    private final Process process;
+
+    /**
+     * Returns the {@code appendfilename} of the log in a folder. Ignores an unfinished manifest that a crash has left.
+     *
+     * @throws IOException if the folder has no log, or several
+     */
+    static String logName(Path log) throws IOException {
+        List<String> manifests;
+        try (Stream<Path> files = Files.list(log)) {
+            manifests = files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(MANIFEST) && !name.startsWith(AofDirectory.TEMPORARY))
+                    .sorted()
+                    .toList();
+        }
+        if (manifests.isEmpty()) {
+            throw new IOException("there is no " + MANIFEST + " file in " + log);
+        }
+        if (manifests.size() > 1) {
+            throw new IOException(log + " has several logs (" + String.join(", ", manifests)
+                    + "); copy the files of one of them to a folder of their own");
+        }
+        return manifests.get(0).substring(0, manifests.get(0).length() - MANIFEST.length());
+    }
+
+    /**
+     * Starts a server.
+     *
+     * @param log a folder with a manifest, as {@code appenddirname} names it
+     */
+    AofConverter(Path log) throws IOException {
+        String logName = logName(log);
+        this.folder = Files.createTempDirectory("rondo-import-"); // only this user can read it
+        byte[] secret = new byte[PASSWORD_BYTES];
+        new SecureRandom().nextBytes(secret);
+        this.password = HexFormat.of().formatHex(secret);
+        try {
+            copy(log, folder.resolve("log"));
+            try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                this.port = probe.getLocalPort();
+            }
+            Path configuration = folder.resolve("rondo.conf");
+            Files.write(
+                    configuration,
+                    List.of(
+                            "cluster-enabled no",
+                            "bind " + HOST,
+                            "port " + port,
+                            "dir " + folder,
+                            "requirepass " + password,
+                            "save \"\"",
+                            "appendonly yes",
+                            "appenddirname log",
+                            "appendfilename " + logName));
+            this.process = new ProcessBuilder(command(List.of(configuration.toString())))
+                    .redirectErrorStream(true)
+                    .redirectOutput(output().toFile())
+                    .start();
+        } catch (IOException e) {
+            removeFolder();
+            throw e;
+        }
+    }
+
+    /** The command line that runs a server with this program and this JVM. */
+    public static List<String> command(List<String> arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.rondo.server.cli.Rondo", "server"));
+        command.addAll(arguments);
+        return command;
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        Files.createDirectory(to);
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(file.getFileName()));
+            }
+        }
+    }
+
+    private Path output() {
+        return folder.resolve("output");
+    }
+
+    /** Waits until the log is loaded, and returns a snapshot, which lasts until {@link #close}. */
+    Path snapshot() throws IOException, InterruptedException {
+        while (!isReady()) {
+            if (!process.isAlive()) {
+                List<String> lines = Files.readAllLines(output());
+                throw new IOException("the log can't be loaded:\n"
+                        + String.join("\n", lines.subList(Math.max(0, lines.size() - TOLD_LINES), lines.size())));
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+        }
+        try (RespClient client = RespClient.connect(HOST, port, SAVE_TIMEOUT_MS)) {
+            client.command("AUTH", password);
+            client.command("SAVE");
+        }
+        return folder.resolve("dump.rdb");
+    }
+
+    private boolean isReady() {
+        try (RespClient client = RespClient.connect(HOST, port, TIMEOUT_MS)) {
+            client.command("AUTH", password);
+            return "PONG".equals(client.command("PING"));
+        } catch (IOException e) {
+            return false; // not listening yet, or still loading
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        process.destroyForcibly();
+        process.onExit().join();
+        removeFolder();
+    }
+
+    private void removeFolder() throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

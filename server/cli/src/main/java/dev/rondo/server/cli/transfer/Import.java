@@ -1,0 +1,177 @@
+package dev.rondo.server.cli.transfer;
+
+import dev.rondo.server.cli.support.GracefulExit;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParseResult;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * {@code rondo import}: copies the keys and functions of an RDB file, an append-only log, or a running redis-server or
+ * Redis Cluster into a running server or cluster. Reads a file to its end first, so that nothing is imported from a
+ * damaged one.
+ */
+public final class Import {
+    private static final Remote.Names TARGET = Remote.Names.of("--to");
+    private static final Remote.Names SOURCE = new Remote.Names("--from", "--from-", "RONDO_FROM_AUTH");
+
+    private Import() {}
+
+    /** The subcommand and its options. */
+    public static CommandSpec spec() {
+        CommandSpec spec = CommandSpec.create();
+        spec.usageMessage()
+                .description(
+                        "Copies keys and functions into a running cluster or server: those of an RDB file (Redis 2.6"
+                                + " to 8.8, Valkey to 9.1) or an append-only log, or those of a running redis-server or"
+                                + " Redis Cluster, while its clients go on.");
+        spec.mixinStandardHelpOptions(true);
+        spec.addPositional(PositionalParamSpec.builder()
+                .type(Path.class)
+                .paramLabel("FILE")
+                .arity("0..1")
+                .index("0")
+                .description("for example dump.rdb, as redis-cli --rdb or BGSAVE write it, or the folder appendonlydir")
+                .build());
+        TARGET.addTo(spec);
+        spec.addOption(OptionSpec.builder("--replace")
+                .type(boolean.class)
+                .description("with FILE: overwrite keys and libraries that are there already")
+                .build());
+        SOURCE.addTo(spec);
+        return spec.addOption(OptionSpec.builder("--follow")
+                .type(boolean.class)
+                .description("with --from: go on copying what changes, until Ctrl-C")
+                .build());
+    }
+
+    /**
+     * Runs the import. Returns the exit code.
+     *
+     * @param keysOf returns the keys of a command
+     */
+    public static int run(ParseResult options, UnaryOperator<byte[][]> keysOf, PrintStream out, PrintStream err)
+            throws InterruptedException {
+        Path path = options.matchedPositionalValue(0, null);
+        if ((path == null) != options.hasMatchedOption("--from")) {
+            err.println("rondo: import needs a FILE, or --from HOST:PORT; rondo import --help explains both");
+            return 1;
+        }
+        GracefulExit end = new GracefulExit();
+        String what = path == null ? options.matchedOptionValue("--from", "") : path.toString();
+        try {
+            Remote target = TARGET.read(options);
+            if (path == null) {
+                copyLive(SOURCE.read(options), target, options.hasMatchedOption("--follow"), keysOf, end, out);
+            } else if (Files.isDirectory(path)) {
+                try (AofConverter server = new AofConverter(path)) {
+                    copy(server.snapshot(), target, options.hasMatchedOption("--replace"), out);
+                }
+            } else {
+                copy(path, target, options.hasMatchedOption("--replace"), out);
+            }
+            return end.with(0);
+        } catch (RdbFormatException e) {
+            err.println("rondo: " + what + " can't be imported: " + e.getMessage());
+        } catch (NoSuchFileException e) {
+            err.println("rondo: there is no file " + what);
+        } catch (IOException e) {
+            err.println("rondo: " + e.getMessage());
+        } catch (JedisException e) {
+            err.println("rondo: " + Remote.reason(e));
+        }
+        return end.with(1);
+    }
+
+    private static void copyLive(
+            Remote from, Remote to, boolean follows, UnaryOperator<byte[][]> keysOf, GracefulExit end, PrintStream out)
+            throws IOException, RdbFormatException, InterruptedException {
+        try (KeyCopier copier = new KeyCopier(to, true);
+                LiveImport source = new LiveImport(from, copier, keysOf)) {
+            try {
+                source.copyAll(out);
+                source.catchUp();
+                if (follows) {
+                    end.begin();
+                    out.println("The target has what the source has, and follows it."
+                            + " Stop the clients of the source, then press Ctrl-C.");
+                    source.followUntil(end::isAsked);
+                    source.compare(out);
+                }
+            } catch (IOException | JedisException e) {
+                throw new IOException(
+                        Remote.reason(e)
+                                + "\nEmpty the target before you start again: keys that the source deletes until"
+                                + " then would stay there.",
+                        e);
+            }
+            print(copier, out);
+        }
+    }
+
+    private static void read(Path path, RdbFileReader.Visitor visitor) throws IOException, RdbFormatException {
+        try (InputStream file = Files.newInputStream(path)) {
+            RdbFileReader.read(file, Files.size(path), BuiltIns.TYPES, visitor);
+        }
+    }
+
+    private static void copy(Path path, Remote target, boolean replaces, PrintStream out)
+            throws IOException, RdbFormatException {
+        Contents contents = new Contents();
+        read(path, contents);
+        try (KeyCopier copier = new KeyCopier(target, replaces)) {
+            if (copier.isCluster() && !Set.of(0).containsAll(contents.databases)) {
+                throw new IOException("the file has keys in the databases " + contents.databases
+                        + ", and a cluster has only database 0");
+            }
+            read(path, copier);
+            copier.finish();
+            print(copier, out);
+        }
+    }
+
+    private static void print(KeyCopier copier, PrintStream out) {
+        out.printf(
+                Locale.ROOT,
+                "%d keys and %d function libraries were copied, in %.1f s.%n",
+                copier.keys,
+                copier.libraries,
+                copier.seconds());
+        if (copier.expired > 0) {
+            out.println(copier.expired + " keys had expired.");
+        }
+        if (copier.kept > 0) {
+            out.println(copier.kept + " keys or libraries were there already and are kept; --replace overwrites them.");
+        }
+    }
+
+    /** What the file has, for the checks before the import. */
+    private static final class Contents implements RdbFileReader.Visitor {
+        final Set<Integer> databases = new TreeSet<>();
+        private int database;
+
+        @Override
+        public void database(int number) {
+            database = number;
+        }
+
+        @Override
+        public void key(byte[] key, Object value, long expireAtMs) {
+            databases.add(database);
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package dev.rondo.server.cli.transfer;
+
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.AbstractPipeline;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.UnifiedJedis;
+import redis.clients.jedis.exceptions.JedisClusterException;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisRedirectionException;
+import redis.clients.jedis.params.RestoreParams;
+
+/**
+ * Writes the contents of an RDB file to a server or cluster, with RESTORE in batches. All methods throw a {@link
+ * redis.clients.jedis.exceptions.JedisException} if the server refuses something or the connection fails. Then the
+ * import can start again. For one thread.
+ */
+final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
+    private static final int MAX_BATCH_KEYS = 1000;
+    private static final int MAX_BATCH_BYTES = 8 << 20;
+    private static final int MAX_ATTEMPTS = 10;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A key that was sent; without a payload if it was removed. */
+    private record Sent(byte[] key, long expireAtMs, byte @Nullable [] payload, Response<?> reply) {}
+
+    private final long startNs = System.nanoTime();
+    private final Remote target;
+    private final boolean replaces;
+    private final boolean isCluster;
+    private int database;
+    private UnifiedJedis client;
+    private AbstractPipeline pipeline;
+    private final List<Sent> batch = new ArrayList<>();
+    private int batchBytes;
+
+    long keys;
+    long libraries;
+    long expired;
+    /** Number of keys and libraries that existed and were not replaced. */
+    long kept;
+
+    KeyCopier(Remote target, boolean replaces) {
+        this.target = target;
+        this.replaces = replaces;
+        this.isCluster = target.isCluster();
+        this.client = isCluster ? target.cluster() : target.server(0);
+        this.pipeline = client.pipelined();
+    }
+
+    /** Seconds since this object was made. */
+    double seconds() {
+        return (System.nanoTime() - startNs) / 1e9;
+    }
+
+    boolean isCluster() {
+        return isCluster;
+    }
+
+    @Override
+    public void function(byte[] code) {
+        try {
+            if (replaces) {
+                client.functionLoadReplace(code);
+            } else {
+                client.functionLoad(code);
+            }
+            libraries++;
+        } catch (JedisDataException e) {
+            if (replaces || !String.valueOf(e.getMessage()).matches("ERR Library '.*' already exists")) {
+                throw e;
+            }
+            kept++;
+        }
+    }
+
+    @Override
+    public void database(int number) {
+        if (number == database) {
+            return;
+        }
+        finish();
+        database = number;
+        if (!isCluster) {
+            close();
+            client = target.server(number);
+            pipeline = client.pipelined();
+        }
+    }
+
+    private void checkDatabase() {
+        if (isCluster && database != 0) {
+            throw new JedisDataException("a key is in database " + database + ", and a cluster has only database 0");
+        }
+    }
+
+    @Override
+    public void key(byte[] key, Object value, long expireAtMs) {
+        if (expireAtMs >= 0 && expireAtMs <= System.currentTimeMillis()) {
+            expired++;
+            return;
+        }
+        restore(key, expireAtMs, DumpPayload.of(value));
+    }
+
+    /**
+     * Writes a key.
+     *
+     * @param expireAtMs Unix time in milliseconds, or a negative number for none
+     * @param payload the value, as DUMP returns it
+     */
+    void restore(byte[] key, long expireAtMs, byte[] payload) {
+        checkDatabase();
+        long atMs = Math.max(0, expireAtMs);
+        send(new Sent(key, atMs, payload, pipeline.restore(key, atMs, payload, parameters())));
+    }
+
+    void remove(byte[] key) {
+        checkDatabase();
+        send(new Sent(key, 0, null, pipeline.del(key)));
+    }
+
+    /** Returns those keys that the present database of the target does not have. */
+    List<byte[]> missing(List<byte[]> names) {
+        finish();
+        List<Response<Boolean>> replies = new ArrayList<>();
+        names.forEach(name -> replies.add(pipeline.exists(name)));
+        pipeline.sync();
+        List<byte[]> missing = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            if (!exists(names.get(i), replies.get(i))) {
+                missing.add(names.get(i));
+            }
+        }
+        return missing;
+    }
+
+    private boolean exists(byte[] name, Response<Boolean> reply) {
+        try {
+            return reply.get();
+        } catch (JedisRedirectionException e) {
+            return client.exists(name);
+        }
+    }
+
+    private void send(Sent sent) {
+        batch.add(sent);
+        batchBytes += sent.payload == null ? 0 : sent.payload.length;
+        if (batch.size() == MAX_BATCH_KEYS || batchBytes >= MAX_BATCH_BYTES) {
+            finish();
+        }
+    }
+
+    private RestoreParams parameters() {
+        RestoreParams parameters = RestoreParams.restoreParams().absTtl();
+        return replaces ? parameters.replace() : parameters;
+    }
+
+    /** Waits until the server has accepted everything that was sent. */
+    void finish() {
+        if (batch.isEmpty()) {
+            return;
+        }
+        pipeline.sync();
+        batch.forEach(this::confirm);
+        batch.clear();
+        batchBytes = 0;
+        pipeline.close(); // a new one gets working connections after a node has died
+        pipeline = client.pipelined();
+    }
+
+    private void confirm(Sent sent) {
+        try {
+            try {
+                sent.reply.get();
+            } catch (JedisRedirectionException
+                    | JedisClusterException
+                    | JedisConnectionException
+                    | IllegalStateException e) {
+                // A pipeline does not follow slots that move, and has no replies of a node that dies.
+                sendAgain(sent);
+            } catch (JedisDataException e) {
+                requireUnconfirmed(e);
+                sendAgain(sent);
+            }
+            keys += sent.payload == null ? 0 : 1;
+        } catch (JedisDataException e) {
+            if (!String.valueOf(e.getMessage()).startsWith("BUSYKEY")) {
+                throw new JedisDataException("the key '" + Ascii.string(sent.key) + "': " + e.getMessage());
+            }
+            kept++;
+        }
+    }
+
+    /** Throws the error, unless it only says that other nodes have not confirmed the write. */
+    private static void requireUnconfirmed(JedisDataException error) {
+        if (!String.valueOf(error.getMessage()).matches("(NOQUORUM|CLUSTERDOWN) .*")) {
+            throw error;
+        }
+    }
+
+    private void sendAgain(Sent sent) {
+        for (int attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
+            try {
+                sendAlone(sent);
+                return;
+            } catch (JedisDataException e) {
+                requireUnconfirmed(e);
+                LockSupport.parkNanos(RETRY_NS);
+            }
+        }
+        sendAlone(sent);
+    }
+
+    private void sendAlone(Sent sent) {
+        if (sent.payload == null) {
+            client.del(sent.key);
+        } else {
+            client.restore(sent.key, sent.expireAtMs, sent.payload, parameters());
+        }
+    }
+
+    @Override
+    public void close() {
+        pipeline.close();
+        client.close();
+    }
+}

@@ -1,0 +1,117 @@
+package dev.rondo.server.cli.transfer;
+
+import dev.rondo.server.cli.support.TlsOptions;
+import dev.rondo.server.net.tls.ClientTls;
+import java.io.IOException;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.RedisClusterClient;
+
+/**
+ * The server or cluster that {@code rondo import} and {@code rondo export} talk to. Immutable.
+ *
+ * @param address the server, or any node of the cluster
+ * @param user null for "default"
+ * @param password null for none
+ * @param tls null without TLS
+ */
+record Remote(HostAndPort address, @Nullable String user, @Nullable String password, @Nullable ClientTls tls) {
+    private static final String DEFAULT_ADDRESS = "127.0.0.1:6379";
+    private static final int TIMEOUT_MS = 30_000;
+
+    /**
+     * The names of the options for one side of a copy.
+     *
+     * @param address the option with the address
+     * @param prefix begins the names of the other options
+     * @param variable the environment variable with the password
+     */
+    record Names(String address, String prefix, String variable) {
+        /** The names for a command that needs only one server. */
+        static Names of(String address) {
+            return new Names(address, "--", "REDISCLI_AUTH");
+        }
+
+        void addTo(CommandSpec spec) {
+            spec.addOption(OptionSpec.builder(address)
+                    .type(String.class)
+                    .paramLabel("HOST:PORT")
+                    .description("the server, or any node of the cluster; default: " + DEFAULT_ADDRESS)
+                    .build());
+            spec.addOption(OptionSpec.builder(prefix + "user")
+                    .type(String.class)
+                    .paramLabel("NAME")
+                    .description("the user to log in as; default: default")
+                    .build());
+            spec.addOption(OptionSpec.builder(prefix + "password")
+                    .type(String.class)
+                    .paramLabel("PASSWORD")
+                    .description("default: the variable " + variable + ", which other users can't see")
+                    .build());
+            new TlsOptions(prefix).addTo(spec);
+        }
+
+        Remote read(ParseResult options) throws IOException {
+            String text = options.matchedOptionValue(address, DEFAULT_ADDRESS);
+            try {
+                return new Remote(
+                        HostAndPort.from(text),
+                        options.matchedOptionValue(prefix + "user", null),
+                        options.matchedOptionValue(prefix + "password", System.getenv(variable)),
+                        new TlsOptions(prefix).read(options));
+            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+                throw new IOException(address + " " + text + " is not HOST:PORT", e);
+            }
+        }
+    }
+
+    /** Another node of the same cluster. */
+    Remote at(HostAndPort other) {
+        return new Remote(other, user, password, tls);
+    }
+
+    boolean isCluster() {
+        try (RedisClient client = server(0)) {
+            return client.info("cluster").contains("cluster_enabled:1");
+        }
+    }
+
+    /** Connects to one database of a server that is not in a cluster. */
+    RedisClient server(int database) {
+        return RedisClient.builder()
+                .hostAndPort(address)
+                .clientConfig(config().database(database).build())
+                .build();
+    }
+
+    RedisClusterClient cluster() {
+        return RedisClusterClient.builder()
+                .nodes(Set.of(address))
+                .clientConfig(config().build())
+                .build();
+    }
+
+    @SuppressWarnings("deprecation") // the newer way takes only key stores
+    private DefaultJedisClientConfig.Builder config() {
+        DefaultJedisClientConfig.Builder config =
+                DefaultJedisClientConfig.builder().user(user).password(password).timeoutMillis(TIMEOUT_MS);
+        return tls == null
+                ? config
+                : config.ssl(true).sslSocketFactory(tls.sockets()).sslParameters(tls.parameters());
+    }
+
+    /** The innermost reason of a failure, which is the one that says something. */
+    static String reason(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return String.valueOf(cause.getMessage());
+    }
+}

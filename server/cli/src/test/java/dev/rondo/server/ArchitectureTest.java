@@ -1,0 +1,200 @@
+package dev.rondo.server;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.conditions.ArchConditions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+
+/** Which package may use which: a reader who goes through them in this order meets nothing unexplained. */
+@AnalyzeClasses(packages = "dev.rondo", importOptions = ArchitectureTest.MainCode.class)
+class ArchitectureTest {
+    private static final String SERVER = "dev.rondo.server.";
+
+    static final class MainCode implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+        }
+    }
+
+    /**
+     * A package may use only those of earlier lines. Packages of one line don't know one another. A name includes the
+     * subpackages that are not listed themselves. Maven keeps lua, raft and membership free of all this.
+     */
+    private static final List<List<String>> LAYERS = List.of(
+            // core
+            List.of("resp", "jvm"),
+            List.of("encoding", "file"),
+            List.of("rdb"),
+            List.of("datatype"),
+            List.of("keyspace"),
+            List.of("commit"),
+            List.of("command"),
+            List.of("eviction"),
+            // node
+            List.of("net", "acl", "pubsub", "metrics", "proto"),
+            List.of("transport", "config", "client", "scripting"),
+            List.of("persistence", "replication", "console"),
+            List.of("dispatch"),
+            // Only the assembly knows these, and so the rest knows data types only through their seam.
+            List.of(
+                    "types",
+                    "cluster",
+                    "gateway",
+                    "metrics.node",
+                    "command.admin",
+                    "command.connection",
+                    "command.migrate",
+                    "command.script"),
+            List.of("bootstrap"),
+            List.of(""), // the public API
+            List.of("cli"));
+
+    @ArchTest
+    static void packagesUseOnlyThoseBelow(JavaClasses classes) {
+        List<String> upward = new ArrayList<>();
+        for (JavaClass origin : classes.that(resideInAPackage(SERVER + "."))) {
+            String from = partOf(origin);
+            int layer = layerOf(from);
+            for (Dependency use : origin.getDirectDependenciesFromSelf()) {
+                JavaClass target = use.getTargetClass();
+                if (target.getName().startsWith(SERVER)
+                        && !partOf(target).equals(from)
+                        && layerOf(partOf(target)) >= layer) {
+                    upward.add(use.getDescription());
+                }
+            }
+        }
+        assertEquals(List.of(), upward);
+    }
+
+    private static String partOf(JavaClass type) {
+        String name = (type.getPackageName() + ".").substring(SERVER.length());
+        return LAYERS.stream()
+                .flatMap(List::stream)
+                .filter(part -> name.startsWith(part + "."))
+                .max(Comparator.comparingInt(String::length))
+                .orElse(name);
+    }
+
+    private static int layerOf(String part) {
+        return IntStream.range(0, LAYERS.size())
+                .filter(layer -> LAYERS.get(layer).contains(part))
+                .findAny()
+                .orElseThrow(() -> new AssertionError("This package has no layer: " + part));
+    }
+
+    @ArchTest
+    static final ArchRule theRootPackageHasOnlyThePublicApi = classes()
+            .that()
+            .resideInAPackage("dev.rondo.server")
+            .and()
+            .areTopLevelClasses()
+            .should()
+            .haveNameMatching(".*\\.(RondoServer|RondoServerBuilder|LocalCluster|package-info)");
+
+    @ArchTest
+    static final ArchRule thePlannerKnowsNoNetwork = noClasses()
+            .that()
+            .resideInAPackage("dev.rondo.membership.placement..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("dev.rondo.membership.group..", "dev.rondo.membership.security..");
+
+    @ArchTest
+    static final ArchRule onlyScriptingKnowsLua = noClasses()
+            .that()
+            .resideOutsideOfPackages("dev.rondo.lua..", SERVER + "scripting..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("dev.rondo.lua..");
+
+    @ArchTest
+    static final ArchRule noPackagesDependOnEachOther =
+            slices().matching("dev.rondo.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule dataTypesKnowNoNetworkNoClockAndNoThreads = noClasses()
+            .that()
+            .resideInAnyPackage(SERVER + "types..", SERVER + "encoding..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.netty..", "java.util.concurrent..", "java.time..", "java.net..", "java.nio.channels..");
+
+    @ArchTest
+    static final ArchRule onlyTheNetworkSideKnowsNetty = noClasses()
+            .that()
+            .resideOutsideOfPackages(SERVER + "net..", SERVER + "transport..", SERVER + "console..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.netty..");
+
+    @ArchTest
+    static final ArchRule onlyTheBusKnowsJGroups = noClasses()
+            .that()
+            .resideOutsideOfPackage("dev.rondo.membership.group..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.jgroups..");
+
+    /** Anybody can open connections without end. The listener logs only when the node stops. */
+    @ArchTest
+    static final ArchRule connectionsCantFillTheLog = noClasses()
+            .that()
+            .resideInAnyPackage(SERVER + "net..", SERVER + "console..")
+            .and()
+            .doNotHaveSimpleName("Listener")
+            .should()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "it logs above the level debug",
+                    call -> call.getTargetOwner().isEquivalentTo(Logger.class)
+                            && Set.of("info", "warn", "error").contains(call.getName())))
+            .because("RateLimitedWarning is there for them");
+
+    /** Without a seed, clients could choose bytes that all have the same hash, and stop an event loop with them. */
+    @ArchTest
+    static final ArchRule bytesOfClientsAreHashedWithASeed = noClasses()
+            .should()
+            .callMethod(Arrays.class, "hashCode", byte[].class)
+            .orShould()
+            .callMethod(ByteBuffer.class, "hashCode")
+            .because("keyspace.Key and encoding.HashTable are there for them");
+
+    @ArchTest
+    static final ArchRule noTableIsKeyedByBuffers = noFields()
+            .should(ArchConditions.be(
+                    DescribedPredicate.describe("in a map or set of byte buffers", ArchitectureTest::isTableOfBuffers)))
+            .because("keyspace.Key and encoding.HashTable are there for them");
+
+    private static boolean isTableOfBuffers(JavaField field) {
+        boolean isTable = field.getRawType().isAssignableTo(Map.class)
+                || field.getRawType().isAssignableTo(Set.class);
+        return isTable
+                && field.getType().getAllInvolvedRawTypes().stream()
+                        .anyMatch(type -> type.isEquivalentTo(ByteBuffer.class));
+    }
+}

@@ -1,0 +1,744 @@
+package dev.rondo.server.command;
+
+import dev.rondo.server.commit.Changes;
+import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.commit.Effects;
+import dev.rondo.server.datatype.StringType;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.encoding.Limits;
+import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.encoding.StringValue.RawString;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.resp.MemoryBudget;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context in which a command runs. It gives access to the request ({@link Invocation}) and to the keys of locked
+ * slots, and it collects the effects of the command. A command reads time and randomness only from here, so that a
+ * replay gives the same result. Each thread reuses one instance for all its commands, so nothing may keep a reference
+ * to it.
+ *
+ * <p>Every change of a key must go through {@link #changed} or another method of this class. These methods do the
+ * following:
+ *
+ * <ul>
+ *   <li>They set the version of the entry.
+ *   <li>They notify clients that watch the key.
+ *   <li>They mark the command for propagation.
+ * </ul>
+ *
+ * <p>A command that has changed data is propagated as the client sent it, unless the command named other effects with
+ * {@link #propagate}.
+ *
+ * <p>The class is long because commands must have no other way to change a key.
+ */
+public final class Call extends Invocation {
+    private final CommitPath commitPath;
+    private final KeyspaceEvents events;
+    private final Changes changes;
+    private final MemoryReservation growth;
+    private final MemoryReservation working;
+    private final CommitPath notingClient = this::commit;
+    private final Maintenance maintenance = new Maintenance(this);
+    private final ServedSlots servedSlots = new ServedSlots(this);
+
+    private @Nullable Slot slot;
+    private @Nullable Slot effectSlot;
+    private byte @Nullable [] hashedKey;
+    private int hash; // of hashedKey
+    private boolean dirty;
+    private boolean explicitEffects;
+    private @Nullable Slot versionSlot;
+    private long version;
+    private long scriptEffectBytes;
+    private @Nullable Consumer<KeyWait> blocker;
+    private @Nullable DeferredCommand late;
+
+    /** Creates a call for commands that no client sends. For these, cluster mode makes no difference. */
+    public Call(
+            Databases databases,
+            CommitPath commitPath,
+            CommandStats.Shard stats,
+            RandomGenerator random,
+            KeyspaceEvents events) {
+        this(databases, commitPath, stats, random, events, false);
+    }
+
+    public Call(
+            Databases databases,
+            CommitPath commitPath,
+            CommandStats.Shard stats,
+            RandomGenerator random,
+            KeyspaceEvents events,
+            boolean cluster) {
+        super(databases, stats, random, cluster);
+        this.commitPath = commitPath;
+        this.events = events;
+        this.changes = new Changes(cluster);
+        MemoryUse memory = databases.memory();
+        this.growth = new MemoryReservation(memory::tryReserveGrowth, memory::releaseGrowth);
+        this.working = new MemoryReservation(memory::tryReserve, memory::release);
+    }
+
+    /** Sets the function that blocks clients. Without it, commands never block. */
+    public void blocker(Consumer<KeyWait> newBlocker) {
+        blocker = newBlocker;
+    }
+
+    /** Starts a command, or a transaction of several commands. */
+    public void begin(@Nullable Caller newCaller, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs) {
+        begin(newCaller, newKeyspace, newReply, newNowMs, false);
+    }
+
+    private void begin(
+            @Nullable Caller newCaller, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
+        askedBy(newCaller, newKeyspace, newReply, newNowMs, isReplay);
+        slot = null;
+        hashedKey = null;
+        effectSlot = null;
+        versionSlot = null;
+        scriptEffectBytes = 0;
+        changes.clear();
+    }
+
+    /** Starts the replay of effects that a primary produced. Nothing expires by the clock of this node. */
+    public void beginApplying(Slot target, long recordedVersion, ReplyWriter discarded, long recordedNowMs) {
+        begin(null, databases().get(target.database()), discarded, recordedNowMs, true);
+        slot = target;
+        effectSlot = target;
+        versionSlot = target;
+        version = recordedVersion;
+    }
+
+    /**
+     * Starts the replay of a log of a server without a cluster.
+     *
+     * @param first the first of the slots that are locked for the command
+     */
+    public void beginLoading(Keyspace target, Slot first, ReplyWriter discarded, long atMs) {
+        begin(null, target, discarded, atMs, true);
+        effectSlot = first;
+    }
+
+    /** Starts the next command of this call. */
+    @Override
+    public void command(CommandSpec newSpec, byte[][] newArguments) {
+        super.command(newSpec, newArguments);
+        dirty = false;
+        explicitEffects = false;
+        late = null;
+    }
+
+    /** Tells the {@link HashTable#hash} of a key that the next command will use. */
+    public void hashed(byte[] key, int itsHash) {
+        hashedKey = key;
+        hash = itsHash;
+    }
+
+    private int hashOf(byte[] key) {
+        return key == hashedKey ? hash : HashTable.hash(key);
+    }
+
+    /**
+     * Sets the slots that are locked.
+     *
+     * @param onlySlot the slot of all keys; null if the keys may be in several slots
+     * @param first the slot that the effects are assigned to; only a server without a cluster locks further slots
+     */
+    public void locked(@Nullable Slot onlySlot, Slot first) {
+        slot = onlySlot;
+        effectSlot = first;
+    }
+
+    /**
+     * Rejects the command unless this node and its replicas have room for {@code bytes} more of data. A command that
+     * can store much more than its arguments must call this before it allocates or changes anything. Calls add up. A
+     * replay is never rejected, because the primary has already accepted the write.
+     */
+    public void requireRoom(long bytes) {
+        if (!isApplying()) {
+            growth.add(bytes);
+        }
+    }
+
+    /** As {@link #requireRoom}, for memory that the command needs only while it runs, and only on this node. */
+    public void requireWorkingRoom(long bytes) {
+        if (!isApplying()) {
+            working.add(bytes);
+        }
+    }
+
+    /** Requires room for one more member of a result. A command that writes is taken to store its result. */
+    public void requireRoomFor(byte[] member) {
+        if (spec().is(Flag.WRITE)) {
+            requireRoom(ObjectSize.MEMBER_BYTES + member.length);
+        } else {
+            requireWorkingRoom(ObjectSize.MEMBER_BYTES); // large members are shared with their source
+        }
+    }
+
+    /** Serializes a value, or rejects the command if there is no room for the payload and for its buffer. */
+    public byte[] dump(Entry entry) {
+        requireWorkingRoom(2 * Footprint.of(entry));
+        return DumpPayload.of(entry.value());
+    }
+
+    /** Returns a string that changes in place and has room for {@code length} bytes, or rejects the command. */
+    public RawString growing(Object string, int length) {
+        requireRoom(StringValue.bytesToGrow(string, length));
+        return StringValue.growing(string, length);
+    }
+
+    /** Called before each command. A transaction or script passes the gates only once, but can write without end. */
+    public void requireRoomInGroup() {
+        if (!isInGroup() || !spec().is(Flag.WRITE)) {
+            return;
+        }
+        MemoryUse memory = databases().memory();
+        // The effects of a script stay on the heap until it ends, and are then encoded.
+        boolean hasTooManyEffects =
+                scriptEffectBytes > MemoryBudget.UNRESERVED_BYTES && 2 * scriptEffectBytes > memory.clientLimitBytes();
+        if (hasTooManyEffects || spec().is(Flag.DENYOOM) && !memory.mayGrowBy(Effects.sizeBytes(arguments()))) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** Must be called after each command. What it has stored counts as data by then. */
+    public void releaseRoom() {
+        growth.release();
+        working.release();
+    }
+
+    /**
+     * Rejects the command if its reply had no room. A command that removes what it replies calls this between the two
+     * steps. A transaction goes on, because its client may get no reply that shows the refusal.
+     */
+    public void requireWholeReply() {
+        if (reply().isCut() && (isInScript() || !isInGroup())) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** Called after a command. Replaces a reply that had no room with an error that tells whether anything changed. */
+    public void replaceCutReply(CommandSpec command, int start) {
+        if (reply().isCut()) {
+            boolean isUnchanged = command.is(Flag.READONLY) || command.is(Flag.WRITE) && !dirty;
+            reply().replaceIfCut(start, isUnchanged ? Errors.OUT_OF_MEMORY : Errors.REPLY_TOO_LARGE);
+        }
+    }
+
+    /**
+     * Called after a command. If the command has changed data and named no effects, the command itself becomes the
+     * effect.
+     */
+    public void collectEffects() {
+        if (dirty && isInScript()) {
+            scriptEffectBytes += ObjectSize.ofArrays(arguments());
+        }
+        if (dirty && !explicitEffects && !isApplying()) {
+            changes.of(Objects.requireNonNull(effectSlot))
+                    .add(0, arguments(), keyspace().database());
+        }
+    }
+
+    /**
+     * Called when a fault has aborted the command. Nobody knows what the command has changed, so the nodes with copies
+     * of its slots will compare their copies.
+     */
+    public void abortChanges() {
+        if (effectSlot != null && !spec().is(Flag.READONLY)) {
+            changes.of(effectSlot);
+        }
+        changes.incomplete();
+    }
+
+    /**
+     * Called before a locked slot changes. {@link #abortChanges} then includes the slot, even if the command only
+     * reads.
+     */
+    void changing(Slot home) {
+        changes.of(home);
+    }
+
+    /** Adds an effect that is not part of the client's command. It keeps the version of the entry. */
+    void addMaintenance(Slot home, Entry entry, byte[]... command) {
+        changes.of(home).add(entry.version(), command, home.database());
+    }
+
+    /** Notes that the reply depends on the keys of all slots. */
+    public void seenAll() {
+        seenRange(0, KeySlot.SLOTS - 1);
+    }
+
+    /** Notes that the reply depends on the keys of some slots, also on the absence of keys. No lock is necessary. */
+    public void seenRange(int firstSlot, int lastSlot) {
+        commitPath.readRange(firstSlot, lastSlot);
+    }
+
+    /** Notes that the reply shows something of a locked slot. */
+    public void seen(Slot home) {
+        commitPath.read(home);
+    }
+
+    /** Notes that a slot was taken from the present script. What the script has read there may never be committed. */
+    public void lost(Slot home) {
+        commitPath.lost(home);
+    }
+
+    /** Passes the collected effects to the commit path. The affected slots must still be locked. */
+    public void commit() {
+        if (!changes.isEmpty()) {
+            changes.commit(notingClient, nowMs());
+        } else if (effectSlot != null) {
+            commitPath.read(effectSlot);
+        }
+    }
+
+    private void commit(Effects effects, long atMs) {
+        CommandGroup running = group();
+        if (running != null && effects.slot().slotReservation() != running) {
+            effects.lost();
+        }
+        stats().changes += effects.size();
+        commitPath.commit(effects, atMs);
+        Caller caller = callerOrNull();
+        if (caller != null) { // last, because it can fail for lack of memory
+            caller.wrote(effects.slot().index());
+        }
+    }
+
+    /**
+     * Runs a change and commits its effects, even if a fault aborts the change. The affected slots must stay locked
+     * until this method returns.
+     */
+    public <T> T commitAfter(Supplier<T> change) {
+        try {
+            return change.get();
+        } catch (CommandException e) {
+            throw e;
+        } catch (RuntimeException | Error e) {
+            abortChanges();
+            throw e;
+        } finally {
+            if (!isInGroup()) { // a transaction or script commits at its end
+                commit();
+            }
+        }
+    }
+
+    /** Access to the slots for commands on the whole keyspace. */
+    public ServedSlots servedSlots() {
+        return servedSlots;
+    }
+
+    /** Swaps the keys of two slots. Both must be locked and must have passed {@link ServedSlots#checkVacant}. */
+    public void swap(Slot one, Slot other) {
+        servedSlots.keep(one);
+        servedSlots.keep(other);
+        one.swap(other);
+        dirty = true;
+    }
+
+    /**
+     * Removes every key of a locked slot. The command must call {@link #flushed} at its end to notify clients that
+     * cache keys.
+     */
+    public void clear(Slot each) {
+        each.flush(stamp(each), !isApplying());
+        dirty = true;
+    }
+
+    /** Notifies clients that cache keys that every key is gone. */
+    public void flushed() {
+        if (!isApplying()) {
+            databases().tracking().flushed(callerOrNull());
+        }
+    }
+
+    /** The slot that the replayed effects belong to. */
+    public Slot appliedSlot() {
+        return Objects.requireNonNull(effectSlot);
+    }
+
+    /** The slot of {@code key}. It must be locked. */
+    public Slot slotOf(byte[] key) {
+        return slot != null ? slot : keyspace().slotOf(key);
+    }
+
+    /** The slot of an entry. It must be locked. */
+    public Slot slotOf(Entry entry) {
+        return slot != null ? slot : keyspace().slotOf(entry.key());
+    }
+
+    // ---- keys ----
+
+    /** Finds a live key for a command that only reads it. Counts a hit or a miss. */
+    public @Nullable Entry read(byte[] key) {
+        Entry entry = readUntouched(key);
+        if (entry != null) {
+            used(entry);
+        }
+        return entry;
+    }
+
+    /** Like {@link #read}, but does not mark the key as used. */
+    public @Nullable Entry readUntouched(byte[] key) {
+        Entry entry = inspect(key);
+        if (entry == null) {
+            event(EventClass.KEY_MISS, "keymiss", key);
+        }
+        return entry;
+    }
+
+    /** Like {@link #readUntouched}, but publishes no event for a miss. For commands that ask about the entry. */
+    public @Nullable Entry inspect(byte[] key) {
+        Entry entry = peek(key);
+        if (entry == null) {
+            stats().misses++;
+        } else {
+            stats().hits++;
+        }
+        return entry;
+    }
+
+    /** Finds a live key for a command that may change it. */
+    public @Nullable Entry write(byte[] key) {
+        Slot home = slotOf(key);
+        Entry entry = peek(home, key);
+        if (entry != null) {
+            home.changing(entry);
+            used(entry);
+        }
+        return entry;
+    }
+
+    private void used(Entry entry) {
+        Caller caller = callerOrNull();
+        if (caller == null || !caller.isNoTouch()) {
+            touch(entry);
+        }
+    }
+
+    /** Marks the key as used, even if the client has requested CLIENT NO-TOUCH. */
+    public void touch(Entry entry) {
+        databases().memory().used(entry, nowMs(), random());
+    }
+
+    /**
+     * Finds a live key, but counts no hit or miss and does not mark the key as used. Removes an expired key if this
+     * node is the primary.
+     */
+    public @Nullable Entry peek(byte[] key) {
+        return peek(slotOf(key), key);
+    }
+
+    /** Like {@link #peek(byte[])}, but in the given slot, which must be locked. It can belong to any database. */
+    public @Nullable Entry peek(Slot home, byte[] key) {
+        Entry entry = home.find(key, hashOf(key));
+        if (entry == null || isApplying()) {
+            return entry;
+        }
+        if (entry.isExpired(expiryTimeMs())) {
+            if (home.isPrimary()) {
+                maintenance.remove(home, entry);
+            }
+            return null;
+        }
+        if (entry.earliestPartExpiryMs() < expiryTimeMs() && home.isPrimary()) {
+            return maintenance.removeParts(home, entry) ? entry : null;
+        }
+        return entry;
+    }
+
+    /** Changes that no client has requested, such as expiry. */
+    public Maintenance maintenance() {
+        return maintenance;
+    }
+
+    /** Like {@link #read}, for a key that must hold a string. */
+    public @Nullable Object readString(byte[] key) {
+        Entry entry = read(key);
+        return entry == null ? null : stringOf(entry);
+    }
+
+    /** The entry's value, which must be a string. */
+    public static Object stringOf(Entry entry) {
+        if (entry.type() != StringType.STRING) {
+            throw CommandException.wrongType();
+        }
+        return entry.value();
+    }
+
+    /** Like {@link #read}, for a key that must hold a collection of the given type. Returns null for a missing key. */
+    public <V extends Value> @Nullable V read(byte[] key, Class<V> type) {
+        Entry entry = read(key);
+        return entry == null ? null : valueOf(entry, type);
+    }
+
+    /** Like {@link #write}, for a key that must hold a collection of the given type. Returns null for a missing key. */
+    public <V extends Value> @Nullable Entry write(byte[] key, Class<V> type) {
+        Entry entry = write(key);
+        if (entry != null) {
+            valueOf(entry, type);
+        }
+        return entry;
+    }
+
+    /**
+     * Like {@link #write(byte[], Class)}, but adds a missing key with an empty value. The command must then fill the
+     * value and call {@link #changed}. It must check for all possible errors before it calls this method.
+     */
+    public <V extends Value> Entry writeOrAdd(byte[] key, Class<V> type, Supplier<V> empty) {
+        Entry entry = write(key, type);
+        return entry == null ? add(slotOf(key), key, empty.get()) : entry;
+    }
+
+    /** The entry's value, which must have the given type. */
+    public static <V extends Value> V valueOf(Entry entry, Class<V> type) {
+        Object value = entry.value();
+        if (!type.isInstance(value)) {
+            throw CommandException.wrongType();
+        }
+        return type.cast(value);
+    }
+
+    /** Maximum sizes up to which collections use their compact encodings. */
+    public Limits limits() {
+        return databases().limits();
+    }
+
+    /** Sets the value of a key, which can have any type, and removes its expiry. */
+    public Entry set(byte[] key, Object value) {
+        return set(key, write(key), value, false);
+    }
+
+    /** Like {@link #set(byte[], Object)}. {@code present} is the result of {@link #write}. */
+    public Entry set(byte[] key, @Nullable Entry present, Object value, boolean keepExpiry) {
+        Slot home = slotOf(key);
+        Entry entry = present;
+        if (entry == null) {
+            entry = add(home, key, value);
+        } else {
+            home.setValue(entry, value);
+            if (!keepExpiry && entry.hasExpiry()) {
+                home.setExpiry(entry, Entry.NO_EXPIRY);
+            }
+        }
+        written(home, entry);
+        return entry;
+    }
+
+    /** Adds a missing key to a locked slot. The expiry can be {@link Entry#NO_EXPIRY}. */
+    public Entry put(Slot home, byte[] key, Object value, long expireAtMs) {
+        Entry entry = add(home, key, value);
+        home.setExpiry(entry, expireAtMs);
+        written(home, entry);
+        return entry;
+    }
+
+    private Entry add(Slot home, byte[] key, Object value) {
+        Entry entry = home.add(key, hashOf(key), value);
+        databases().memory().isNew(entry, nowMs());
+        event(EventClass.NEW, "new", home, key);
+        return entry;
+    }
+
+    /** Replaces the value of an entry and keeps its expiry. */
+    public void replace(Entry entry, Object value) {
+        Slot home = slotOf(entry);
+        home.setValue(entry, value);
+        written(home, entry);
+    }
+
+    /** Sets the expiry of an entry, or removes it with {@link Entry#NO_EXPIRY}. */
+    public void expireAt(Entry entry, long atMs) {
+        Slot home = slotOf(entry);
+        home.setExpiry(entry, atMs);
+        written(home, entry);
+    }
+
+    /** Deletes a live key and publishes the event. Returns false if the key does not exist. */
+    public boolean delete(byte[] key) {
+        boolean deleted = remove(slotOf(key), key);
+        if (deleted) {
+            event(EventClass.GENERIC, "del", key);
+        }
+        return deleted;
+    }
+
+    /**
+     * Like {@link #delete(byte[])}, but in the given slot, which must be locked, and without an event. The slot can
+     * belong to any database.
+     *
+     * <p>A command that leaves a key without a value must always call this method, even for a missing key. While
+     * another node may hold keys that are unknown here, the deletion of a missing key is an effect too. Otherwise a
+     * node that comes back could restore an older value.
+     */
+    public boolean remove(Slot home, byte[] key) {
+        Entry entry = peek(home, key);
+        if (entry == null) {
+            if (isApplying()) {
+                home.remove(key, stamp(home)); // it may be missing because the copy is not complete yet
+            } else if (home.deletions().mayOthersHaveMore()) {
+                home.remove(key, stamp(home));
+                changes.of(home).add(0, new byte[][] {KeyExpiry.DEL, key}, home.database());
+            }
+            return false;
+        }
+        long at = stamp(home);
+        home.remove(key, at);
+        home.listeners().touched(key, callerOrNull());
+        dirty = true;
+        return true;
+    }
+
+    /** Must be called after the value of an entry was changed in place. */
+    public void changed(Entry entry) {
+        Slot home = slotOf(entry);
+        home.changed(entry);
+        written(home, entry);
+    }
+
+    /** Like {@link #changed(Entry)}, and publishes the event of the change. */
+    public void changed(Entry entry, EventClass of, String event) {
+        changed(entry);
+        event(of, event, entry);
+    }
+
+    /**
+     * Like {@link #changed(Entry)}, but does not notify clients that watch the key or wait for it. As in Redis, they
+     * ignore changes of consumer groups and changes of the encoding.
+     */
+    public void changedQuietly(Entry entry) {
+        Slot home = slotOf(entry);
+        home.changed(entry);
+        home.setVersion(entry, stamp(home));
+        home.listeners().touchedQuietly(entry.key());
+        dirty = true;
+    }
+
+    /**
+     * Must be called after elements were removed from the collection of an entry. Deletes the key if the collection is
+     * empty.
+     *
+     * @param event the event of the removal; the event of the key's deletion may follow it
+     */
+    public void changedOrEmptied(Entry entry, EventClass of, String event) {
+        if (((Value) entry.value()).isEmpty()) {
+            event(of, event, entry);
+            delete(entry.key());
+        } else {
+            changed(entry, of, event);
+        }
+    }
+
+    /** Notifies clients that watch a key, although the command has not changed the value. */
+    public void touched(Entry entry) {
+        slotOf(entry).listeners().touched(entry, callerOrNull());
+    }
+
+    /** Sets the version of a changed entry and sends all notifications. The slot already contains the change. */
+    private void written(Slot home, Entry entry) {
+        home.setVersion(entry, stamp(home));
+        home.listeners().touched(entry, callerOrNull());
+        dirty = true;
+    }
+
+    /** The version of everything that this call writes to the slot. */
+    long stamp(Slot home) {
+        if (versionSlot != home) {
+            versionSlot = home;
+            version = changes.stamp(home, nowMs());
+        }
+        return version;
+    }
+
+    // ---- events ----
+
+    /** Publishes a keyspace event. Must be called after the change. */
+    public void event(EventClass of, String event, byte[] key) {
+        if (events.isChosen(of)) {
+            event(of, event, slotOf(key), key);
+        }
+    }
+
+    /** Like {@link #event(EventClass, String, byte[])}, for the key of an entry. */
+    public void event(EventClass of, String event, Entry entry) {
+        if (events.isChosen(of)) {
+            event(of, event, entry.key());
+        }
+    }
+
+    /** Like {@link #event(EventClass, String, byte[])}, for a key of any database. Replays publish no events. */
+    public void event(EventClass of, String event, Slot home, byte[] key) {
+        if (events.isChosen(of) && !isApplying()) {
+            events.publish(event, home.database(), key);
+        }
+    }
+
+    // ---- waiting ----
+
+    /** Declares that the command replies later, through the returned object. The caller must suspend the client. */
+    public DeferredCommand deferReply() {
+        DeferredCommand command = new DeferredCommand(caller(), spec(), arguments());
+        late = command;
+        return command;
+    }
+
+    /** The object that {@link #deferReply} has returned; null if the command replies at once. */
+    public @Nullable DeferredCommand late() {
+        return late;
+    }
+
+    /** Blocks the client until one of the keys is ready. If the command must not block, the wait gives up at once. */
+    public void await(KeyWait wait) {
+        if (blocker == null || !mayWait()) {
+            wait.giveUp().accept(reply());
+        } else {
+            blocker.accept(wait);
+        }
+    }
+
+    // ---- effects ----
+
+    /** Whether the command has changed anything. */
+    public boolean isDirty() {
+        return dirty;
+    }
+
+    /** Adds an effect, which is propagated instead of the client's command. Every replay must give the same result. */
+    public void propagate(byte[]... command) {
+        propagate(Objects.requireNonNull(effectSlot), keyspace().database(), command);
+    }
+
+    /** Like {@link #propagate(byte[]...)}, for a change of the given slot, which must be locked. */
+    public void propagate(Slot home, byte[]... command) {
+        propagate(home, home.database(), command);
+    }
+
+    private void propagate(Slot home, int database, byte[]... command) {
+        explicitEffects = true;
+        if (!isApplying()) {
+            changes.of(home).add(0, command, database);
+        }
+    }
+
+    /** Declares that the changes of the command need not be propagated. */
+    public void propagateNothing() {
+        explicitEffects = true;
+    }
+}

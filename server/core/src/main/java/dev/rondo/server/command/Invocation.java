@@ -1,0 +1,244 @@
+package dev.rondo.server.command;
+
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The input of a command: the client, the arguments, the target of the reply, and the only time and randomness that the
+ * command may use. Access to keys is in {@link Call}. Confined to the thread that runs the command.
+ */
+public abstract sealed class Invocation permits Call {
+    private final Databases databases;
+    private final CommandStats.Shard stats;
+    private final RandomGenerator random;
+    private final boolean cluster;
+
+    private @Nullable Caller caller;
+    private CommandSpec spec;
+    private byte[][] arguments;
+    private ReplyWriter reply;
+    private Keyspace keyspace;
+    private long nowMs;
+    private long expiryTimeMs;
+    private long micros; // 0 until first used
+    private boolean applying;
+    private @Nullable CommandGroup group; // the script or transaction that the commands belong to
+    private @Nullable KeyReadRule anyKey;
+
+    /** Decides whether a client may read keys that a request does not name. */
+    @FunctionalInterface
+    public interface KeyReadRule {
+        boolean mayReadAnyKeyWith(Caller caller, CommandSpec spec, byte[][] arguments);
+    }
+
+    @SuppressWarnings("NullAway.Init") // askedBy and command are called before each command
+    Invocation(Databases databases, CommandStats.Shard stats, RandomGenerator random, boolean cluster) {
+        this.databases = databases;
+        this.stats = stats;
+        this.random = random;
+        this.cluster = cluster;
+        this.keyspace = databases.get(0);
+    }
+
+    // ---- set by the code that runs commands ----
+
+    /** Sets the rule for reading keys that a request does not name. */
+    public void access(KeyReadRule rule) {
+        anyKey = rule;
+    }
+
+    /**
+     * Sets the source of the next commands.
+     *
+     * @param newCaller null if the commands are the replay of a primary's effects, or come from the node itself
+     */
+    void askedBy(
+            @Nullable Caller newCaller, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
+        caller = newCaller;
+        keyspace = newKeyspace;
+        reply = newReply;
+        nowMs = newNowMs;
+        expiryTimeMs = isReplay ? newNowMs : databases.expiryTimeMs(newNowMs);
+        micros = 0;
+        applying = isReplay;
+        group = null;
+    }
+
+    /** Declares that the next commands belong to a script, or to a transaction with scripts. */
+    public void group(CommandGroup newGroup) {
+        group = newGroup;
+    }
+
+    /** Sets the next command. */
+    void command(CommandSpec newSpec, byte[][] newArguments) {
+        spec = newSpec;
+        arguments = newArguments;
+    }
+
+    /** Sets the target for the reply of the next command. */
+    public void reply(ReplyWriter newReply) {
+        reply = newReply;
+    }
+
+    /** Sets the database for the next command of a transaction. */
+    public void keyspace(Keyspace newKeyspace) {
+        keyspace = newKeyspace;
+    }
+
+    /** SELECT: sets the database for the next commands of the client, or of its script. */
+    public void select(int number) {
+        keyspace = keyspace.database() == number ? keyspace : databases.get(number); // it may have copies of keys
+        if (!isInScript()) {
+            caller().database(number);
+        }
+    }
+
+    // ---- request ----
+
+    /** The client; null if the command does not come from a client, as in a replay. */
+    public @Nullable Caller callerOrNull() {
+        return caller;
+    }
+
+    /** The client of a command that only clients can send. */
+    public Caller caller() {
+        return Objects.requireNonNull(caller);
+    }
+
+    public CommandSpec spec() {
+        return spec;
+    }
+
+    /** The command's name and arguments. */
+    public byte[][] arguments() {
+        return arguments;
+    }
+
+    public int count() {
+        return arguments.length;
+    }
+
+    public byte[] argument(int index) {
+        return arguments[index];
+    }
+
+    public long longArgument(int index) {
+        return Arguments.toLong(arguments[index]);
+    }
+
+    public ReplyWriter reply() {
+        return reply;
+    }
+
+    // ---- environment ----
+
+    /** The Unix time of the command in milliseconds. Replays use the same time. */
+    public long nowMs() {
+        return nowMs;
+    }
+
+    /** The time to compare with expiries. See {@link Databases#expiryTimeMs}. */
+    public long expiryTimeMs() {
+        return expiryTimeMs;
+    }
+
+    /**
+     * The time from which to compute a deadline or a time to live.
+     *
+     * @throws CommandException if the cluster has not agreed on the time
+     */
+    public long agreedNowMs() {
+        requireAgreedTime();
+        return nowMs;
+    }
+
+    /** Refuses the command if the cluster has not agreed on the time. */
+    public void requireAgreedTime() {
+        if (expiryTimeMs != nowMs) {
+            throw new CommandException(
+                    "ERR The nodes do not agree on the time yet. Correct their clocks, or start the missing nodes");
+        }
+    }
+
+    /** Unix time in microseconds, the same for all commands of a transaction or script. */
+    public long nowMicros(Clock clock) {
+        requireAgreedTime(); // scripts compute deadlines from it
+        if (micros == 0) {
+            micros = clock.nowMicros();
+        }
+        return micros;
+    }
+
+    /**
+     * The time to compare with the expiry of hash fields. In a replay no field counts as expired, because the primary
+     * decides what expires.
+     */
+    public long fieldTimeMs() {
+        return applying ? Long.MIN_VALUE : expiryTimeMs;
+    }
+
+    /**
+     * Whether a key with this expiry must be deleted at once. False in a replay, because the primary decides what
+     * expires.
+     */
+    public boolean isPast(long expireAtMs) {
+        return !applying && expireAtMs <= expiryTimeMs;
+    }
+
+    public RandomGenerator random() {
+        return random;
+    }
+
+    public CommandStats.Shard stats() {
+        return stats;
+    }
+
+    /** Whether effects of a primary are being replayed. */
+    public boolean isApplying() {
+        return applying;
+    }
+
+    /** Whether the node is part of a cluster. */
+    public boolean isCluster() {
+        return cluster;
+    }
+
+    public Databases databases() {
+        return databases;
+    }
+
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    /** The script, or the transaction with scripts, that the command belongs to; null if there is none. */
+    public @Nullable CommandGroup group() {
+        return group;
+    }
+
+    /** Whether the command belongs to a script. */
+    public boolean isInScript() {
+        return group != null && group.isInScript();
+    }
+
+    /** Whether the command belongs to a transaction or a script. */
+    boolean isInGroup() {
+        return group != null || caller != null && caller.isInTransaction();
+    }
+
+    /** Whether the command may block its client. False without a client, in a transaction and in a script. */
+    public boolean mayWait() {
+        return caller != null && !isInGroup();
+    }
+
+    /**
+     * Whether the client may read keys that its request does not name. Always true without a client, as in a replay.
+     */
+    public boolean mayReadAnyKey() {
+        return caller == null || anyKey != null && anyKey.mayReadAnyKeyWith(caller, spec, arguments);
+    }
+}

@@ -1,0 +1,97 @@
+package dev.rondo.server.command;
+
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.Ascii;
+
+/**
+ * Changes that a primary makes without a write of a client. It removes expired keys and hash fields when a {@link Call}
+ * finds them, evicts keys, and stores estimates. Each change is an effect of its own, which precedes the effects of the
+ * command. Replicas need these effects, because they do not expire keys by their own clocks.
+ *
+ * <p>These changes do not make a key newer, neither here nor on a replica. The entry keeps the version of its last
+ * write, and a deletion has the version of the deleted entry. Otherwise the changes of a node that was cut off would
+ * win over writes that the other nodes have accepted in the meantime.
+ */
+public final class Maintenance {
+    private static final byte[] DEL = Ascii.bytes("DEL");
+
+    private final Call call;
+
+    Maintenance(Call call) {
+        this.call = call;
+    }
+
+    /**
+     * Removes an expired entry, or the expired parts of its value. Some parts may be left for the next call. This node
+     * must be the primary of the slot.
+     */
+    public void removeAny(Slot home, Entry entry) {
+        if (entry.isExpired(call.expiryTimeMs())) {
+            remove(home, entry);
+        } else if (entry.earliestPartExpiryMs() < call.expiryTimeMs()) {
+            removeParts(home, entry);
+        }
+    }
+
+    /** Removes an expired entry. This node must be the primary of the slot. */
+    void remove(Slot home, Entry entry) {
+        byte[] key = entry.key();
+        call.changing(home);
+        home.remove(key, entry.version());
+        home.listeners().expired(key, call.callerOrNull());
+        call.stats().expired++;
+        call.event(EventClass.EXPIRED, "expired", home, key);
+        call.addMaintenance(home, entry, DEL, key);
+    }
+
+    /** Evicts an entry to make room for others. This node must be the primary of the slot. */
+    public void evict(Slot home, Entry entry) {
+        byte[] key = entry.key();
+        call.changing(home);
+        home.remove(key, entry.version());
+        home.listeners().touched(key);
+        call.stats().evicted++;
+        call.event(EventClass.EVICTED, "evicted", home, key);
+        call.addMaintenance(home, entry, DEL, key);
+    }
+
+    /**
+     * Called when the current command has computed something from an entry and stored it there. Replicas run the same
+     * command.
+     */
+    public void completed(Entry entry) {
+        Slot home = call.slotOf(entry);
+        home.changed(entry);
+        home.listeners().touched(entry.key(), call.callerOrNull());
+        if (!call.isApplying()) {
+            call.addMaintenance(home, entry, call.arguments());
+        }
+    }
+
+    /** Removes expired parts of a value. Returns whether the key still exists. This node must be the primary. */
+    boolean removeParts(Slot home, Entry entry) {
+        call.changing(home);
+        home.changing(entry);
+        ((TypeDefinition<?>) entry.type()).removeExpiredParts(call, home, entry);
+        return !((Value) entry.value()).isEmpty();
+    }
+
+    /**
+     * Must be called after expired parts of a value were removed, such as fields of a hash. Sends all notifications,
+     * and removes the key if the value is empty.
+     *
+     * @param effect the command that removes the same parts on a replica
+     */
+    public void removedParts(Slot home, Entry entry, EventClass of, String event, byte[][] effect) {
+        call.addMaintenance(home, entry, effect);
+        home.changed(entry);
+        call.event(of, event, home, entry.key());
+        if (((Value) entry.value()).isEmpty()) {
+            home.remove(entry.key(), entry.version());
+            call.event(EventClass.GENERIC, "del", home, entry.key());
+        }
+        home.listeners().touched(entry.key(), call.callerOrNull());
+    }
+}

@@ -1,0 +1,146 @@
+package dev.rondo.server.commit;
+
+import dev.rondo.server.keyspace.Slot;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a write is committed, so that its client may get the reply. Thread-safe. */
+public interface CommitMode {
+    /** The words by which a gateway recognizes an error that leaves the outcome open. A verb follows. */
+    String MAY_OR_MAY_NOT = ": it may or may not ";
+
+    /** The error for a write that its replicas did not confirm in time. */
+    String NOT_REPLICATED = "NOREPLICAS The write was applied here, but its replicas did not confirm it in time"
+            + MAY_OR_MAY_NOT + "last.";
+
+    /** The error for a write to a slot that another node serves now. */
+    String LOST_TO_ANOTHER = "NOREPLICAS The write was applied here, but another node has taken the slot over"
+            + MAY_OR_MAY_NOT + "last.";
+
+    /** The error for a read of several slots that no majority has confirmed. */
+    String UNCONFIRMED_KEYSPACE = "CLUSTERDOWN No majority has confirmed in time that this node still serves its slots";
+
+    /** The end of an error for a request without any effect. It lets a gateway repeat a script. */
+    String NOTHING_CHANGED = "; nothing was changed";
+
+    /** The error for a request that {@link #refusesWrite} has stopped. */
+    String LOG_FULL = "TRYAGAIN The Raft log of this slot is full until its next checkpoint" + NOTHING_CHANGED;
+
+    /** The commit path for writes without a waiting client. */
+    CommitPath path();
+
+    CommitRules rules();
+
+    /** The number of replicas that have a complete copy of the (locked) slot and receive every effect. */
+    int replicas(Slot slot);
+
+    /**
+     * Creates a commit path for one event loop's clients, which records the writes that replicas must confirm. Returns
+     * null if replies never wait in this mode.
+     *
+     * @param progress called on any thread when writes may have been confirmed; it must only schedule work
+     */
+    @Nullable CommitLedger newLedger(Runnable progress);
+
+    /** The largest write, or transaction with writes, that clients may send. Only the bytes of the arguments count. */
+    default long maxRequestBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /** The counters for INFO. */
+    CommitStats figures();
+
+    /** Runs requests with keys of several slots; null if such requests are not allowed. */
+    default @Nullable SlotTransactions transactions() {
+        return null;
+    }
+
+    /**
+     * Runs a transaction that watches a key of one slot and writes to another one, also if {@link #transactions}
+     * returns null. Null if the mode {@linkplain #allowsStrayWrites allows stray writes}.
+     */
+    default @Nullable SlotTransactions transactionsForWatches() {
+        return null;
+    }
+
+    /**
+     * Whether a request may write to a slot after it has used another one, although they are not reserved together.
+     * Each slot is committed by itself. So one write could last without the other one, or rest on the outdated keys of
+     * a slot that has a new primary. A mode that promises "all or nothing" must not allow this.
+     */
+    default boolean allowsStrayWrites() {
+        return true;
+    }
+
+    /** Whether a reply that waits can become a redirection, such as MOVED. */
+    default boolean redirectsLate() {
+        return false;
+    }
+
+    /** Whether the (locked) slot may be written to. */
+    default boolean mayWrite(Slot slot) {
+        int least = rules().minReplicas();
+        return least == 0 || replicas(slot) >= least;
+    }
+
+    /** Whether a request must not begin to write to the slot, because its log is full. Counts the request if so. */
+    default boolean refusesWrite(Slot slot) {
+        return false;
+    }
+
+    /**
+     * Counts a request with unconfirmed writes.
+     *
+     * @param lost whether another node serves the slot now
+     * @return the error for the client; null if the rules allow the normal reply
+     */
+    default @Nullable String unconfirmed(boolean lost) {
+        if (rules().withoutReplicas() == CommitRules.WithoutReplicas.CONTINUE) {
+            figures().unconfirmed.increment();
+            return null;
+        }
+        figures().refused.increment();
+        return lost ? LOST_TO_ANOTHER : NOT_REPLICATED;
+    }
+
+    /** Creates a mode that does not wait for replicas. A write is committed as soon as {@code path} has received it. */
+    static CommitMode async(CommitPath path, ToIntFunction<Slot> replicas, CommitRules rules) {
+        CommitStats figures = new CommitStats();
+        return new CommitMode() {
+            @Override
+            public CommitPath path() {
+                return path;
+            }
+
+            @Override
+            public CommitRules rules() {
+                return rules;
+            }
+
+            @Override
+            public int replicas(Slot slot) {
+                return replicas.applyAsInt(slot);
+            }
+
+            @Override
+            public @Nullable CommitLedger newLedger(Runnable progress) {
+                return null;
+            }
+
+            @Override
+            public CommitStats figures() {
+                return figures;
+            }
+        };
+    }
+
+    /**
+     * Waits until the function libraries of this node are as safe as an acknowledged write. Must not be called on an
+     * event loop.
+     *
+     * @return the error for the client if they are not; otherwise null
+     */
+    default @Nullable String confirmLibraries() {
+        return null;
+    }
+}

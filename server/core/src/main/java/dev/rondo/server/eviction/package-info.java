@@ -1,0 +1,5 @@
+/** Chooses and removes keys when memory is short, by Redis's policies. */
+@NullMarked
+package dev.rondo.server.eviction;
+
+import org.jspecify.annotations.NullMarked;

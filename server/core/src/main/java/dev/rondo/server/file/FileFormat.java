@@ -1,0 +1,109 @@
+package dev.rondo.server.file;
+
+import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The kinds of files in a data folder, with the versions of their formats. Raise a version when an older node would
+ * misread the new files.
+ *
+ * <p>Each file begins with a label, the line {@code #rondo-format KIND VERSION}. Redis takes it for a comment in an AOF
+ * and in its manifest. In an RDB file, the label is the first auxiliary field. Files of Redis have none. The WAL has
+ * one, but the Raft engine writes and checks it, because that engine depends on no other part.
+ */
+public enum FileFormat {
+    NODE_ID("node-id", 1),
+    PEERS("peers", 1),
+    SLOT_TABLE("slot-table", 1),
+    SNAPSHOT("snapshot", 1),
+    AOF("aof", 1),
+    AOF_MANIFEST("aof-manifest", 1),
+    RAFT_CLUSTER("raft-cluster", 1),
+    RAFT_DEPARTURES("raft-departures", 1),
+    RAFT_LIBRARIES("raft-libraries", 1),
+    RAFT_CHECKPOINT("raft-checkpoint", 1);
+
+    private static final String NAME = "rondo-format";
+    private static final int MAX_LABEL_BYTES = 64;
+
+    private final String kindAndVersion;
+    private final int version;
+    private final Pattern anyVersion;
+
+    FileFormat(String kind, int version) {
+        this.kindAndVersion = kind + " " + version;
+        this.version = version;
+        // In an RDB file, the dots stand for the opcode and the two lengths.
+        this.anyVersion = Pattern.compile("(?s)(?:#|REDIS\\d{4}..)" + NAME + "." + kind + " (\\d{1,9})");
+    }
+
+    /** The label with its line break. An AOF has the line breaks of RESP. */
+    public byte[] label() {
+        return Ascii.bytes("#" + NAME + " " + kindAndVersion + (this == AOF ? "\r\n" : "\n"));
+    }
+
+    /** The bytes of a file with this content. */
+    public byte[] withLabel(byte[] content) {
+        byte[] label = label();
+        return ByteBuffer.allocate(label.length + content.length)
+                .put(label)
+                .put(content)
+                .array();
+    }
+
+    /** Labels an RDB file that has just been begun. */
+    public void writeLabel(BiConsumer<String, String> auxiliaryField) {
+        auxiliaryField.accept(NAME, kindAndVersion);
+    }
+
+    /**
+     * Returns the content of a file that was made with {@link #withLabel}.
+     *
+     * @throws IOException with a sentence for the user if the label is missing or has another version
+     */
+    public byte[] read(Path file) throws IOException {
+        checkVersion(file);
+        byte[] label = label();
+        try (InputStream in = Files.newInputStream(file)) {
+            if (!Arrays.equals(label, in.readNBytes(label.length))) {
+                throw new IOException(file + " is damaged: its first line must be '"
+                        + Ascii.string(label).strip() + "'");
+            }
+            return in.readAllBytes();
+        }
+    }
+
+    /** Refuses a file that begins with the label of another version. */
+    public void checkVersion(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            checkVersion(file, new String(in.readNBytes(MAX_LABEL_BYTES), StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    /** The same for some text of a file. */
+    public void checkVersion(Path file, String text) throws UnknownVersionException {
+        Matcher label = anyVersion.matcher(text);
+        if (label.lookingAt() && Integer.parseInt(label.group(1)) != version) {
+            throw new UnknownVersionException(file + " has format version " + label.group(1)
+                    + ", but this release reads only version " + version + "; start the release that wrote it");
+        }
+    }
+
+    /** Another release has written a file. It is not damaged, so nobody may repair it or advise deleting it. */
+    public static final class UnknownVersionException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private UnknownVersionException(String message) {
+            super(message);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package dev.rondo.server.file;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Folders on disk. */
+public final class Folders {
+    private Folders() {}
+
+    /** Waits until the names of the files in a folder are on disk, so that they survive a power failure. */
+    public static void force(Path folder) throws IOException {
+        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Like {@link #force}, for the folder that holds a file or another folder. */
+    public static void forceParentOf(Path path) throws IOException {
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent != null) {
+            force(parent);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Format versions of the files in a data folder, and durable changes of folders. */
+@NullMarked
+package dev.rondo.server.file;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package dev.rondo.server.keyspace;
+
+import dev.rondo.server.datatype.Value;
+
+/**
+ * Keeps the state that a slot had at one moment, while the slot goes on changing; see {@link Slot#attach}. Called
+ * under the slot's lock, before each change.
+ */
+public interface CopyOnWriteView {
+    /** The image of a single value. It learns of changes from the value, and from the slot only which lock it needs. */
+    interface OfValue extends CopyOnWriteView, Value.MemberObserver {
+        /** Called when the value is stored under another key. Its old slot and its new one are locked. */
+        void follow(Slot newHome);
+
+        @Override
+        default void changing(Entry entry) {}
+
+        @Override
+        default void adding(byte[] key) {}
+
+        @Override
+        default void clearing(Entry[] all) {}
+
+        @Override
+        default boolean has(Entry entry) {
+            return true;
+        }
+    }
+
+    /** Called when the view is attached to another slot than before, after databases were swapped. */
+    void movedTo(Slot home);
+
+    /** Called before an entry changes, or when it was removed but is still as it was. */
+    void changing(Entry entry);
+
+    /** Called before a key is added. */
+    void adding(byte[] key);
+
+    /** Called before all entries are removed. Nobody changes them afterwards. */
+    void clearing(Entry[] all);
+
+    /** Whether the state of the entry is kept, so that the entry may differ from it. */
+    boolean has(Entry entry);
+}

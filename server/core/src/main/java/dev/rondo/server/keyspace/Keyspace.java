@@ -1,0 +1,197 @@
+package dev.rondo.server.keyspace;
+
+import dev.rondo.server.datatype.DataTypes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The 16384 slots of one database of a node. Thread-safe: each slot is guarded by its own lock. */
+public final class Keyspace {
+    private final MemoryUse memory;
+    private final Slot[] byIndex = new Slot[KeySlot.SLOTS];
+    private final List<Slot> slots;
+    private final SlotIndexes contents = new SlotIndexes();
+    private final int database;
+    private final DataTypes types;
+
+    public Keyspace(int database, DataTypes types) {
+        this(database, types, new TrackingTable(), new MemoryUse());
+    }
+
+    Keyspace(int database, DataTypes types, TrackingTable tracking, MemoryUse memory) {
+        this(database, types, IntStream.range(0, KeySlot.SLOTS).toArray(), tracking, memory);
+    }
+
+    private Keyspace(int database, DataTypes types, int[] indexes, TrackingTable tracking, MemoryUse memory) {
+        this.memory = memory;
+        this.database = database;
+        this.types = types;
+        for (int index : indexes) {
+            byIndex[index] = new Slot(database, index, tracking, memory, contents);
+        }
+        this.slots = Arrays.stream(indexes).mapToObj(index -> byIndex[index]).toList();
+    }
+
+    /** Returns a keyspace that has only these slots. */
+    public static Keyspace ofSlots(DataTypes types, int... indexes) {
+        return new Keyspace(0, types, indexes, new TrackingTable(), new MemoryUse());
+    }
+
+    public int database() {
+        return database;
+    }
+
+    /** The types that keys can have. */
+    public DataTypes types() {
+        return types;
+    }
+
+    /** All slots, in ascending order. */
+    public List<Slot> slots() {
+        return slots;
+    }
+
+    public Slot slot(int index) {
+        return byIndex[index];
+    }
+
+    public Slot slotOf(byte[] key) {
+        return byIndex[KeySlot.of(key)];
+    }
+
+    /** The first slot from {@code from} on that {@link Slot#mayHaveKeys}, served or not; null if there is none. */
+    public @Nullable Slot nextWithKeys(int from) {
+        return contents.keys.next(from, this::slot, Slot::mayHaveKeys);
+    }
+
+    /**
+     * A slot that {@linkplain SlotReservation#mayLackWrites may lack a write} from before a time; null if there is
+     * none.
+     */
+    public @Nullable Slot lackingWrites(long beforeNs) {
+        for (Slot slot = nextOccupied(0); slot != null; slot = nextOccupied(slot.index() + 1)) {
+            SlotReservation slotReservation = slot.slotReservation();
+            if (slotReservation != null && slotReservation.mayLackWrites(beforeNs)) {
+                return slot;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Slot nextOccupied(int from) {
+        return contents.occupied.next(from, this::slot, Slot::isOccupied);
+    }
+
+    /** The first served slot from {@code from} on in which something may have expired; null if there is none. */
+    @Nullable Slot nextWithExpired(int from, long nowMs) {
+        return contents.expiries.next(
+                from, index -> contents.isExpiryDue(index, nowMs), this::slot, slot -> slot.expiry()
+                        .mayExpire());
+    }
+
+    /** Like {@link ExpirySearch#findExpired} for a locked slot. Notes when the next search is due. */
+    List<Entry> findExpired(Slot slot, long nowMs, int maxVisited) {
+        List<Entry> expired = slot.expiry().findExpired(slot.table(), nowMs, maxVisited);
+        contents.noteExpiry(slot);
+        return expired;
+    }
+
+    /** The first slot from {@code from} on of which clients cache keys; null if there is none. */
+    @Nullable Slot nextWithTracked(int from) {
+        return contents.tracked.next(from, this::slot, each -> each.listeners().hasTracked());
+    }
+
+    private @Nullable Slot nextWithDeletions(int from) {
+        return contents.deletions.next(
+                from, this::slot, each -> each.deletions().hasTombstones());
+    }
+
+    /** Makes all slots remember deletions from now on, within the limit of {@code tombstoneBudget}. */
+    public void keepTombstones(TombstoneBudget tombstoneBudget) {
+        for (Slot slot : slots) {
+            slot.lock();
+            try {
+                slot.deletions().keepTombstones(tombstoneBudget);
+            } finally {
+                slot.unlock();
+            }
+        }
+    }
+
+    /** Makes all slots keep the keys that are removed together; see {@link SlotDeletions#keepRemoved}. */
+    public void keepRemoved(BooleanSupplier isWanted) {
+        for (Slot slot : slots) {
+            slot.lock();
+            try {
+                slot.deletions().keepRemoved(isWanted);
+            } finally {
+                slot.unlock();
+            }
+        }
+    }
+
+    /**
+     * Forgets all deletions before a Unix time in milliseconds and returns their number. Skips slots that are locked at
+     * the moment.
+     */
+    public int forgetDeletions(long beforeMs) {
+        int forgotten = 0;
+        for (Slot slot = nextWithDeletions(0); slot != null; slot = nextWithDeletions(slot.index() + 1)) {
+            if (slot.tryLock()) {
+                try {
+                    Tombstones tombstones = slot.deletions().tombstones();
+                    forgotten += tombstones == null
+                            ? 0
+                            : tombstones.dropBefore(beforeMs << SlotPosition.VERSION_COUNTER_BITS);
+                } finally {
+                    slot.unlock();
+                }
+            }
+        }
+        return forgotten;
+    }
+
+    /** The roles and sizes of all slots, for sums. */
+    public KeyCounts tally() {
+        return contents.tally;
+    }
+
+    /** The number of keys in the slots that this node serves as primary, or is just handing over. */
+    public long primaryKeys() {
+        return contents.tally.servedKeys();
+    }
+
+    /** Like {@link #primaryKeys}, without what unfinished transactions and scripts have changed so far. */
+    public long publishedKeys() {
+        return contents.tally.servedPublishedKeys();
+    }
+
+    /** The number of keys in all slots, including copies of slots that other nodes serve. */
+    public long keysAndCopies() {
+        return contents.tally.allKeys();
+    }
+
+    /** A random slot among those of {@link #primaryKeys}, weighted by its number of keys; null if there are no keys. */
+    public @Nullable Slot randomSlot(RandomGenerator random) {
+        long keys = primaryKeys();
+        if (keys == 0) {
+            return null;
+        }
+        long skip = random.nextLong(keys);
+        int last = -1;
+        for (int index = 0; index < KeySlot.SLOTS && skip >= 0; index++) {
+            int size = contents.tally.servedKeys(index);
+            last = size > 0 ? index : last;
+            skip -= size;
+        }
+        return last < 0 ? null : byIndex[last];
+    }
+
+    /** The account of the node. */
+    public MemoryUse memory() {
+        return memory;
+    }
+}

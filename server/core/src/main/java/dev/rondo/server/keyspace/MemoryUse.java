@@ -1,0 +1,336 @@
+package dev.rondo.server.keyspace;
+
+import dev.rondo.server.jvm.EstimatedSum;
+import dev.rondo.server.resp.MemoryBudget;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * The memory accounting of a node: the size of the entries in its slots, the last measurement of all other memory that
+ * counts, and the limits. Slots report each change under their own lock. Sums may be a moment old. Thread-safe.
+ *
+ * <ul>
+ *   <li>Keys and stored scripts count for maxmemory, and for the limit of the heap. Beyond these, keys are evicted.
+ *   <li>Clients, running scripts and reservations get the rest of the heap and its headroom. They never evict keys.
+ *   <li>In a cluster, writes must also stay within the {@linkplain #allowGrowthTo allowance} of the nodes that apply
+ *       them.
+ * </ul>
+ */
+public final class MemoryUse implements MemoryBudget {
+    /** The step of each {@link EstimatedSum}. With it, the bound of a sum is about 16 MB above the sum. */
+    private static final long STEP_BYTES = 64 << 10;
+    /** How far a request that was admitted may exceed the allowance. So usual transactions never fail in the middle. */
+    private static final long OVERDRAFT_BYTES = 2 << 20;
+
+    private final AtomicBoolean wantsPurge = new AtomicBoolean();
+    private final EstimatedSum served = new EstimatedSum(STEP_BYTES);
+    private final EstimatedSum copies = new EstimatedSum(STEP_BYTES);
+    private final LongAdder expiring = new LongAdder();
+    private final AtomicLong reservedBytes = new AtomicLong();
+    private final AtomicLong reservedGrowthBytes = new AtomicLong(); // a part of reservedBytes
+    private final AtomicLong takenOverBytes = new AtomicLong(); // the part of served that has come by changes of roles
+    private volatile long otherBytes; // written by one thread, like peakBytes
+    private volatile LongSupplier clientBytes = () -> 0;
+    private volatile long headroomBytes;
+    private volatile long maxGrowthBytes = Long.MAX_VALUE;
+    private volatile long maxWriteBytes = Long.MAX_VALUE;
+    private volatile boolean isReplicaOverfull;
+    private volatile boolean hasRunOut;
+    private volatile long peakBytes;
+    private volatile long logBytes;
+    private volatile EvictionRules rules = EvictionRules.NONE;
+    private volatile long heapBytes = Long.MAX_VALUE;
+    private volatile long exceededSinceNs; // 0 while within the limit; written under the monitor of this
+    private long exceededNs; // guarded by this
+
+    /** The memory limit and the rules of eviction. */
+    public EvictionRules rules() {
+        return rules;
+    }
+
+    public void rules(EvictionRules newRules) {
+        rules = newRules;
+    }
+
+    /**
+     * Called when the entries of a slot grow by {@code bytes}.
+     *
+     * @param isServed whether this node serves the slot, instead of keeping a copy
+     */
+    void resized(boolean isServed, long bytes) {
+        if (bytes != 0) {
+            (isServed ? served : copies).add(bytes);
+        }
+    }
+
+    /** Called when this node begins or ceases to serve a slot with entries of this size. */
+    void roleChanged(boolean isServed, long bytes) {
+        if (isServed) { // in this order, so that the growth never seems too high
+            takenOverBytes.addAndGet(bytes);
+        }
+        resized(!isServed, -bytes);
+        resized(isServed, bytes);
+        if (!isServed) {
+            takenOverBytes.addAndGet(-bytes);
+        }
+    }
+
+    /** Adds {@code more} to the number of keys with an expiry in served slots. */
+    void countExpiring(int more) {
+        expiring.add(more);
+    }
+
+    /** Whether served slots have keys, or with {@code onlyExpiring}, keys with an expiry. */
+    public boolean hasKeys(boolean onlyExpiring) {
+        return (onlyExpiring ? expiring.sum() : served.exact()) > 0;
+    }
+
+    /** Sets the use mark of a new key. */
+    public void isNew(Entry entry, long nowMs) {
+        entry.useMark(LruLfuClock.ofNew(nowMs, rules));
+    }
+
+    /** Updates the use mark of a key that is used now. */
+    public void used(Entry entry, long nowMs, RandomGenerator random) {
+        entry.useMark(LruLfuClock.used(entry.useMark(), nowMs, rules, random));
+    }
+
+    /** Sets the source for the memory of clients and of the scripts that they run. */
+    public void clients(LongSupplier bytes) {
+        clientBytes = bytes;
+    }
+
+    /** Records what is stored besides the entries: scripts and functions. Must be called by one thread only. */
+    public void other(long bytes) {
+        otherBytes = bytes;
+        peakBytes = Math.max(peakBytes, usedBytes());
+    }
+
+    /** Records the size of the Raft logs. They take room in the heap, but don't count as memory in use. */
+    public void logBytes(long bytes) {
+        logBytes = bytes;
+    }
+
+    public long logBytes() {
+        return logBytes;
+    }
+
+    /** The highest memory use that was observed. */
+    public long peakBytes() {
+        return Math.max(peakBytes, usedBytes());
+    }
+
+    /** Bytes of the entries in all slots. */
+    public long dataBytes() {
+        return served.exact() + copies.exact();
+    }
+
+    /** Bytes of the entries in the slots that this node serves. */
+    public long servedBytes() {
+        return served.exact();
+    }
+
+    /** Bytes in use: entries and all other memory that counts. */
+    public long usedBytes() {
+        return dataBytes() + otherBytes + clientBytes.getAsLong();
+    }
+
+    /** Bytes of entries that don't count towards the limit. */
+    public long uncountedBytes() {
+        return rules.leavesCopiesOut() ? copies.exact() : 0;
+    }
+
+    /** Sets how much of the heap is still there for clients and replication when it is full. */
+    public void headroomBytes(long bytes) {
+        headroomBytes = bytes;
+    }
+
+    /** Sets how many bytes can be stored before the heap is full. Must be called regularly. */
+    public void heapBytes(long bytes) {
+        heapBytes = bytes;
+    }
+
+    /** Whether the heap is full, regardless of the configured limit. */
+    public boolean isHeapFull() {
+        return isAbove(heapBytes, true);
+    }
+
+    /** Whether the data takes more than half of the headroom. Then the evictions of this node are not enough. */
+    public boolean isOverfull() {
+        return freeBytes() < headroomBytes / 2;
+    }
+
+    /** Records whether a replica of this node is {@linkplain #isOverfull overfull}. */
+    public void replicaOverfull(boolean yes) {
+        isReplicaOverfull = yes;
+    }
+
+    /** Whether writes must evict keys to make room on a replica. */
+    public boolean evictsForReplica() {
+        return isReplicaOverfull && rules.policy().evicts();
+    }
+
+    /** What the stored data leaves of the heap and its headroom. Negative if it takes more. */
+    public long freeBytes() {
+        return hardLimitBytes() - dataBytes() - otherBytes;
+    }
+
+    private long hardLimitBytes() {
+        return headroomBytes + heapBytes; // in this order, because the limit is the largest long until both are set
+    }
+
+    /** The memory that clients and reservations may take together. They always have the headroom. */
+    public long clientLimitBytes() {
+        return Math.max(freeBytes(), headroomBytes);
+    }
+
+    @Override
+    public boolean tryReserve(long bytes) {
+        while (true) {
+            long before = reservedBytes.get(); // first, because memory is counted before its reservation ends
+            if (before + bytes > clientLimitBytes() - clientBytes.getAsLong()) {
+                return false;
+            } else if (reservedBytes.compareAndSet(before, before + bytes)) {
+                return true;
+            }
+        }
+    }
+
+    @Override
+    public void release(long bytes) {
+        reservedBytes.addAndGet(-bytes);
+    }
+
+    /** As {@link #tryReserve}, for data that the replicas will store too. {@link #releaseGrowth} must follow. */
+    public boolean tryReserveGrowth(long bytes) {
+        if (!tryReserve(bytes)) {
+            return false;
+        } else if (mayGrowBy(reservedGrowthBytes.addAndGet(bytes))) {
+            return true;
+        }
+        releaseGrowth(bytes);
+        return false;
+    }
+
+    public void releaseGrowth(long bytes) {
+        reservedGrowthBytes.addAndGet(-bytes);
+        release(bytes);
+    }
+
+    /** What writes have added to the slots of this node while it served them, minus what they have removed. */
+    public long growthBytes() {
+        return served.exact() - takenOverBytes.get();
+    }
+
+    /**
+     * Sets the allowance for writes.
+     *
+     * @param totalBytes the limit for {@link #growthBytes}
+     * @param atOnceBytes the limit for a single write; deletions don't raise it, because they may be on other replicas
+     */
+    public void allowGrowthTo(long totalBytes, long atOnceBytes) {
+        maxGrowthBytes = totalBytes;
+        maxWriteBytes = Math.max(0, atOnceBytes);
+    }
+
+    /** The size of the largest write that a renewed allowance would cover. */
+    public long maxWriteBytes() {
+        return maxWriteBytes;
+    }
+
+    /** Whether this node and its replicas can store {@code bytes} more for a request that was admitted. */
+    public boolean mayGrowBy(long bytes) {
+        return isAllowed(bytes - OVERDRAFT_BYTES) && !isAbove(hardLimitBytes() - bytes, true);
+    }
+
+    /** Whether the allowance covers {@code bytes} more. As fast as {@link #isOver}. */
+    public boolean isAllowed(long bytes) {
+        long most = maxGrowthBytes;
+        return bytes <= maxWriteBytes
+                && (served.atMost() - takenOverBytes.get() + bytes <= most || growthBytes() + bytes <= most);
+    }
+
+    /** Called if this node has failed to apply a write of its cluster. A lack of memory then stops the node. */
+    public void applyFailed(Throwable failure) {
+        if (failure instanceof OutOfMemoryError) {
+            hasRunOut = true;
+        }
+    }
+
+    /** Whether this node had no memory for a write of its cluster. */
+    public boolean hasRunOut() {
+        return hasRunOut;
+    }
+
+    /** Whether memory use exceeds the configured limit or fills the heap. */
+    public boolean isOver() {
+        EvictionRules now = rules;
+        return isHeapFull() || now.maxBytes() > 0 && isAbove(now.maxBytes(), !now.leavesCopiesOut());
+    }
+
+    /** Every request asks this. Far below the limit, it reads nothing that other threads write for each request. */
+    private boolean isAbove(long limitBytes, boolean withCopies) {
+        long roomBytes = limitBytes - otherBytes;
+        return served.atMost() + (withCopies ? copies.atMost() : 0) > roomBytes
+                && served.exact() + (withCopies ? copies.exact() : 0) > roomBytes;
+    }
+
+    /** Whether memory use exceeds the limit and no key may be evicted, or the allowance is used up. */
+    public boolean isExhausted() {
+        return !isAllowed(0) || isOver() && !mayEvict();
+    }
+
+    /** Whether there are keys that the policy evicts. */
+    public boolean mayEvict() {
+        EvictionPolicy policy = rules.policy();
+        return policy.evicts() && hasKeys(policy.isVolatileOnly());
+    }
+
+    /** Records whether memory use still exceeds the limit after evictions. */
+    public void exceeds(boolean yes) {
+        if (yes != (exceededSinceNs != 0)) { // in a full cache, all event loops call this for most writes
+            noteExceeding(yes);
+        }
+    }
+
+    private synchronized void noteExceeding(boolean yes) {
+        if (yes && exceededSinceNs == 0) {
+            exceededSinceNs = System.nanoTime() | 1;
+        } else if (!yes && exceededSinceNs != 0) {
+            exceededNs += System.nanoTime() - exceededSinceNs;
+            exceededSinceNs = 0;
+        }
+    }
+
+    /** Milliseconds since memory use began to exceed the limit; 0 while it doesn't. */
+    public synchronized long exceededForMs() {
+        return exceededSinceNs == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - exceededSinceNs);
+    }
+
+    /** Total number of milliseconds during which memory use exceeded the limit. */
+    public synchronized long exceededInAllMs() {
+        return TimeUnit.NANOSECONDS.toMillis(exceededNs) + exceededForMs();
+    }
+
+    /** Restarts the measurement of these times, for CONFIG RESETSTAT. */
+    public synchronized void resetExceeded() {
+        exceededNs = 0;
+        if (exceededSinceNs != 0) {
+            exceededSinceNs = System.nanoTime() | 1;
+        }
+    }
+
+    /** Asks that unused memory goes back to the system soon. */
+    public void requestPurge() {
+        wantsPurge.set(true);
+    }
+
+    /** Whether {@link #requestPurge} was called since the last call of this method. */
+    public boolean takePurgeRequest() {
+        return wantsPurge.getAndSet(false);
+    }
+}

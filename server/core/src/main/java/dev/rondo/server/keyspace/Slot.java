@@ -1,0 +1,717 @@
+package dev.rondo.server.keyspace;
+
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.jvm.Guard;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One of the 16384 slots: the unit of ownership, atomicity, order and replication.
+ *
+ * <ul>
+ *   <li>Methods require the slot's lock, except {@link #lock}, {@link #index}, {@link #role}, {@link #isServed},
+ *       {@link #slotReservation}, {@link #size}, {@link #expiring} and those that say so.
+ *   <li>The lock is held for microseconds, and never during I/O.
+ *   <li>A thread that locks several slots takes them in ascending order of database and index.
+ * </ul>
+ *
+ * <p>The slot has the lock, the ownership and the entries. Its lock also guards its {@link #position}, {@link
+ * #listeners} and {@link #deletions}.
+ */
+public final class Slot {
+    /** The role of this node for the slot. */
+    public enum Role {
+        /** The node has no usable copy. Requests are sent elsewhere. */
+        ABSENT,
+        /** The node has the data and serves it. */
+        PRIMARY,
+        /** The node has a copy that follows the primary. The copy is complete if {@link Slot#isInSync}. */
+        REPLICA,
+        /** The node is handing the slot over. Requests wait for the outcome. */
+        PARKED
+    }
+
+    private static final Logger log = LoggerFactory.getLogger(Slot.class);
+    /** A thread spins for up to about ten microseconds before it sleeps at the lock. Waking it would take longer. */
+    private static final int MAX_SPINS = 200;
+
+    private static final Entry[] NO_ENTRIES = {};
+
+    private final int database;
+    private final int index;
+    private final ReentrantLock lock = new ReentrantLock();
+    private HashTable<Entry> entries = new HashTable<>();
+    private @Nullable UnpackedEntries unpacked; // to be packed when the slot is unlocked; null if there are none
+    private final ExpirySearch expiry = new ExpirySearch();
+    private volatile Role role = Role.ABSENT;
+    private boolean inSync;
+    private boolean whole;
+    private boolean hasUnpublishedSize;
+    private volatile @Nullable SlotReservation slotReservation; // written under the lock
+    private @Nullable Runnable whenReleased; // null unless a change waits for the occupant
+    private @Nullable Waitlist parked;
+    private final SlotPosition position = new SlotPosition(this);
+    private final SlotListeners listeners;
+    private final SlotDeletions deletions;
+    private AttachedViews views = AttachedViews.NONE;
+    private final MemoryUse memory;
+    private final SlotIndexes contents;
+    private long bytes; // of the entries
+    private Map<String, byte[]> metadata = Map.of(); // the map never changes
+
+    public Slot(int database, int index, TrackingTable tracking, MemoryUse memory, SlotIndexes contents) {
+        this.contents = contents;
+        this.database = database;
+        this.index = index;
+        this.memory = memory;
+        this.listeners = new SlotListeners(this, tracking, contents.tracked);
+        this.deletions = new SlotDeletions(this, contents.deletions);
+    }
+
+    /** The database of the slot; 0 in cluster mode. */
+    public int database() {
+        return database;
+    }
+
+    public int index() {
+        return index;
+    }
+
+    public SlotPosition position() {
+        return position;
+    }
+
+    public SlotListeners listeners() {
+        return listeners;
+    }
+
+    public SlotDeletions deletions() {
+        return deletions;
+    }
+
+    /** Maps of slots have the same order in each run, so that a simulation can be repeated. */
+    @Override
+    public int hashCode() {
+        return database * KeySlot.SLOTS + index;
+    }
+
+    // ---- lock ----
+
+    public void lock() {
+        for (int spins = 0; spins < MAX_SPINS; spins++) {
+            if (lock.tryLock()) {
+                return;
+            }
+            Thread.onSpinWait();
+        }
+        lock.lock();
+    }
+
+    /**
+     * Releases the lock. If keys with waiting clients were changed and their queues were not served, notifies one of
+     * these clients first.
+     */
+    public void unlock() {
+        try {
+            assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
+            if (hasUnpublishedSize && lock.getHoldCount() == 1 && slotReservation == null) {
+                publishSize();
+            }
+            listeners.announceTouchedQueues();
+            if (unpacked != null && lock.getHoldCount() == 1) {
+                UnpackedEntries changed = unpacked;
+                unpacked = null;
+                changed.pack(this);
+            }
+            if (entries.isResizing() && lock.getHoldCount() == 1) {
+                entries.moveSome();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public boolean tryLock() {
+        return lock.tryLock();
+    }
+
+    public boolean isLockedByMe() {
+        return lock.isHeldByCurrentThread();
+    }
+
+    // ---- ownership ----
+
+    public Role role() {
+        return role;
+    }
+
+    public boolean isPrimary() {
+        return role == Role.PRIMARY;
+    }
+
+    /** Whether the copy is complete: true for a primary, and for a replica that has applied everything it was sent. */
+    public boolean isInSync() {
+        return inSync;
+    }
+
+    /**
+     * Whether the entries are a state that the slot once had. This is true if the copy was complete at some moment and
+     * nothing of it was discarded since.
+     */
+    public boolean wasComplete() {
+        return whole;
+    }
+
+    /** Marks the entries as a state that the slot once had. */
+    public void markConsistent() {
+        assert isLockedByMe();
+        whole = true;
+    }
+
+    /** Marks the entries as a state that the slot never had. They are then only useful for a comparison. */
+    public void markInconsistent() {
+        assert isLockedByMe();
+        whole = false;
+    }
+
+    /**
+     * Sets the role of this node for the slot. Parked requests continue, unless the new role is {@link Role#PARKED}.
+     *
+     * @param complete whether the entries are a complete copy
+     */
+    public void become(Role newRole, boolean complete) {
+        assert isLockedByMe();
+        boolean stays = newRole == Role.PRIMARY
+                || newRole == Role.PARKED
+                || newRole == Role.REPLICA && complete && role == Role.REPLICA;
+        if (!stays && mayHaveReaders()) {
+            listeners.untrack();
+        }
+        if (slotReservation == null) {
+            publishSize();
+        }
+        boolean wasServed = isServed();
+        role = newRole;
+        if (isServed() != wasServed) {
+            listeners.tellWatchers(key -> true); // only the primary sees every change in time
+            memory.roleChanged(!wasServed, bytes);
+            memory.countExpiring(wasServed ? -expiry.expiring() : expiry.expiring());
+        }
+        inSync = complete;
+        whole = complete || whole && newRole != Role.ABSENT;
+        contents.tally.noteRole(this);
+        listeners.announceRole();
+        releaseParked();
+    }
+
+    /** Whether clients may have read keys of this slot. Otherwise, no client has to be notified. */
+    private boolean mayHaveReaders() {
+        return role == Role.PRIMARY || role == Role.PARKED || role == Role.REPLICA && inSync;
+    }
+
+    /** Whether the keys count as this node's own, not as a copy. They do until a handover is complete. */
+    public boolean isServed() {
+        Role present = role;
+        return present == Role.PRIMARY || present == Role.PARKED;
+    }
+
+    /**
+     * Calls {@code retry} when the role is settled; see {@link #releaseParked}. {@code retry} must only schedule work.
+     */
+    public void park(Runnable retry) {
+        assert isLockedByMe();
+        if (parked == null) {
+            parked = new Waitlist();
+        }
+        parked.add(retry);
+    }
+
+    /** Removes a request that was {@linkplain #park parked}. Must be called without the lock. */
+    public void unpark(Runnable retry) {
+        lock();
+        try {
+            if (parked != null) {
+                parked.remove(retry);
+            }
+        } finally {
+            unlock();
+        }
+    }
+
+    /** Lets parked requests continue, unless the role is {@link Role#PARKED}. */
+    public void releaseParked() {
+        assert isLockedByMe();
+        if (role != Role.PARKED && parked != null) {
+            Waitlist waiting = parked;
+            parked = null;
+            waiting.release();
+        }
+    }
+
+    // ---- reservation ----
+
+    /** Reserves the slot for a script. */
+    public void occupy(SlotReservation newOccupant) {
+        assert isLockedByMe();
+        if (slotReservation == null) {
+            publishSize();
+        }
+        slotReservation = newOccupant;
+        contents.occupied.add(index);
+    }
+
+    /** Ends the reservation by a script, unless the slot was taken from it. Then makes the change that has waited. */
+    public void release(SlotReservation leaving) {
+        assert isLockedByMe();
+        if (slotReservation != leaving) {
+            return;
+        }
+        publishSize();
+        slotReservation = null;
+        Runnable change = whenReleased;
+        if (change != null) {
+            whenReleased = null;
+            Guard.run(log, "A slot can't be changed after a script", change);
+        }
+    }
+
+    /** Makes a change as soon as the present script leaves, before any other script or request can use the slot. */
+    public void whenReleased(Runnable change) {
+        assert isLockedByMe() && slotReservation != null && whenReleased == null;
+        whenReleased = change;
+    }
+
+    /**
+     * Takes a slot that this node does not serve from the script that reads it, so that its contents may change. The
+     * next command of the script in this slot fails. So the script never sees two states.
+     */
+    public void displace() {
+        assert isLockedByMe() && !isServed();
+        SlotReservation reader = slotReservation;
+        if (reader != null) {
+            release(reader);
+            reader.releaseWaiting();
+        }
+    }
+
+    /** The script that keeps the slot; null if there is none. Without the lock, the result may be outdated. */
+    public @Nullable SlotReservation slotReservation() {
+        return slotReservation;
+    }
+
+    /** Whether a script keeps the slot, so that nobody else may access its contents. */
+    public boolean isOccupied() {
+        return slotReservation != null;
+    }
+
+    /**
+     * Whether this node serves the slot, and a script has perhaps changed some keys and not committed its effects yet.
+     */
+    public boolean isHalfDone() {
+        SlotReservation present = slotReservation;
+        return present != null && present.mayHaveChanges() && isServed();
+    }
+
+    // ---- metadata ----
+
+    /** Replicated state besides the keys, by name. Clients do not see it. The map never changes. */
+    public Map<String, byte[]> metadata() {
+        return metadata;
+    }
+
+    /** Sets an item, or removes it if the content is null. Belongs to a change of the slot, like a write of a key. */
+    public void setMetadata(String name, byte @Nullable [] content) {
+        assert isLockedByMe();
+        Map<String, byte[]> next = new HashMap<>(metadata);
+        next.compute(name, (same, old) -> content);
+        metadata = Map.copyOf(next);
+    }
+
+    /** Drops the metadata, and restarts from the position of a full sync or a file, or from 0. */
+    public void reset(long sequence, long version) {
+        assert isLockedByMe();
+        position.reset(sequence, version);
+        metadata = Map.of();
+    }
+
+    // ---- entries ----
+
+    /**
+     * The number of keys, including expired keys that were not removed yet. Without the lock, the result may be
+     * outdated.
+     */
+    public int size() {
+        return entries.size();
+    }
+
+    /**
+     * Whether the slot has keys, or had some before the request that is changing it now. So a transaction that deletes
+     * the only key and writes it again does not hide the slot. Requires no lock.
+     */
+    public boolean mayHaveKeys() {
+        return entries.size() > 0 || contents.tally.publishedKeys(index) > 0;
+    }
+
+    private void noteSize() {
+        contents.tally.noteKeys(this);
+        hasUnpublishedSize = true;
+    }
+
+    /**
+     * Shows the number of keys to commands on all keys, which take no lock. This happens by itself when a request frees
+     * the slot. Only a request that is answered sooner must call it.
+     */
+    public void publishSize() {
+        assert isLockedByMe();
+        if (hasUnpublishedSize) {
+            hasUnpublishedSize = false;
+            contents.tally.publishKeys(this);
+        }
+    }
+
+    /** The number of keys that have an expiry. */
+    public int expiring() {
+        return expiry.expiring();
+    }
+
+    /** The entry of {@code key}, expired or not. */
+    public @Nullable Entry find(byte[] key) {
+        return entries.size() == 0 ? null : entries.find(key, HashTable.hash(key));
+    }
+
+    /** As {@link #find(byte[])}, if the {@link HashTable#hash} of the key is known. */
+    public @Nullable Entry find(byte[] key, int hash) {
+        return entries.find(key, hash);
+    }
+
+    /**
+     * The table of the entries, only for reading. It is another one after a {@link #swap}. Requires no lock. Without
+     * the lock, the table may be outdated, and the caller may only prefetch from it.
+     */
+    HashTable<Entry> table() {
+        return entries;
+    }
+
+    /** The search for expired entries. Requires no lock, but most methods of {@link ExpirySearch} do. */
+    ExpirySearch expiry() {
+        return expiry;
+    }
+
+    /** Reads fields across this object, so that it is in the cache. Requires no lock; see {@link Prefetcher}. */
+    int load() {
+        return index + (role == null ? 1 : 0) + (metadata == null ? 1 : 0);
+    }
+
+    /** The same for the objects that a request uses. */
+    int loadParts() {
+        return (lock.isLocked() ? 1 : 0)
+                + entries.size()
+                + (int) position.sequence()
+                + (listeners.hasTracked() ? 1 : 0);
+    }
+
+    /**
+     * The entry that {@link #find} probably reads first; null if another thread uses the slot. Reads without the lock,
+     * so nothing may depend on the result.
+     */
+    @Nullable Entry glance(int hash) {
+        return lock.isLocked() ? null : entries.glance(hash);
+    }
+
+    /**
+     * Adds an entry for a key that is not present. Takes ownership of the value. A collection may be
+     * changed in place until the slot is unlocked.
+     */
+    public Entry add(byte[] key, Object value) {
+        return add(key, HashTable.hash(key), value);
+    }
+
+    /** As {@link #add(byte[], Object)}, if the {@link HashTable#hash} of the key is known. */
+    public Entry add(byte[] key, int hash, Object value) {
+        assert isLockedByMe();
+        announceMove(value);
+        Entry entry = new Entry(key, hash, value);
+        views.adding(key);
+        entries.add(entry);
+        noteSize();
+        contents.keys.add(index);
+        noteValue(entry, 0);
+        return entry;
+    }
+
+    /** Says how many keys an empty slot is about to get, so that its table need not grow step by step. */
+    public void expect(long keys) {
+        assert isLockedByMe();
+        entries.expect(keys);
+    }
+
+    /** Replaces the value and keeps the expiry. */
+    public void setValue(Entry entry, Object value) {
+        keepInViews(entry);
+        announceMove(value);
+        long before = Footprint.accounted(entry);
+        entry.value(value);
+        noteValue(entry, before);
+    }
+
+    /** RENAME and MOVE bring a value from another slot, where a snapshot may still read it. */
+    private void announceMove(Object value) {
+        if (value instanceof Value collection && collection.isObserved()) {
+            for (Value.MemberObserver observer : collection.observers()) {
+                if (observer instanceof CopyOnWriteView.OfValue image) {
+                    image.follow(this);
+                }
+            }
+        }
+    }
+
+    /**
+     * Must be called before the value of an entry is taken to be changed in place. Until the slot is unlocked, {@link
+     * Entry#value} then returns the collection itself, and not a copy.
+     */
+    public void changing(Entry entry) {
+        keepInViews(entry);
+        if (entry.isPackedCollection()) {
+            long before = Footprint.accounted(entry);
+            entry.unpack();
+            resized(Footprint.account(entry) - before);
+            packLater(entry);
+        }
+    }
+
+    private void keepInViews(Entry entry) {
+        assert isLockedByMe();
+        views.changing(entry);
+    }
+
+    /** Must be called after the value of an entry was changed in place. */
+    public void changed(Entry entry) {
+        assert isLockedByMe();
+        assert !entry.isPackedCollection() && views.have(entry) : "a change that was not announced";
+        noteValue(entry, Footprint.accounted(entry));
+    }
+
+    /** Takes note of a new or changed value. The account had {@code bytesBefore} for its entry. */
+    private void noteValue(Entry entry, long bytesBefore) {
+        resized(Footprint.account(entry) - bytesBefore);
+        if (expiry.noteParts(entry)) {
+            contents.noteExpiry(this);
+        }
+        if (entry.mayPack()) {
+            packLater(entry);
+        }
+    }
+
+    private void packLater(Entry entry) {
+        if (unpacked == null) {
+            unpacked = new UnpackedEntries();
+        }
+        unpacked.add(entry);
+    }
+
+    /** Accounts for a change of the size of the entries. */
+    void resized(long byBytes) {
+        if (byBytes != 0) {
+            bytes += byBytes;
+            memory.resized(isServed(), byBytes);
+        }
+    }
+
+    private void countExpiring(int more) {
+        if (more != 0) {
+            expiry.count(more);
+            contents.tally.noteExpiring(this);
+            if (isServed()) {
+                memory.countExpiring(more);
+            }
+        }
+    }
+
+    /** The account of the node. */
+    public MemoryUse memory() {
+        return memory;
+    }
+
+    /** Bytes of the entries. Without the lock, the result may be outdated. */
+    public long bytes() {
+        return bytes;
+    }
+
+    public void setVersion(Entry entry, long version) {
+        keepInViews(entry);
+        entry.version = version;
+    }
+
+    /** Sets the expiry of the key: a Unix time in milliseconds, or {@link Entry#NO_EXPIRY}. */
+    public void setExpiry(Entry entry, long atMs) {
+        keepInViews(entry);
+        countExpiring((atMs == Entry.NO_EXPIRY ? 0 : 1) - (entry.hasExpiry() ? 1 : 0));
+        if (atMs != Entry.NO_EXPIRY) {
+            expiry.noteKey(entry, atMs);
+            contents.noteExpiry(this);
+        }
+        entry.expireAtMs = atMs;
+    }
+
+    /**
+     * Removes the entry, if present, and remembers the deletion.
+     *
+     * @param version version of the write that deleted the key
+     */
+    public @Nullable Entry remove(byte[] key, long version) {
+        assert isLockedByMe();
+        if (deletions.tombstones() != null) {
+            deletions.addTombstone(key, version);
+            listeners.touchedQuietly(key); // the tombstone is news even if the key was missing
+        }
+        return entries.size() == 0 ? null : takeOut(key);
+    }
+
+    /** Removes the entry, if present, without a tombstone. */
+    @Nullable Entry takeOut(byte[] key) {
+        assert isLockedByMe();
+        Entry removed = entries.remove(key, HashTable.hash(key));
+        if (removed != null) {
+            noteSize();
+            keepInViews(removed);
+            resized(-Footprint.accounted(removed));
+            if (removed.hasExpiry()) {
+                countExpiring(-1);
+            }
+        }
+        return removed;
+    }
+
+    /**
+     * Removes all entries by a write of {@code version}.
+     *
+     * @param told whether the caller notifies the clients that cache keys
+     */
+    public void flush(long version, boolean told) {
+        assert isLockedByMe();
+        if (told) {
+            listeners.forgetReaders();
+        } else {
+            listeners.untrack();
+        }
+        removeAll();
+        deletions.noteFlush(version);
+    }
+
+    /**
+     * Exchanges the keys with a locked slot of another database. Only for plain servers, which keep no record of
+     * versions or deletions. Notifies the clients that watch a key that exists in either slot, and marks the queues of
+     * waiting clients to be served.
+     */
+    public void swap(Slot other) {
+        swapViews(other);
+        if (entries.size() == 0 && other.entries.size() == 0) {
+            return;
+        }
+        listeners.tellWatchers(key -> find(key) != null || other.find(key) != null);
+        other.listeners.tellWatchers(key -> other.find(key) != null || find(key) != null);
+        UnpackedEntries othersUnpacked = other.unpacked;
+        other.unpacked = unpacked;
+        unpacked = othersUnpacked;
+        HashTable<Entry> others = other.entries;
+        other.entries = entries;
+        entries = others;
+        long growth = other.bytes - bytes;
+        resized(growth);
+        other.resized(-growth);
+        expiry.swap(other.expiry);
+        noteContents();
+        other.noteContents();
+        listeners.wakeWaiting();
+        other.listeners.wakeWaiting();
+        position.alignVersions(other.position);
+    }
+
+    private void noteContents() {
+        noteSize();
+        contents.tally.noteExpiring(this);
+        if (entries.size() > 0) {
+            contents.keys.add(index);
+        }
+        if (expiry.mayExpire()) {
+            contents.noteExpiry(this);
+        }
+    }
+
+    /** Exchanges the views. The database of a view is the one in which its keys were at its start. */
+    private void swapViews(Slot other) {
+        AttachedViews others = other.views;
+        other.views = views;
+        views = others;
+        views.movedTo(this);
+        other.views.movedTo(other);
+    }
+
+    /** Gives up the copy: removes all entries and everything that is known about them. */
+    public void clear() {
+        assert isLockedByMe();
+        markInconsistent();
+        if (mayHaveReaders()) {
+            listeners.untrack();
+        }
+        removeAll();
+    }
+
+    private void removeAll() {
+        deletions.forgetAll();
+        listeners.clearing();
+        deletions.noteRemoved(this::snapshot);
+        views.clearing(this);
+        entries.clear();
+        noteSize();
+        resized(-bytes);
+        countExpiring(-expiry.expiring());
+        expiry.clear();
+    }
+
+    // ---- snapshots ----
+
+    /** Lets a view keep the present state, until {@link #detach}. Several views can be attached at the same time. */
+    public void attach(CopyOnWriteView view) {
+        assert isLockedByMe();
+        views = views.with(view);
+        view.movedTo(this);
+    }
+
+    public void detach(CopyOnWriteView view) {
+        assert isLockedByMe();
+        views = views.without(view);
+    }
+
+    /** Visits entries from {@code cursor} on and returns the next cursor, 0 at the end. */
+    public long scan(long cursor, Consumer<Entry> visitor) {
+        return entries.scan(cursor, visitor);
+    }
+
+    public void forEach(Consumer<Entry> visitor) {
+        entries.forEach(visitor);
+    }
+
+    /** The entries in an array, so that the slot can change while they are visited. */
+    public Entry[] snapshot() {
+        if (entries.size() == 0) {
+            return NO_ENTRIES;
+        }
+        List<Entry> all = new ArrayList<>(entries.size());
+        entries.forEach(all::add);
+        return all.toArray(NO_ENTRIES);
+    }
+
+    public @Nullable Entry random(RandomGenerator random) {
+        return entries.random(random);
+    }
+}

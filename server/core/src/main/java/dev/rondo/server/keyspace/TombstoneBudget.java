@@ -1,0 +1,85 @@
+package dev.rondo.server.keyspace;
+
+import dev.rondo.server.jvm.EstimatedSum;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The memory limit for the tombstones of all slots of a node. Each thread that deletes keys may exceed it by 0.2 %, so
+ * that event loops need no common counter. Thread-safe.
+ */
+public final class TombstoneBudget {
+    /** Bytes of a tombstone besides its key. */
+    private static final int OVERHEAD_BYTES = 48;
+
+    private static final long MAX_BYTES = 64L * 1024 * 1024;
+    private static final int STEPS = 1024;
+
+    private final long maxBytes;
+    private final EstimatedSum bytes;
+    private final LongAdder dropped = new LongAdder();
+    private volatile boolean othersMayHaveMore;
+
+    public TombstoneBudget() {
+        this(MAX_BYTES);
+    }
+
+    /** Creates a budget with a limit of {@code maxBytes}. */
+    public TombstoneBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
+        this.bytes = new EstimatedSum(Math.max(1, maxBytes / STEPS));
+    }
+
+    /**
+     * Sets whether another node, such as an unreachable one, may hold keys that are unknown here and bring them back.
+     * While this is possible, slots also remember the deletion of keys that they don't have.
+     */
+    public void othersMayHaveMore(boolean may) {
+        othersMayHaveMore = may;
+    }
+
+    /** Whether another node may bring back keys that are unknown here; see {@link #othersMayHaveMore}. */
+    public boolean mayOthersHaveMore() {
+        return othersMayHaveMore;
+    }
+
+    /** The size of the tombstone of a key. */
+    static long bytesOf(byte[] key) {
+        return (long) key.length + OVERHEAD_BYTES;
+    }
+
+    void took(byte[] key) {
+        bytes.add(bytesOf(key));
+    }
+
+    void gave(byte[] key) {
+        bytes.add(-bytesOf(key));
+    }
+
+    /** Counts tombstones that were dropped early for lack of memory. */
+    public void droppedEarly(int tombstones) {
+        dropped.add(tombstones);
+    }
+
+    /** Whether the limit is exceeded, so that a slot with a new tombstone drops its oldest ones. */
+    boolean isOverfull() {
+        return bytes.estimate() > maxBytes;
+    }
+
+    /**
+     * Whether the oldest tombstones of the node should be dropped soon. This leaves room for slots that have only new
+     * ones.
+     */
+    public boolean isCrowded() {
+        return bytes.exact() > maxBytes / 2;
+    }
+
+    /** Bytes in use. */
+    public long bytes() {
+        return bytes.exact();
+    }
+
+    /** Number of tombstones that were dropped early for lack of memory. A split may undo each of these deletions. */
+    public long dropped() {
+        return dropped.sum();
+    }
+}

@@ -1,0 +1,67 @@
+package dev.rondo.server.keyspace;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.keyspace.KeyCounts.Holding;
+import dev.rondo.server.resp.Ascii;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class KeyCountsTest {
+    private final Keyspace keyspace = Locked.lock(Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 1, 2));
+    private final KeyCounts tally = keyspace.tally();
+    private final Slot first = keyspace.slot(1);
+    private final Slot second = keyspace.slot(2);
+
+    private static void add(Slot slot, String key, long expireAtMs) {
+        slot.setExpiry(slot.add(Ascii.bytes(key), Ascii.bytes("value")), expireAtMs);
+    }
+
+    private void assertKeys(long served, long expiring, long all) {
+        assertEquals(served, keyspace.primaryKeys());
+        assertEquals(expiring, tally.servedExpiring());
+        assertEquals(all, keyspace.keysAndCopies());
+    }
+
+    @Test
+    void keysCountAsServedOnlyWhileTheirSlotIsServed() {
+        first.become(Slot.Role.PRIMARY, true);
+        second.become(Slot.Role.REPLICA, false);
+        add(first, "a", 1000);
+        add(first, "b", Entry.NO_EXPIRY);
+        add(second, "c", 1000);
+        assertKeys(2, 1, 3);
+        assertEquals(1, tally.slots(Holding.INCOMPLETE_REPLICA));
+
+        first.become(Slot.Role.REPLICA, true);
+        second.become(Slot.Role.PARKED, true);
+        assertKeys(1, 1, 3);
+        assertEquals(1, tally.slots(Holding.COMPLETE_REPLICA));
+        assertEquals(1, tally.slots(Holding.SERVED));
+        assertSame(second, keyspace.randomSlot(new Random(1)));
+    }
+
+    @Test
+    void removedKeysNoLongerCount() {
+        first.become(Slot.Role.PRIMARY, true);
+        add(first, "a", 1000);
+        add(first, "b", 1000);
+        first.remove(Ascii.bytes("a"), 1);
+        assertKeys(1, 1, 1);
+        first.clear();
+        assertKeys(0, 0, 0);
+    }
+
+    @Test
+    void swappedKeysCountInTheirNewDatabase() {
+        Keyspace other = Locked.lock(Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 1));
+        first.become(Slot.Role.PRIMARY, true);
+        other.slot(1).become(Slot.Role.PRIMARY, true);
+        add(other.slot(1), "a", 1000);
+        first.swap(other.slot(1));
+        assertKeys(1, 1, 1);
+        assertEquals(0, other.primaryKeys());
+    }
+}

@@ -1,0 +1,9 @@
+package dev.rondo.lua;
+
+/** Functions that change which code runs next. The machine implements them itself. */
+enum Control {
+    PCALL,
+    XPCALL,
+    RESUME,
+    YIELD
+}

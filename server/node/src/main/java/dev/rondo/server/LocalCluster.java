@@ -1,0 +1,221 @@
+package dev.rondo.server;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.keyspace.KeySlot;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster of nodes inside this JVM, on free ports of 127.0.0.1, for tests of programs that use Redis:
+ *
+ * <pre>{@code
+ * try (LocalCluster cluster = LocalCluster.start(3)) {
+ *     connect(cluster.address());
+ *     cluster.kill(cluster.primaryOf("hello"));
+ * }
+ * }</pre>
+ *
+ * <p>Thread-safe. Methods that wait give up after a minute, and throw an {@link IllegalStateException} that says what
+ * the cluster lacks.
+ */
+public final class LocalCluster implements AutoCloseable {
+    private static final int ATTEMPTS = 5;
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long DRAIN_TIMEOUT_MS = 1000;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** What suits short tests. The caller's directives override it. */
+    private static final List<String> DEFAULTS = List.of("io-threads 1", "rebalance-slots 16384", "loglevel warning");
+
+    private final TestHooks hooks;
+    private final List<String> directives;
+    private final List<RondoServer> nodes = new CopyOnWriteArrayList<>();
+    private volatile boolean isClosed;
+
+    private LocalCluster(TestHooks hooks, List<String> directives) {
+        this.hooks = hooks;
+        this.directives = directives;
+    }
+
+    /**
+     * Starts a cluster. Returns when the slots are spread over all nodes and have their copies.
+     *
+     * @param size the number of nodes
+     * @param directives for every node, in the form of redis.conf, for instance {@code "maxmemory 100mb"}
+     * @throws StartException with a sentence that says why a node can't start
+     */
+    public static LocalCluster start(int size, String... directives) throws StartException {
+        return start(TestHooks.NONE, size, directives);
+    }
+
+    static LocalCluster start(TestHooks hooks, int size, String... directives) throws StartException {
+        for (int attempt = 1; ; attempt++) {
+            LocalCluster cluster = new LocalCluster(hooks, List.of(directives));
+            try {
+                cluster.add(FreePorts.take(size));
+                return cluster;
+            } catch (StartException e) {
+                cluster.close();
+                if (attempt == ATTEMPTS || !FreePorts.wereTaken(e)) {
+                    throw e;
+                }
+            } catch (RuntimeException | Error e) {
+                cluster.close();
+                throw e;
+            }
+        }
+    }
+
+    /** Starts one more node. Returns when the node has its share of the slots. */
+    public RondoServer add() throws StartException {
+        return add(FreePorts.take(1)).get(0);
+    }
+
+    /** Starts nodes side by side, because each of them waits until the others look for it. */
+    private List<RondoServer> add(Set<Integer> ports) throws StartException {
+        String seeds = Stream.concat(nodes().stream().map(RondoServer::port), ports.stream())
+                .map(port -> "127.0.0.1:" + (port + FreePorts.BUS_OFFSET))
+                .collect(Collectors.joining(" "));
+        List<FutureTask<RondoServer>> starts = ports.stream()
+                .map(port -> new FutureTask<>(() -> start(port, seeds)))
+                .toList();
+        starts.forEach(start -> new Thread(start, "rondo-start").start());
+        List<RondoServer> started = new ArrayList<>();
+        try {
+            for (FutureTask<RondoServer> start : starts) {
+                started.add(start.get());
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof StartException known
+                    ? known
+                    : new StartException("a node can't start: " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartException("interrupted while the cluster started", e);
+        } finally {
+            starts.forEach(start -> start.cancel(true)); // if one has failed, the others would wait for it
+        }
+        awaitWhole();
+        return started;
+    }
+
+    private RondoServer start(int port, String seeds) throws StartException {
+        RondoServer node = RondoServer.builder()
+                .with(hooks)
+                .lines(DEFAULTS)
+                .lines(directives)
+                .set("port", Integer.toString(port))
+                .set("join", seeds)
+                .start();
+        nodes.add(node);
+        if (isClosed) {
+            node.crash(0);
+        }
+        return node;
+    }
+
+    /** The running nodes. */
+    public List<RondoServer> nodes() {
+        return nodes.stream().filter(RondoServer::isRunning).toList();
+    }
+
+    /**
+     * The address of the first running node, in the form {@code 127.0.0.1:7001}. Clients find the others through it.
+     */
+    public String address() {
+        return "127.0.0.1:" + nodes().get(0).port();
+    }
+
+    /** The node that serves a key. If that node has just died, waits until another one has taken over. */
+    public RondoServer primaryOf(String key) {
+        int slot = KeySlot.of(key.getBytes(StandardCharsets.UTF_8));
+        return await(() -> findPrimary(slot), () -> "Nobody serves slot " + slot + ".");
+    }
+
+    private @Nullable RondoServer findPrimary(int slot) {
+        List<RondoServer> running = nodes();
+        SlotTable table = running.get(0).table();
+        if (table == null) {
+            return running.get(0);
+        }
+        Member primary = table.primary(slot);
+        return running.stream()
+                .filter(node -> primary != null && node.port() == primary.mainPort())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Stops a node without warning. To clients and other nodes it looks as if its process had been killed. But its
+     * replicas still get the last writes, so that tests do not fail by chance. For an orderly departure, {@linkplain
+     * RondoServer#close close} the node instead.
+     */
+    public void kill(RondoServer node) {
+        node.crash(DRAIN_TIMEOUT_MS);
+    }
+
+    /** Waits until the slots are spread over the running nodes and have their copies. */
+    public void awaitWhole() {
+        await(() -> obstacle() == null ? this : null, () -> String.valueOf(obstacle()));
+    }
+
+    /** What the cluster lacks, as a sentence; null if it is whole. */
+    private @Nullable String obstacle() {
+        List<RondoServer> running = nodes();
+        Set<Integer> ports = running.stream().map(RondoServer::port).collect(Collectors.toSet());
+        for (RondoServer node : running) {
+            String obstacle = node.obstacle();
+            if (obstacle != null) {
+                return "Port " + node.port() + ": " + obstacle;
+            }
+            SlotTable table = node.table();
+            if (table != null && !primaries(table).equals(ports)) {
+                return "Port " + node.port() + ": The slots are not spread over the running nodes yet.";
+            }
+        }
+        return null;
+    }
+
+    /** The ports of the nodes that serve slots; 0 stands for slots that nobody serves. */
+    private static Set<Integer> primaries(SlotTable table) {
+        return table.ranges().stream()
+                .map(SlotTable.Range::owners)
+                .map(owners -> owners.isEmpty() ? 0 : owners.get(0).mainPort())
+                .collect(Collectors.toSet());
+    }
+
+    private static <T> T await(Supplier<@Nullable T> wanted, Supplier<String> obstacle) {
+        long startNs = System.nanoTime();
+        T found = wanted.get();
+        while (found == null) {
+            if (System.nanoTime() - startNs > TIMEOUT_NS
+                    || Thread.currentThread().isInterrupted()) {
+                throw new IllegalStateException("The cluster is not ready. " + obstacle.get());
+            }
+            LockSupport.parkNanos(POLL_NS);
+            found = wanted.get();
+        }
+        return found;
+    }
+
+    /** Stops all nodes at once, without a handover. */
+    @Override
+    public void close() {
+        isClosed = true;
+        nodes.forEach(node -> node.crash(0));
+    }
+}

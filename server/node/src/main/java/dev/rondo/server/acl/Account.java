@@ -1,0 +1,41 @@
+package dev.rondo.server.acl;
+
+/**
+ * The account that clients are logged in to: a name, and its current {@link User}. A client keeps its account while it
+ * is logged in, so new rules apply from its next request on. Thread-safe.
+ */
+public final class Account {
+    private volatile User user;
+    private volatile boolean deleted;
+
+    Account(User user) {
+        this.user = user;
+    }
+
+    /** An account without any permission, which belongs to no list of users. */
+    public static Account ofNobody(String name) {
+        return new Account(new User(new UserRules(name, false)));
+    }
+
+    public User user() {
+        return user;
+    }
+
+    public String name() {
+        return user.name();
+    }
+
+    /** Whether the user was deleted. Then no client may stay logged in, and the user has no permissions. */
+    public boolean isDeleted() {
+        return deleted;
+    }
+
+    void user(User newUser) {
+        user = newUser;
+    }
+
+    void delete() {
+        user = new User(new UserRules(user.name(), false));
+        deleted = true;
+    }
+}

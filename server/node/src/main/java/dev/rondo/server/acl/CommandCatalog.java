@@ -1,0 +1,62 @@
+package dev.rondo.server.acl;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The commands and categories that rules can name. Immutable. */
+public final class CommandCatalog {
+    /** All ids are smaller than this, as in Redis. */
+    public static final int MAX_COMMANDS = 1024;
+
+    private final Map<String, CommandFacts> byName = new HashMap<>();
+    private final @Nullable CommandFacts[] byId = new CommandFacts[MAX_COMMANDS];
+    private final Map<String, List<CommandFacts>> subcommands = new HashMap<>();
+    private final Map<String, List<CommandFacts>> byCategory = new HashMap<>();
+
+    /** {@code categories} must contain all categories, even those without commands. */
+    public CommandCatalog(Collection<String> categories, Collection<CommandFacts> commands) {
+        categories.forEach(name -> byCategory.put(name, new ArrayList<>()));
+        for (CommandFacts command : commands) {
+            byName.put(command.name(), command);
+            byId[command.id()] = command;
+            command.categories()
+                    .forEach(name -> requireNonNull(byCategory.get(name), name).add(command));
+            if (command.isSubcommand()) {
+                String container = command.name().substring(0, command.name().indexOf('|'));
+                subcommands
+                        .computeIfAbsent(container, name -> new ArrayList<>())
+                        .add(command);
+            }
+        }
+    }
+
+    /** Finds a command or subcommand by its lower-case name. Returns null if there is none. */
+    @Nullable CommandFacts find(String name) {
+        return byName.get(name);
+    }
+
+    /** The command or subcommand with that id. */
+    public CommandFacts of(int id) {
+        CommandFacts command = byId[id];
+        if (command == null) {
+            throw new IllegalArgumentException("no command has the id " + id);
+        }
+        return command;
+    }
+
+    /** The subcommands of a container command; empty for any other command. */
+    List<CommandFacts> subcommandsOf(CommandFacts command) {
+        return subcommands.getOrDefault(command.name(), List.of());
+    }
+
+    /** The commands in a category, by its lower-case name. Null if there is no such category. */
+    @Nullable List<CommandFacts> category(String name) {
+        return byCategory.get(name);
+    }
+}

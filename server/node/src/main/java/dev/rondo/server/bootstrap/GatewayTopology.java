@@ -1,0 +1,33 @@
+package dev.rondo.server.bootstrap;
+
+import dev.rondo.membership.Identity;
+import dev.rondo.membership.Member;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.gateway.Topology;
+import dev.rondo.server.net.ChannelOpener;
+import dev.rondo.server.transport.Purpose;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster of this node, as its gateway sees it. */
+record GatewayTopology(ClusterService cluster) implements Topology {
+    @Override
+    public Member self() {
+        return cluster.self();
+    }
+
+    @Override
+    public @Nullable Member ownerOf(int slot) {
+        return cluster.servedBy(slot);
+    }
+
+    @Override
+    public List<Member> members() {
+        return cluster.reachable();
+    }
+
+    @Override
+    public ChannelOpener transportTo(Member member) {
+        return loop -> cluster.transport().connect(Identity.of(member), Purpose.GATEWAY, loop);
+    }
+}

@@ -1,0 +1,504 @@
+package dev.rondo.server.bootstrap;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.acl.Users;
+import dev.rondo.server.bootstrap.directives.BindAddresses;
+import dev.rondo.server.bootstrap.directives.ClusterAddress;
+import dev.rondo.server.bootstrap.directives.ClusterDirectives;
+import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
+import dev.rondo.server.bootstrap.directives.ConfiguredTls;
+import dev.rondo.server.bootstrap.directives.LiveConfig;
+import dev.rondo.server.bootstrap.process.DataDirectory;
+import dev.rondo.server.bootstrap.process.HeapMeter;
+import dev.rondo.server.bootstrap.process.Housekeeping;
+import dev.rondo.server.client.Clients;
+import dev.rondo.server.client.SlowReplyExecutor;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.GracefulLeave;
+import dev.rondo.server.cluster.commands.ClusterCommands;
+import dev.rondo.server.cluster.commands.ReplicationCommands;
+import dev.rondo.server.cluster.commands.RondoCommands;
+import dev.rondo.server.cluster.raft.ClusterClock;
+import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.cluster.status.ClusterInfo;
+import dev.rondo.server.cluster.status.ClusterMetrics;
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandFamily;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.ErrorStats;
+import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.Journal;
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.OutputLimits;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.console.Console;
+import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.dispatch.AccessControl;
+import dev.rondo.server.dispatch.Dispatcher;
+import dev.rondo.server.dispatch.MemoryStats;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.dispatch.Observers;
+import dev.rondo.server.dispatch.Ownership;
+import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.dispatch.Replayer;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.gateway.Gateway;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.Metrics;
+import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.metrics.node.NodeInfo;
+import dev.rondo.server.metrics.node.NodeMetrics;
+import dev.rondo.server.net.IdleDetector;
+import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.ListenerSettings;
+import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.persistence.snapshot.SnapshotSource;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.replication.Replication;
+import dev.rondo.server.replication.state.ReplicationSettings;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.LibraryAnnouncement;
+import dev.rondo.server.transport.Purpose;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the parts of a node together. {@link StartSequence} starts them, and {@link StopSequence} stops them.
+ *
+ * <p>Some parts need others that are created later. They reach those through callbacks.
+ */
+final class NodeAssembly {
+    private static final int MAX_COMMANDS = 1024;
+
+    private final Config config;
+    private final BindAddresses addresses;
+    private final ClusterAddress address;
+    private final DataDirectory directory;
+    private final TestHooks hooks;
+    private final Clock clock;
+    private final CommandStats stats = new CommandStats(MAX_COMMANDS);
+    private final AtomicReference<Node> node = new AtomicReference<>();
+    private final Housekeeping housekeeping = new Housekeeping();
+    private final SlowReplyExecutor slowReplies = new SlowReplyExecutor();
+    private final HeapMeter heap;
+    private final Watchdog watchdog;
+    private final PauseGate pauseGate = new PauseGate();
+    private final AtomicBoolean activeExpiry = new AtomicBoolean(true);
+    private final Broker broker = new Broker(new ClusterRelay());
+    private final KeyspaceEvents events = new KeyspaceEvents(broker);
+    private final CompletableFuture<Void> assembled = new CompletableFuture<>();
+    private final @Nullable ClusterService cluster;
+    private final @Nullable RaftCluster raft; // null in the other commit modes
+    private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
+    private final @Nullable Gateway gateway;
+    private final ScriptLanes scripts;
+    private final Replayer replayer;
+    private final SlotHistory history = new ClusterHistory();
+    private final Storage storage;
+    private final Listener listener;
+    private final NodeInfo nodeInfo;
+    private final LiveConfig liveConfig;
+    private final @Nullable Console console; // null without a port for it
+    private final @Nullable Monitoring monitoring; // null without a port for it
+    private final Health health;
+    private final StopSequence stopSequence;
+
+    /** Adds each part that has threads or open files to {@code rollback}. The caller must run it after a failure. */
+    NodeAssembly(
+            Config config, BindAddresses addresses, DataDirectory directory, TestHooks hooks, StartupCleanup rollback)
+            throws StartException {
+        rollback.add(housekeeping, Housekeeping::close);
+        this.config = config;
+        this.addresses = addresses;
+        this.address = new ClusterAddress(config, addresses);
+        this.directory = directory;
+        this.hooks = hooks;
+        this.watchdog = new Watchdog(() -> config.get(Config.NODE_TIMEOUT_MS));
+        ClusterClock ofRaft =
+                ConfiguredCommits.isRaft(config) ? new ClusterClock(hooks.clock(), System::nanoTime) : null;
+        this.clock = ofRaft == null ? hooks.clock() : ofRaft;
+        Observers observers = new Observers(clock);
+        boolean clustered = config.get(Config.CLUSTER_ENABLED);
+        Databases databases = new Databases(
+                config.get(Config.DATABASES),
+                clustered ? Slot.Role.ABSENT : Slot.Role.PRIMARY,
+                new DataTypes(hooks.types()));
+        databases.tracking().messenger(task -> housekeeping.after(0, task));
+        this.heap = new HeapMeter(databases.memory());
+        this.replayer = new Replayer(databases, () -> node().commands(), stats);
+        this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(clustered), this::holdBack);
+        this.cluster = clustered ? rollback.add(clusterService(databases), ClusterService::close) : null;
+        this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
+        this.gracefulLeave =
+                cluster == null ? null : new GracefulLeave(cluster, databases.get(0), hooks.redirectTime());
+        Users users = new Users();
+        Clients clients = new Clients(clock, users);
+        this.scripts = new ScriptLanes(this::node, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
+        NetworkStats network = new NetworkStats();
+        Info info = new Info();
+        ConfiguredTls tls = new ConfiguredTls();
+        NodeParts parts = nodeParts(info, network, tls);
+        this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
+        node.set(newNode(databases, parts, users, clients, observers));
+        this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node()), network);
+        rollback.add(listener, Listener::close);
+        tls.apply(config, listener);
+        this.nodeInfo = new NodeInfo(this::node, config, network, broker, watchdog, listener::port);
+        nodeInfo.addTo(info);
+        if (cluster != null) {
+            connect(cluster, info);
+        }
+        if (cluster != null && gateway != null) {
+            open(cluster, gateway, info);
+        }
+        if (config.get(Config.REPLICA_PORT) > 0) {
+            listener.alsoOn(config.get(Config.REPLICA_PORT), () -> new Dispatcher(node(), true));
+        }
+        this.liveConfig =
+                new LiveConfig(config, listener, this::listenerSettings, clients, databases, events, observers);
+        this.console = config.get(Config.CONSOLE_PORT) == 0 ? null : newConsole(tls, users, rollback);
+        this.health = new Health(databases, listener, housekeeping, watchdog, cluster, raft, this::isClosing);
+        this.monitoring = config.get(Config.METRICS_PORT) == 0 ? null : newMonitoring(rollback);
+        this.stopSequence = new StopSequence(
+                config,
+                directory,
+                node(),
+                ports(),
+                cluster,
+                raft,
+                gracefulLeave,
+                housekeeping,
+                slowReplies,
+                heap,
+                watchdog);
+        config.whenChanged(() -> MemoryStats.measure(node())); // compares a new limit with the present use
+        listener.protectWhile(() -> config.get(Config.PROTECTED_MODE)
+                && users.defaultAccount().user().needsNoPassword());
+        assembled.complete(null);
+    }
+
+    /**
+     * Prepares the start of the parts.
+     *
+     * @param startNs {@link System#nanoTime} when the start began
+     */
+    StartSequence newStartSequence(long startNs) {
+        ClusterJoin join = cluster == null
+                ? null
+                : new ClusterJoin(cluster, raft, address, directory, replayer, history, hooks.tables(), startNs);
+        PeriodicTasks tasks = new PeriodicTasks(
+                node(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster, raft);
+        return new StartSequence(
+                config, addresses, node(), liveConfig, ports(), join, news -> logLibrary(news, 0), tasks, health);
+    }
+
+    StopSequence stopSequence() {
+        return stopSequence;
+    }
+
+    Health health() {
+        return health;
+    }
+
+    int port() {
+        return listener.port();
+    }
+
+    /** The slot table that this node follows; null without a cluster. */
+    @Nullable SlotTable table() {
+        return cluster == null ? null : cluster.table();
+    }
+
+    /** See {@link NodeLifecycle#ownJvm}. */
+    void ownJvm() {
+        heap.steerHeap(newLull());
+    }
+
+    private NodeParts nodeParts(Info info, NetworkStats network, ConfiguredTls tls) {
+        return new NodeParts(
+                this::node,
+                config,
+                info,
+                network,
+                tls::outgoing,
+                broker,
+                housekeeping,
+                slowReplies,
+                activeExpiry,
+                scripts,
+                () -> stopSequence.stop(),
+                () -> stopSequence.stopNow());
+    }
+
+    private Node newNode(Databases databases, NodeParts parts, Users users, Clients clients, Observers observers) {
+        CommitMode commitMode = hooks.commits().apply(commitMode());
+        CommandTable table = new CommandTable(commands(parts));
+        AccessControl access = new AccessControl(users, table, config);
+        return new Node(
+                table,
+                databases,
+                cluster == null ? Ownership.ALL_SLOTS : cluster.ownership(),
+                commitMode,
+                access,
+                clients,
+                events,
+                observers,
+                pauseGate,
+                stats,
+                new ErrorStats(),
+                clock,
+                scripts,
+                parts.network(),
+                storage);
+    }
+
+    /** Parts that are made before the node ask for it only when they run. */
+    private Node node() {
+        return requireNonNull(node.get());
+    }
+
+    private Console newConsole(ConfiguredTls tls, Users users, StartupCleanup rollback) {
+        ConsoleNodes nodes = new ConsoleNodes(cluster, tls, addresses.forLocalClients(), config);
+        return rollback.add(new Console(nodes, users, node().commands()), Console::close);
+    }
+
+    private Monitoring newMonitoring(StartupCleanup rollback) {
+        return rollback.add(new Monitoring(metrics(), health::stalledLoops, health::obstacle), Monitoring::close);
+    }
+
+    private IdleDetector newLull() {
+        return new IdleDetector(
+                () -> node().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
+    }
+
+    /** A part can fail on a thread of its own while the constructor still runs. The stop then waits for all parts. */
+    private void stopRefused(String sentence) {
+        if (assembled.isDone()) {
+            stopSequence.stopRefused(sentence);
+        } else {
+            assembled.thenRun(() -> stopSequence.stopRefused(sentence));
+        }
+    }
+
+    private boolean isClosing() {
+        return stopSequence.isClosing();
+    }
+
+    private Ports ports() {
+        return new Ports(listener, console, monitoring);
+    }
+
+    private SnapshotSource snapshotNeeds(boolean clustered) {
+        return new NodeSnapshotSource(() -> scripts, clustered ? history : null, stats, clock);
+    }
+
+    /** The parts that have metrics. */
+    private List<Consumer<Metrics>> metrics() {
+        List<Consumer<Metrics>> parts = new ArrayList<>();
+        parts.add(new NodeMetrics(node(), config, watchdog)::addTo);
+        if (cluster != null) {
+            parts.add(new ClusterMetrics(
+                    cluster, node().databases().get(0), node().commitMode().figures())::addTo);
+        }
+        if (raft != null) {
+            parts.add(raft::addTo);
+        }
+        if (console != null) {
+            parts.add(console::addTo);
+        }
+        return parts;
+    }
+
+    private List<CommandSpec> commands(NodeParts parts) {
+        List<CommandFamily> families = BuiltIns.families(hooks.types(), () -> config.get(Config.MAX_BULK_BYTES));
+        List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
+        commands.addAll(Commands.ofNode(parts, families));
+        commands.addAll(new ClusterCommands(cluster, () -> stopSequence.leave(), () -> node().observers()
+                        .load()
+                        .slots())
+                .commands());
+        commands.addAll(
+                new RondoCommands(cluster, config, gateway == null ? List.of() : gateway.subcommands()).commands());
+        commands.addAll(
+                new ReplicationCommands(cluster, new AofSyncState(storage)).commands(config.get(Config.COMMIT_MODE)));
+        return commands;
+    }
+
+    /** Lets in the gateways of other nodes, and opens the port of this node's own one if it has one. */
+    private void open(ClusterService of, Gateway own, Info info) {
+        of.transport().accept(Purpose.GATEWAY, listener.loops(), (caller, link) -> listener.acceptFromNode(link));
+        int port = config.get(Config.GATEWAY_PORT);
+        if (port > 0) {
+            listener.alsoOn(port, own::newHandler);
+            own.addTo(info);
+        }
+    }
+
+    /** Connects the parts that only a cluster has with the other parts. */
+    private void connect(ClusterService of, Info info) {
+        of.whenAskedToLeave(() -> stopSequence.leave());
+        Clients clients = node().clients();
+        of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
+        of.whenSettingsChange(new ClusterDirectives(config, of::change)::follow);
+        scripts.functions().announceTo(news -> {
+            of.replication().publish(ClusterMessages.library(news));
+            logLibrary(news, news.version());
+        });
+        of.replication().limitFullSyncs(() -> config.get(Config.COPY_RATE));
+        new ClusterInfo(
+                        of,
+                        node().databases().get(0),
+                        () -> gracefulLeave != null && gracefulLeave.isUnderWay(),
+                        () -> config.get(Config.COMMIT_MODE),
+                        node().commitMode().figures())
+                .addTo(info);
+        if (raft != null) {
+            raft.addTo(info);
+        }
+    }
+
+    /** Appends a change of a function library to the log, in a cluster with its version. */
+    private void logLibrary(LibraryAnnouncement news, long version) {
+        storage.aof().library(Ascii.bytes(news.name()), version, news.isDeletion() ? null : news.code());
+    }
+
+    /** The positions of a cluster node's slots, for its files. */
+    private final class ClusterHistory implements SlotHistory {
+        @Override
+        public @Nullable String termOf(Slot slot) {
+            return replication().termOf(slot);
+        }
+
+        @Override
+        public void restore(Slot slot, String term) {
+            replication().restore(slot, term);
+        }
+
+        private Replication replication() {
+            return requireNonNull(cluster).replication();
+        }
+    }
+
+    /** Holds writes back while the disk is too slow for them. */
+    private void holdBack(boolean isBehind) {
+        if (isBehind) {
+            pauseGate.pause(PauseGate.Cause.DISK, PauseGate.Mode.WRITE, Long.MAX_VALUE);
+        } else {
+            pauseGate.unpause(PauseGate.Cause.DISK);
+        }
+    }
+
+    /** The commit mode, which follows the configuration. */
+    private CommitMode commitMode() {
+        CommitRules rules = new ConfiguredCommits(config);
+        if (cluster == null) {
+            return storage.commits(rules);
+        }
+        if (raft != null) {
+            return raft.commitMode();
+        }
+        return storage.commits(cluster.replication().replicaMode(rules));
+    }
+
+    private RaftCluster raftCluster(ClusterService of, Databases databases, ClusterClock time, StartupCleanup rollback)
+            throws StartException {
+        try {
+            RaftCluster made = new RaftCluster(
+                    of,
+                    databases,
+                    new WatchedEffects(hooks.effects().apply(replayer::apply), watchdog),
+                    new ConfiguredCommits(config),
+                    time,
+                    directory.path(),
+                    address.otherSeeds(),
+                    this::slotLeft,
+                    this::holdBack,
+                    this::stopRefused);
+            rollback.add(made, RaftCluster::close);
+            of.governBy(made);
+            return made;
+        } catch (IOException e) {
+            throw new StartException(e);
+        }
+    }
+
+    private ClusterService clusterService(Databases databases) throws StartException {
+        Journal journal = ConfiguredCommits.isRaft(config)
+                ? Journal.NONE
+                : storage.slotLog(command -> node().commands().keysOf(command), history);
+        return new ClusterService(
+                address.member(directory),
+                databases.get(0),
+                hooks.tombstoneBudget().get(),
+                () -> config.get(Config.OUTPUT_LIMITS)
+                        .of(OutputLimits.ClientClass.REPLICA)
+                        .hardBytes(),
+                command -> node().commands().keysOf(command),
+                hooks.effects().apply(replayer::apply),
+                new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
+                ReplicationSettings.DEFAULT.with(journal, eventLoops()),
+                watchdog,
+                this::stopRefused,
+                this::slotLeft);
+    }
+
+    /** Called, under the slot's lock, when this node no longer serves the slot. */
+    private void slotLeft(Slot slot) {
+        broker.dropShardSubscribers(slot.index());
+        node().observers().load().left(slot);
+    }
+
+    /** Passes messages that clients publish on this node to the other nodes. */
+    private final class ClusterRelay implements Relay {
+        @Override
+        public void publish(byte[] channel, byte[] message) {
+            if (cluster != null) {
+                cluster.replication().publish(channel, message);
+            }
+        }
+
+        @Override
+        public void publishShard(int slot, byte[] channel, byte[] message) {
+            if (cluster != null) {
+                cluster.publishToShard(slot, channel, message);
+            }
+        }
+    }
+
+    /** By default, one core is left to replication, the disk and the garbage collector. */
+    private int eventLoops() {
+        int loops = config.get(Config.IO_THREADS);
+        return loops > 0 ? loops : Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+    }
+
+    private ListenerSettings listenerSettings() {
+        return new ListenerSettings(
+                addresses.all(),
+                config.get(Config.PORT),
+                config.get(Config.TCP_BACKLOG),
+                config.get(Config.MAX_CLIENTS),
+                eventLoops(),
+                (int) (long) config.get(Config.MAX_BULK_BYTES),
+                config.get(Config.MAX_QUERY_BYTES),
+                config.get(Config.TCP_KEEPALIVE));
+    }
+}

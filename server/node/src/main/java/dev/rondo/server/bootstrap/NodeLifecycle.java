@@ -1,0 +1,123 @@
+package dev.rondo.server.bootstrap;
+
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.bootstrap.directives.BindAddresses;
+import dev.rondo.server.bootstrap.process.DataDirectory;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StartException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** One node from its creation to its stop. The command line and the public API both run nodes through this class. */
+public final class NodeLifecycle implements AutoCloseable {
+    private final NodeAssembly parts;
+    private final StartSequence startSequence;
+    private final StopSequence stopSequence;
+
+    private NodeLifecycle(NodeAssembly parts, long startNs) {
+        this.parts = parts;
+        this.startSequence = parts.newStartSequence(startNs);
+        this.stopSequence = parts.stopSequence();
+    }
+
+    /**
+     * Starts a node. Returns when it serves clients.
+     *
+     * @throws StartException with a sentence that says why the node can't start
+     */
+    public static NodeLifecycle start(Config config, TestHooks hooks) throws StartException {
+        NodeLifecycle node = prepare(config, hooks, System.nanoTime());
+        node.open();
+        return node;
+    }
+
+    /**
+     * Creates a node, which serves clients after {@link #open}. The node can be closed at any time. If the creation
+     * fails, nothing stays open.
+     *
+     * @param startNs {@link System#nanoTime} when the start began
+     */
+    public static NodeLifecycle prepare(Config config, TestHooks hooks, long startNs) throws StartException {
+        StartChecks.run(config);
+        BindAddresses addresses = BindAddresses.of(config);
+        DataDirectory directory = DataDirectory.open(Path.of(config.get(Config.DIR)));
+        StartupCleanup rollback = new StartupCleanup();
+        rollback.add(directory, StopSequence::release);
+        try {
+            return new NodeLifecycle(new NodeAssembly(config, addresses, directory, hooks, rollback), startNs);
+        } catch (StartException | RuntimeException | Error e) {
+            rollback.run();
+            throw e;
+        }
+    }
+
+    /**
+     * Lets this node set options of the JVM. Must be called only if nothing else uses the JVM.
+     *
+     * @param outOfHeap ends the process
+     */
+    public void ownJvm(Runnable outOfHeap) {
+        stopSequence.heapWatch().endBy(outOfHeap);
+        parts.ownJvm();
+    }
+
+    /** Joins the cluster and serves clients. Closes the node if this fails. */
+    public void open() throws StartException {
+        try {
+            stopSequence.heapWatch().start();
+            startSequence.run();
+        } catch (StartException | RuntimeException | Error e) {
+            stopSequence.closeAfterFailedStart();
+            String reason = stopSequence.reason();
+            if (reason != null) {
+                throw new StartException(reason, e);
+            }
+            throw e;
+        }
+    }
+
+    /** The port that clients without TLS connect to. If there is none, the port with TLS. */
+    public int port() {
+        return parts.port();
+    }
+
+    /** Whether the node serves clients and was not told to stop. */
+    public boolean isRunning() {
+        return parts.health().isRunning();
+    }
+
+    /** Why clients and upgrades should wait for this node, as a sentence; null if they need not. */
+    public @Nullable String obstacle() {
+        return parts.health().obstacle();
+    }
+
+    /** The slot table that this node follows; null without a cluster. */
+    public @Nullable SlotTable table() {
+        return parts.table();
+    }
+
+    /** Sets an action that runs when the node has stopped and released its data folder. */
+    public void whenStopped(Runnable action) {
+        stopSequence.whenStopped(action);
+    }
+
+    /** Waits until the node has stopped and returns the exit code of its process. */
+    public int awaitStop() throws InterruptedException {
+        return stopSequence.awaitStop();
+    }
+
+    /** Stops the node in order. Does nothing if it is already closed or closing. */
+    @Override
+    public void close() {
+        stopSequence.close();
+    }
+
+    /**
+     * Stops the node without a handover. To clients and other nodes it looks as if its process had been killed.
+     *
+     * @param drainTimeoutMs how long to wait until the replicas have the last writes
+     */
+    public void crash(long drainTimeoutMs) {
+        stopSequence.crash(drainTimeoutMs);
+    }
+}

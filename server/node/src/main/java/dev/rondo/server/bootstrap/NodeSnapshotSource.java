@@ -1,0 +1,53 @@
+package dev.rondo.server.bootstrap;
+
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.persistence.snapshot.SnapshotSource;
+import dev.rondo.server.scripting.FunctionLibrary;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What snapshots need of this node.
+ *
+ * @param scripts the scripts of this node, which are created later
+ * @param history null without a cluster
+ */
+record NodeSnapshotSource(Supplier<ScriptLanes> scripts, @Nullable SlotHistory history, CommandStats stats, Clock clock)
+        implements SnapshotSource {
+    @Override
+    public void betweenScripts(Runnable action) throws InterruptedException {
+        scripts.get().betweenScripts(action);
+    }
+
+    @Override
+    public List<byte[]> libraries() {
+        return scripts.get().functions().all().stream()
+                .map(FunctionLibrary::code)
+                .toList();
+    }
+
+    @Override
+    public String libraryVersions(List<byte[]> libraries) {
+        return scripts.get().functions().news().stream()
+                .filter(news ->
+                        news.isDeletion() || libraries.stream().anyMatch(code -> Arrays.equals(code, news.code())))
+                .map(news -> news.version() + " " + news.name() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    @Override
+    public long changes() {
+        return stats.sum(shard -> shard.changes);
+    }
+
+    @Override
+    public long nowMs() {
+        return clock.nowMs();
+    }
+}

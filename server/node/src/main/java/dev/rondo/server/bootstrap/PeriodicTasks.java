@@ -1,0 +1,111 @@
+package dev.rondo.server.bootstrap;
+
+import dev.rondo.server.bootstrap.directives.LiveConfig;
+import dev.rondo.server.bootstrap.process.HeapMeter;
+import dev.rondo.server.bootstrap.process.Housekeeping;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.dispatch.ClientEvictor;
+import dev.rondo.server.dispatch.ExpiredKeys;
+import dev.rondo.server.dispatch.MemoryStats;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.eviction.Evictor;
+import dev.rondo.server.keyspace.Expirer;
+import dev.rondo.server.metrics.node.NodeInfo;
+import dev.rondo.server.persistence.Storage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** The work that a node repeats at regular times. All of it runs on the thread of {@link Housekeeping}. */
+final class PeriodicTasks {
+    private static final int TICK_MS = 100;
+    private static final int IDLE_CHECK_MS = 1000;
+    /** Maximum duration of one round of background eviction. */
+    private static final long EVICTION_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private final Node node;
+    private final Config config;
+    private final Housekeeping housekeeping;
+    private final HeapMeter heap;
+    private final NodeInfo nodeInfo;
+    private final LiveConfig liveConfig;
+    private final AtomicBoolean activeExpiry;
+    private final @Nullable ClusterService cluster;
+    private final @Nullable RaftCluster raft; // null in the other commit modes
+    private final Clock clock;
+    private final PauseGate pauseGate;
+    private final ScriptLanes scripts;
+    private final Storage storage;
+
+    PeriodicTasks(
+            Node node,
+            Config config,
+            Housekeeping housekeeping,
+            HeapMeter heap,
+            NodeInfo nodeInfo,
+            LiveConfig liveConfig,
+            AtomicBoolean activeExpiry,
+            @Nullable ClusterService cluster,
+            @Nullable RaftCluster raft) {
+        this.node = node;
+        this.config = config;
+        this.housekeeping = housekeeping;
+        this.heap = heap;
+        this.nodeInfo = nodeInfo;
+        this.liveConfig = liveConfig;
+        this.activeExpiry = activeExpiry;
+        this.cluster = cluster;
+        this.raft = raft;
+        this.clock = node.clock();
+        this.pauseGate = node.pauseGate();
+        this.scripts = node.scripts();
+        this.storage = node.storage();
+    }
+
+    /** Must be called once, when the node serves. The tasks end when the housekeeping is closed. */
+    void start() {
+        heap.start();
+        Evictor evictor = node.newEvictor();
+        ClientEvictor clientEvictor = new ClientEvictor(node, config);
+        housekeeping.every(TICK_MS, () -> {
+            pauseGate.tick(clock.nowMs());
+            MemoryStats.measure(node);
+            heap.tick();
+            clientEvictor.run();
+            evictor.makeRoom(EVICTION_NS);
+            scripts.tick();
+            storage.tick();
+            node.databases().tracking().shrink(node.databases());
+            nodeInfo.sample();
+        });
+        if (cluster != null) {
+            cluster.renewAllowances(housekeeping::every);
+        }
+        if (raft != null) {
+            housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes
+        }
+        Expirer expirer = new Expirer(
+                node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));
+        housekeeping.every(this::expiryPeriodMs, () -> expire(expirer));
+        housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
+    }
+
+    private long expiryPeriodMs() {
+        return 1000 / config.get(Config.HZ);
+    }
+
+    /** Active expiry runs hz times a second, and takes at most a quarter of the time. */
+    private void expire(Expirer expirer) {
+        if (activeExpiry.get()) {
+            long budgetNs = TimeUnit.MILLISECONDS.toNanos(expiryPeriodMs()) / 4;
+            long beganNs = System.nanoTime();
+            expirer.run(budgetNs);
+            nodeInfo.expired(System.nanoTime() - beganNs, budgetNs);
+        }
+    }
+}

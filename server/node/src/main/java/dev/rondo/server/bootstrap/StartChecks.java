@@ -1,0 +1,96 @@
+package dev.rondo.server.bootstrap;
+
+import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
+import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.SavePoints;
+import dev.rondo.server.config.StartException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Refuses configurations with which a node can't work, when it starts and when the configuration changes. */
+final class StartChecks {
+    private static final String NOT_IN_CLUSTER =
+            "save: a cluster node does not load snapshots; leave it out, and keep the data on disk with appendonly yes";
+
+    private StartChecks() {}
+
+    /**
+     * Loads the secrets, and checks the configuration.
+     *
+     * @throws StartException with a sentence that says what to change
+     */
+    static void run(Config config) throws StartException {
+        try {
+            config.secrets().load();
+        } catch (ConfigException e) {
+            throw new StartException(e);
+        }
+        checkCommits(config);
+        checkStorage(config);
+        if (config.get(Config.GATEWAY_PORT) > 0 && !config.get(Config.CLUSTER_ENABLED)) {
+            throw new StartException("--gateway-port: a server without a cluster needs no gateway; clients use --port");
+        }
+        if (config.get(Config.REPLICA_PORT) > 0 && !config.get(Config.CLUSTER_ENABLED)) {
+            throw new StartException("--replica-port: a server without a cluster has no copies of other nodes' slots");
+        }
+        checkFolder(config);
+    }
+
+    /** A cluster node has no save points: a snapshot of one node alone would be of little use. */
+    private static void checkStorage(Config config) throws StartException {
+        if (!config.get(Config.CLUSTER_ENABLED)) {
+            return;
+        }
+        if (!config.isGiven(Config.SAVE)) {
+            config.correct(Config.SAVE, SavePoints.NONE);
+        }
+        try {
+            checkPoints(config.get(Config.SAVE));
+        } catch (ConfigException e) {
+            throw new StartException(e);
+        }
+        config.checkChanges(Config.SAVE, StartChecks::checkPoints);
+    }
+
+    /**
+     * Refuses a folder with the files of another commit mode. The mode raft has a log of its own, so the node would
+     * start without the keys in the other log.
+     */
+    private static void checkFolder(Config config) throws StartException {
+        Path folder = Path.of(config.get(Config.DIR));
+        List<String> ofOtherModes = ConfiguredCommits.isRaft(config)
+                ? List.of(config.get(Config.APPEND_DIR_NAME), config.get(Config.APPEND_FILENAME))
+                : List.of(RaftCluster.FOLDER);
+        for (String name : ofOtherModes) {
+            if (Files.exists(folder.resolve(name))) {
+                throw new StartException(folder.resolve(name) + " has the data of another commit mode;"
+                        + " export it with the old mode and rondo export, or give this node another folder");
+            }
+        }
+    }
+
+    private static void checkPoints(SavePoints points) throws ConfigException {
+        if (!points.all().isEmpty()) {
+            throw new ConfigException(NOT_IN_CLUSTER);
+        }
+    }
+
+    private static void checkCommits(Config config) throws StartException {
+        try {
+            ConfiguredCommits.check(config);
+        } catch (ConfigException e) {
+            throw new StartException(e);
+        }
+        boolean isRaft = ConfiguredCommits.isRaft(config);
+        config.checkChanges(Config.COMMIT_MODE, mode -> {
+            if (mode.equals("raft") != isRaft) {
+                throw new ConfigException("a cluster can't change to commit-mode raft or from it while it runs;"
+                        + " start another one, and copy the keys with rondo export and import");
+            }
+        });
+        config.checkChanges(ConfiguredCommits::check);
+    }
+}

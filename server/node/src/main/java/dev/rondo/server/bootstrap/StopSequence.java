@@ -1,0 +1,259 @@
+package dev.rondo.server.bootstrap;
+
+import dev.rondo.server.bootstrap.process.DataDirectory;
+import dev.rondo.server.bootstrap.process.HeapMeter;
+import dev.rondo.server.bootstrap.process.HeapWatch;
+import dev.rondo.server.bootstrap.process.Housekeeping;
+import dev.rondo.server.client.SlowReplyExecutor;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.GracefulLeave;
+import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.console.Console;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.jvm.Guard;
+import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.net.Listener;
+import dev.rondo.server.persistence.Storage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the parts of a node in order. Any thread may ask for the stop at any time, also during the start. The parts are
+ * stopped only once.
+ */
+final class StopSequence {
+    private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
+
+    /** How long a cluster node waits until its clients have their last replies. */
+    private static final long LAST_REPLIES_TIMEOUT_MS = 1_000;
+
+    private static final long DRAIN_TIMEOUT_MS = 5_000;
+    private static final long MS_PER_S = 1000;
+
+    private final Config config;
+    private final DataDirectory directory;
+    private final ScriptLanes scripts;
+    private final Storage storage;
+    private final Listener listener;
+    private final @Nullable Console console; // null without a port for it
+    private final @Nullable Monitoring monitoring; // null without a port for it
+    private final @Nullable ClusterService cluster;
+    private final @Nullable RaftCluster raft; // null in the other commit modes
+    private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
+    private final Housekeeping housekeeping;
+    private final SlowReplyExecutor slowReplies;
+    private final HeapMeter heap;
+    private final HeapWatch heapWatch;
+    private final Watchdog watchdog;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile Runnable afterwards = () -> {};
+    private volatile int exitCode;
+    private volatile @Nullable String stopReason; // null unless the node has stopped by itself
+
+    StopSequence(
+            Config config,
+            DataDirectory directory,
+            Node node,
+            Ports ports,
+            @Nullable ClusterService cluster,
+            @Nullable RaftCluster raft,
+            @Nullable GracefulLeave gracefulLeave,
+            Housekeeping housekeeping,
+            SlowReplyExecutor slowReplies,
+            HeapMeter heap,
+            Watchdog watchdog) {
+        this.config = config;
+        this.directory = directory;
+        this.scripts = node.scripts();
+        this.storage = node.storage();
+        this.listener = ports.listener();
+        this.console = ports.console();
+        this.monitoring = ports.monitoring();
+        this.cluster = cluster;
+        this.raft = raft;
+        this.gracefulLeave = gracefulLeave;
+        this.housekeeping = housekeeping;
+        this.slowReplies = slowReplies;
+        this.heap = heap;
+        this.heapWatch = new HeapWatch(node.databases().memory(), this::stopOutOfHeap);
+        this.watchdog = watchdog;
+    }
+
+    /** Whether the stop has begun. */
+    boolean isClosing() {
+        return closing.get();
+    }
+
+    /** Why the node has stopped by itself, as a sentence; null if it has not. */
+    @Nullable String reason() {
+        return stopReason;
+    }
+
+    /** Sets an action that runs when the node has stopped and released its data folder. */
+    void whenStopped(Runnable action) {
+        afterwards = action;
+    }
+
+    /** Like {@link #stop}, for a node that can't go on. Its exit code reports a failure. */
+    void stopRefused(String sentence) {
+        stopReason = sentence;
+        exitCode = 1;
+        stop();
+    }
+
+    /** Stops the node when it runs out of heap. The caller starts it. */
+    HeapWatch heapWatch() {
+        return heapWatch;
+    }
+
+    /** Stops the node without a handover, which would need memory. The JVM goes on. */
+    private void stopOutOfHeap() {
+        stopReason = HeapWatch.SENTENCE;
+        exitCode = 1;
+        try {
+            end(() -> log.error(HeapWatch.SENTENCE));
+            crash(0);
+        } catch (OutOfMemoryError e) { // those who wait must learn of the end nevertheless
+            stopped.countDown();
+            throw e;
+        }
+    }
+
+    /** Stops the node on a new thread, because the stop may wait for the thread of the caller. */
+    void stop() {
+        new Thread(this::close, "stop").start();
+    }
+
+    /** Like {@link #stop}, for a node that will not return. With Raft, other nodes first take its places. */
+    void leave() {
+        Runnable leave = () -> {
+            if (raft != null) {
+                end(() -> raft.retire(Duration.ofSeconds(config.get(Config.LEAVE_TIMEOUT))));
+            }
+            close();
+        };
+        new Thread(leave, "leave").start();
+    }
+
+    /** Like {@link #stop}, but does not hand over the node's slots, and ends a handover that has already begun. */
+    void stopNow() {
+        if (gracefulLeave != null) {
+            gracefulLeave.hurry();
+        }
+        stop();
+    }
+
+    /** Waits until the node has stopped and returns the exit code of its process. */
+    int awaitStop() throws InterruptedException {
+        stopped.await();
+        return exitCode;
+    }
+
+    /** Like {@link #close}. Sets exit code 1, unless the node was already stopping. */
+    void closeAfterFailedStart() {
+        exitCode = closing.get() ? exitCode : 1;
+        close();
+    }
+
+    /** See {@link NodeLifecycle#close}. */
+    void close() {
+        if (!closing.compareAndSet(false, true)) {
+            return;
+        }
+        if (cluster != null) {
+            cluster.stopJoining();
+            scripts.hurry();
+            end(this::handOver);
+            end(() -> listener.finish(LAST_REPLIES_TIMEOUT_MS));
+        }
+        stopParts(DRAIN_TIMEOUT_MS, ClusterService::close);
+    }
+
+    /** Lets other nodes serve this node's slots, and sends the clients there. */
+    private void handOver() {
+        if (raft != null) {
+            raft.handOver();
+        }
+        if (gracefulLeave != null && exitCode == 0) {
+            long timeoutMs = config.get(Config.LEAVE_TIMEOUT) * MS_PER_S;
+            long leftMs = raft == null ? gracefulLeave.handOver(timeoutMs) : timeoutMs;
+            gracefulLeave.redirectClients(leftMs, !listener.connections().isEmpty());
+        }
+    }
+
+    /** See {@link NodeLifecycle#crash}. */
+    void crash(long drainTimeoutMs) {
+        if (closing.compareAndSet(false, true)) {
+            stopParts(drainTimeoutMs, ClusterService::crash);
+        }
+    }
+
+    private void stopParts(long drainTimeoutMs, Consumer<ClusterService> leave) {
+        if (console != null) {
+            end(console::close);
+        }
+        end(listener::close); // no client gets an answer from here on
+        end(slowReplies::close);
+        end(this::endScripts);
+        if (raft != null) {
+            end(raft::close);
+        }
+        if (cluster != null) {
+            end(() -> cluster.drain(drainTimeoutMs));
+            end(() -> leave.accept(cluster));
+        }
+        saveLast(); // only now, since other nodes have handed over slots and writes until here
+        end(housekeeping::close);
+        end(heap::close);
+        end(heapWatch::close);
+        end(watchdog::close);
+        if (monitoring != null) {
+            end(monitoring::close);
+        }
+        release(directory);
+        end(afterwards);
+        log.info("Stopped");
+        stopped.countDown();
+    }
+
+    private void endScripts() {
+        boolean saves = storage.savesAtEnd();
+        if (!scripts.close(Duration.ofSeconds(saves ? config.get(Config.SHUTDOWN_TIMEOUT) : 0)) && saves) {
+            storage.endWithoutSaving();
+            exitCode = 1;
+            log.error("No snapshot is saved, since a script has written and did not end within shutdown-timeout");
+        }
+    }
+
+    private void saveLast() {
+        try {
+            storage.close();
+        } catch (IOException | RuntimeException | Error e) {
+            exitCode = 1;
+            log.error("The keys could not be saved, and the changes since the last snapshot are lost", e);
+        }
+    }
+
+    /** Releases the data folder. A failure is only logged. */
+    static void release(DataDirectory directory) {
+        try {
+            directory.close();
+        } catch (IOException e) {
+            log.warn("Releasing the data folder failed", e);
+        }
+    }
+
+    /** Runs one step of the stop. If the step fails, the error is logged, and the next steps run nevertheless. */
+    private static void end(Runnable part) {
+        Guard.run(log, "A part of the node did not end in order", part);
+    }
+}

@@ -1,0 +1,74 @@
+package dev.rondo.server.bootstrap;
+
+import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.TypeDefinition;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.keyspace.TombstoneBudget;
+import dev.rondo.server.replication.protocol.EffectApplier;
+import dev.rondo.server.types.BuiltIns;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Hooks between the parts of a node. Tests use them to break the node on purpose, and to verify that their checks
+ * notice it. Only this package can use hooks other than {@link #NONE}.
+ *
+ * @param effects between the stream of a primary and this node's copies
+ * @param tables between the membership and this node's roles
+ * @param commits between the configured commit mode and the dispatcher
+ * @param tombstoneBudget the memory limit for tombstones
+ * @param clock the wall clock of commands and expiry
+ * @param redirectTime the nanoseconds by which a stopping node decides how long it redirects clients
+ * @param types the data types besides strings
+ */
+public record TestHooks(
+        UnaryOperator<EffectApplier> effects,
+        UnaryOperator<ClusterListener> tables,
+        UnaryOperator<CommitMode> commits,
+        Supplier<TombstoneBudget> tombstoneBudget,
+        Clock clock,
+        LongSupplier redirectTime,
+        List<TypeDefinition<?>> types) {
+    public static final TestHooks NONE = new TestHooks(
+            UnaryOperator.identity(),
+            UnaryOperator.identity(),
+            UnaryOperator.identity(),
+            TombstoneBudget::new,
+            Clock.system(),
+            System::nanoTime,
+            BuiltIns.DEFINITIONS);
+
+    public TestHooks withEffects(UnaryOperator<EffectApplier> other) {
+        return new TestHooks(other, tables, commits, tombstoneBudget, clock, redirectTime, types);
+    }
+
+    public TestHooks withTables(UnaryOperator<ClusterListener> other) {
+        return new TestHooks(effects, other, commits, tombstoneBudget, clock, redirectTime, types);
+    }
+
+    public TestHooks withCommits(UnaryOperator<CommitMode> other) {
+        return new TestHooks(effects, tables, other, tombstoneBudget, clock, redirectTime, types);
+    }
+
+    public TestHooks withTombstoneBudget(Supplier<TombstoneBudget> other) {
+        return new TestHooks(effects, tables, commits, other, clock, redirectTime, types);
+    }
+
+    public TestHooks withClock(Clock other) {
+        return new TestHooks(effects, tables, commits, tombstoneBudget, other, redirectTime, types);
+    }
+
+    public TestHooks withRedirectTime(LongSupplier other) {
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, other, types);
+    }
+
+    public TestHooks withType(TypeDefinition<?> added) {
+        List<TypeDefinition<?>> all = new ArrayList<>(types);
+        all.add(added);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, redirectTime, List.copyOf(all));
+    }
+}

@@ -1,0 +1,76 @@
+package dev.rondo.server.bootstrap.directives;
+
+import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StartException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the cluster's secret from the configuration. Without a secret, a node starts only if its bus is on loopback, or
+ * if the operator trusts the network.
+ *
+ * <p>The rule does not look at users, passwords or protected-mode. These can change while the node runs, and the secret
+ * can't.
+ */
+final class BusSecret {
+    private static final Logger log = LoggerFactory.getLogger(BusSecret.class);
+
+    private BusSecret() {}
+
+    /**
+     * Returns the same bus configuration with the configured name and secret.
+     *
+     * @throws StartException if the bus would be open to other machines, or if directives contradict one another
+     */
+    static BusConfig of(Config config, BusConfig bus) throws StartException {
+        String secret = config.get(Config.CLUSTER_SECRET);
+        boolean isOptional = config.get(Config.SECRET_OPTIONAL);
+        String old = config.get(Config.CLUSTER_OLD_SECRET);
+        if (secret.isEmpty() && (isOptional || !old.isEmpty())) {
+            throw new StartException("cluster-old-secret and cluster-secret-optional are for the time in which a"
+                    + " cluster gets another secret; set that one as cluster-secret");
+        }
+        if (isOptional && !old.isEmpty()) {
+            throw new StartException("with cluster-secret-optional yes the cluster has had no secret, so there is no"
+                    + " cluster-old-secret; leave one of them out");
+        }
+        boolean isOpen = secret.isEmpty() || isOptional;
+        if (isOpen && !config.get(Config.ALLOW_OPEN_BUS) && !isLoopback(bus.bindHost())) {
+            throw new StartException("whoever reaches the cluster bus on " + bus.bindHost()
+                    + " could read and change all data without a password; give all nodes the same --cluster-secret,"
+                    + " or say --cluster-allow-open-bus yes if you trust everybody in that network");
+        }
+        if (secret.isEmpty() && config.get(Config.TLS_CLUSTER)) {
+            throw new StartException("tls-cluster needs cluster-secret, because the TLS between nodes comes from the"
+                    + " secret; a certificate alone does not make a node");
+        }
+        if (isOpen
+                && !(config.get(Config.REQUIRE_PASS).isEmpty()
+                        && config.get(Config.ACL_FILE).isEmpty())) {
+            log.warn("Passwords do not protect the ports between nodes: whoever reaches them can act as any user."
+                    + " Only cluster-secret, without cluster-secret-optional, keeps strangers out");
+        }
+        String name = config.get(Config.CLUSTER_NAME);
+        String[] secrets =
+                Stream.of(secret, old).filter(each -> !each.isEmpty()).toArray(String[]::new);
+        try {
+            return bus.withSecurity(
+                    isOptional ? ClusterSecurity.withOptionalSecret(name, secret) : ClusterSecurity.of(name, secrets));
+        } catch (IllegalArgumentException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static boolean isLoopback(String host) throws StartException {
+        try {
+            return InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            throw new StartException("the bus address " + host + " cannot be resolved", e);
+        }
+    }
+}

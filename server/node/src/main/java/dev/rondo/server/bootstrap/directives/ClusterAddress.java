@@ -1,0 +1,124 @@
+package dev.rondo.server.bootstrap.directives;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.placement.failover.LostSlotPolicy;
+import dev.rondo.server.bootstrap.process.DataDirectory;
+import dev.rondo.server.bootstrap.process.KnownPeers;
+import dev.rondo.server.bootstrap.process.NodeIdFile;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.file.FileFormat;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The addresses and ports at which other nodes and clients reach this node. They come from the directives, which are
+ * checked and completed here. Immutable.
+ */
+public final class ClusterAddress {
+    private static final int BUS_PORT_OFFSET = 10_000;
+    private static final int MAX_PORT = 65_535;
+
+    private final Config config;
+    private final BindAddresses addresses;
+
+    public ClusterAddress(Config config, BindAddresses addresses) {
+        this.config = config;
+        this.addresses = addresses;
+    }
+
+    /**
+     * This node as a member of its cluster, in a new incarnation.
+     *
+     * @param directory the folder that keeps the node's id
+     */
+    public Member member(DataDirectory directory) throws StartException {
+        try {
+            int announcedPort = config.get(Config.ANNOUNCE_PORT);
+            int announcedTlsPort = config.get(Config.ANNOUNCE_TLS_PORT);
+            int announcedReplicaPort = config.get(Config.ANNOUNCE_REPLICA_PORT);
+            int announcedBusPort = config.get(Config.ANNOUNCE_BUS_PORT);
+            return new Member(
+                    NodeIdFile.loadOrCreate(directory.path()),
+                    System.currentTimeMillis() << 16
+                            | ThreadLocalRandom.current().nextInt(1 << 16),
+                    announcedHost(),
+                    announcedPort == 0 ? config.get(Config.PORT) : announcedPort,
+                    announcedTlsPort == 0 ? config.get(Config.TLS_PORT) : announcedTlsPort,
+                    config.get(Config.REPLICA_PORT) == 0 || announcedReplicaPort == 0
+                            ? config.get(Config.REPLICA_PORT)
+                            : announcedReplicaPort,
+                    announcedBusPort == 0 ? busPort() : announcedBusPort,
+                    config.get(Config.ZONE),
+                    config.get(Config.WEIGHT));
+        } catch (FileFormat.UnknownVersionException e) {
+            throw new StartException(e);
+        } catch (IOException e) {
+            throw new StartException("the node's id can't be kept: " + e.getMessage(), e);
+        }
+    }
+
+    private String announcedHost() {
+        String announced = config.get(Config.ANNOUNCE_IP);
+        return announced.isEmpty() ? addresses.first() : announced;
+    }
+
+    /** The first bound address. If it stands for every address, the announced address. */
+    private String busHost() throws StartException {
+        if (!addresses.isEvery()) {
+            return addresses.first();
+        }
+        String announced = config.get(Config.ANNOUNCE_IP);
+        if (announced.isEmpty()) {
+            throw new StartException(
+                    "--bind " + addresses.first() + ": the other nodes need to know one address of this node;"
+                            + " name it with --cluster-announce-ip");
+        }
+        return announced;
+    }
+
+    /** The number of nodes that {@code join} names, without this node's own address. */
+    public int otherSeeds() throws StartException {
+        Set<String> seeds = new HashSet<>(config.get(Config.JOIN));
+        seeds.remove(busHost() + ":" + busPort());
+        return seeds.size();
+    }
+
+    private int busPort() throws StartException {
+        int configured = config.get(Config.CLUSTER_PORT);
+        int port = configured == 0 ? BindAddresses.mainPort(config) + BUS_PORT_OFFSET : configured;
+        if (port + BusConfig.TRANSPORT_PORT_OFFSET > MAX_PORT) {
+            throw new StartException("the cluster bus needs the ports " + port + " and "
+                    + (port + BusConfig.TRANSPORT_PORT_OFFSET) + ", but " + MAX_PORT
+                    + " is the highest there is; choose a lower --port or a --cluster-port");
+        }
+        return port;
+    }
+
+    /**
+     * The configuration of the cluster bus.
+     *
+     * @param peers nodes to look for besides those of {@code join}
+     * @param startNs {@link System#nanoTime} when the start of the node began
+     */
+    public BusConfig bus(KnownPeers peers, long startNs) throws StartException {
+        BusConfig open = peers.addTo(BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
+        BusConfig bus = BusSecret.of(config, open);
+        // Nodes that start together become ready at different times, up to about the duration of one start apart.
+        int startedInMs = (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        return bus.withJoinTimeout(Math.max(bus.joinTimeoutMs(), startedInMs))
+                .withReplicas(config.get(Config.REPLICAS))
+                .withMaxMovingSlots(config.get(Config.REBALANCE_SLOTS))
+                .withLostSlots(
+                        config.get(Config.LOST_SLOTS).equals("reset") ? LostSlotPolicy.RESET : LostSlotPolicy.WAIT)
+                .withDiskPatience(
+                        config.get(Config.APPEND_ONLY)
+                                ? TimeUnit.SECONDS.toMillis(config.get(Config.RESTART_TIMEOUT))
+                                : 0)
+                .withOthers(ClusterDirectives.texts(config));
+    }
+}

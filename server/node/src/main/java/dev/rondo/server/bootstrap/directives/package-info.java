@@ -1,0 +1,3 @@
+/** Makes the directives of the configuration take effect. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.bootstrap.directives;

@@ -1,0 +1,192 @@
+package dev.rondo.server.bootstrap.process;
+
+import com.sun.management.GarbageCollectionNotificationInfo;
+import dev.rondo.server.keyspace.MemoryUse;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import javax.management.ListenerNotFoundException;
+import javax.management.Notification;
+import javax.management.NotificationEmitter;
+import javax.management.NotificationListener;
+import javax.management.openmbean.CompositeData;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures how much data the JVM's heap has room for, and passes the limit to {@link MemoryUse}. A JVM with a heap full
+ * of data does nothing but collect garbage. The limit prevents this, whatever clients write.
+ *
+ * <p>Garbage collections leave more memory in use than the memory accounting knows of, such as the JVM's own objects.
+ * The limit is reduced by this surplus. The minimum of the last three collections counts, because most collectors also
+ * leave garbage.
+ */
+public final class HeapMeter implements AutoCloseable {
+    /** Maximum part of the heap to use. Beyond it, collectors take more and more time. */
+    private static final double MOST_USED = 0.85;
+    /** The part of the heap beyond that for clients, and for writes that other nodes have accepted. */
+    private static final double HEADROOM = 0.05;
+
+    private static final int COLLECTIONS = 3;
+    /**
+     * The least surplus, but at most a quarter of the heap. Clients can fill a small heap before the first measurement.
+     * Later ones can be too low: the accounting counts the gaps behind large arrays, and Shenandoah's figure does not.
+     */
+    private static final long ASSUMED_SURPLUS_BYTES = 32L << 20;
+
+    /** For how long a measurement may keep a node with little data from taking more. */
+    static final long TRUSTED_NS = TimeUnit.SECONDS.toNanos(10);
+    /** While the heap counts as full, the meter asks this often for a collection, unless there was one anyway. */
+    static final long REMEASURE_NS = TimeUnit.MINUTES.toNanos(5);
+
+    /** The names that different collectors give to a collection of all objects. */
+    private static final Set<String> WHOLE = Set.of("end of major GC", "end of GC cycle");
+
+    private static final long NS_BETWEEN_WARNINGS = TimeUnit.MINUTES.toNanos(1);
+    private static final Logger log = LoggerFactory.getLogger(HeapMeter.class);
+
+    private final MemoryUse memory;
+    private final long heapBytes;
+    private final long[] surplus = new long[COLLECTIONS]; // guarded by this
+    private int collections; // guarded by this
+    private long measuredAtNs = System.nanoTime(); // or when a measurement was asked for; guarded by this
+    private long measuredWithBytes; // the size of the data then; guarded by this
+    private final NotificationListener listener =
+            (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
+    private volatile @Nullable SoftHeapLimit softLimit;
+    private volatile @Nullable HeapTrimmer trimmer;
+    private long warnedAtNs = System.nanoTime() - NS_BETWEEN_WARNINGS;
+
+    /** Measures nothing before {@link #start}. */
+    public HeapMeter(MemoryUse memory) {
+        this(memory, Runtime.getRuntime().maxMemory());
+    }
+
+    public HeapMeter(MemoryUse memory, long heapBytes) {
+        this.memory = memory;
+        this.heapBytes = heapBytes;
+        Arrays.fill(surplus, assumedSurplus());
+    }
+
+    private long assumedSurplus() {
+        return Math.min(ASSUMED_SURPLUS_BYTES, heapBytes / 4);
+    }
+
+    /** Sets the first limit, and starts to listen to the garbage collectors. */
+    public void start() {
+        tick();
+        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            if (collector instanceof NotificationEmitter emitter) {
+                emitter.addNotificationListener(listener, null, collector);
+            }
+        }
+    }
+
+    /**
+     * Lets the heap grow and shrink with the data. Must be called only if nothing else uses this JVM.
+     *
+     * @param hasNoClients whether clients leave the node alone at present; called by {@link #tick}
+     */
+    public void steerHeap(BooleanSupplier hasNoClients) {
+        trimmer = HeapTrimmer.ofJvm(memory, hasNoClients);
+        softLimit = new SoftHeapLimit();
+    }
+
+    private void collected(Notification notification, GarbageCollectorMXBean collector) {
+        if (!notification.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
+            return;
+        }
+        GarbageCollectionNotificationInfo info =
+                GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
+        // Several late notifications would all measure the same moment.
+        boolean isLatest = info.getGcInfo().getId() >= collector.getCollectionCount();
+        if (isLatest && WHOLE.contains(info.getGcAction())) {
+            Runtime runtime = Runtime.getRuntime();
+            collected(() -> runtime.totalMemory() - runtime.freeMemory());
+        }
+    }
+
+    /**
+     * Called soon after a collection of all objects.
+     *
+     * @param usedBytes tells how much of the heap is in use now. The figure that the collector reports would not do:
+     *     clients may have added data since then, and the surplus would seem smaller than it is.
+     */
+    synchronized void collected(LongSupplier usedBytes) {
+        long countedBytes = memory.usedBytes(); // first, for the same reason
+        surplus[collections++ % COLLECTIONS] = Math.max(assumedSurplus(), usedBytes.getAsLong() - countedBytes);
+        measuredAtNs = System.nanoTime();
+        measuredWithBytes = memory.dataBytes();
+    }
+
+    /**
+     * Forgets a large surplus that may be gone. Most collectors collect all objects only when the heap is full. So a
+     * limit that is too low would prevent the collection that corrects it.
+     */
+    synchronized void forgetOutdated(long nowNs) {
+        long usedBytes = memory.usedBytes();
+        long dataBytes = memory.dataBytes();
+        boolean isFullWithLittle = usedBytes < heapBytes / 4 && usedBytes > heapBytes * MOST_USED - minSurplus();
+        if (measuredWithBytes - dataBytes > Math.max(dataBytes, assumedSurplus())) {
+            Arrays.fill(surplus, assumedSurplus());
+            measuredWithBytes = 0;
+        } else if (isFullWithLittle && nowNs - measuredAtNs >= TRUSTED_NS) {
+            surplus[collections % COLLECTIONS] = assumedSurplus(); // the next measurement replaces it
+        } else if (memory.isHeapFull() && nowNs - measuredAtNs >= REMEASURE_NS) {
+            measuredAtNs = nowNs;
+            memory.requestPurge();
+        }
+    }
+
+    /** Updates the limit. Must be called several times a second, after the memory accounting is updated. */
+    public void tick() {
+        long nowNs = System.nanoTime();
+        forgetOutdated(nowNs);
+        // G1 may measure nothing before the heap is full, so the Raft logs count at once.
+        long surplusBytes = Math.max(minSurplus(), assumedSurplus() + memory.logBytes());
+        memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
+        memory.headroomBytes((long) (heapBytes * HEADROOM));
+        SoftHeapLimit limit = softLimit;
+        if (limit != null) {
+            limit.follow(memory.usedBytes(), surplusBytes);
+        }
+        HeapTrimmer present = trimmer;
+        if (present != null) {
+            present.tick(nowNs);
+        }
+        if (memory.isHeapFull() && nowNs - warnedAtNs >= NS_BETWEEN_WARNINGS) {
+            warnedAtNs = nowNs;
+            log.warn(
+                    "The heap of {} MB is nearly full, {} MB of it with data: writes that need memory are refused, or"
+                            + " make room as maxmemory-policy says. Give the JVM a larger heap (-Xmx), or set maxmemory",
+                    heapBytes >> 20,
+                    memory.dataBytes() >> 20);
+        }
+    }
+
+    private synchronized long minSurplus() {
+        long least = Long.MAX_VALUE;
+        for (long bytes : surplus) {
+            least = Math.min(least, bytes);
+        }
+        return least;
+    }
+
+    @Override
+    public void close() {
+        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            if (collector instanceof NotificationEmitter emitter) {
+                try {
+                    emitter.removeNotificationListener(listener);
+                } catch (ListenerNotFoundException e) {
+                    log.debug("The node was closed before it had started", e);
+                }
+            }
+        }
+    }
+}

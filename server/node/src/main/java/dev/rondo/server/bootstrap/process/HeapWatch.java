@@ -1,0 +1,101 @@
+package dev.rondo.server.bootstrap.process;
+
+import dev.rondo.server.keyspace.MemoryUse;
+import java.lang.ref.SoftReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends a node that has run out of heap: if it could not apply a write of its cluster, or if the heap stays exhausted. A
+ * single failed request is no reason, or any client could end the node.
+ *
+ * <p>An {@link OutOfMemoryError} can hit any thread, and libraries swallow it. So this class does not wait for one. The
+ * JVM clears all soft references before it throws that error. A thread watches such a reference, and then tests
+ * whether there is still memory. The test uses soft references too, so it takes no memory from other threads.
+ */
+public final class HeapWatch implements AutoCloseable {
+    /** Why the node ends. Made in advance, while there is memory. */
+    public static final String SENTENCE = "this node stops, because it has run out of memory in its heap of "
+            + (Runtime.getRuntime().maxMemory() >> 20) + " MB; allow more with -Xmx, or store less";
+
+    private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** The number of tests in a row that must fail. A request that has failed gives its memory back sooner. */
+    private static final int MAX_FAILURES = 4;
+
+    private static final long MIN_FREE_BYTES =
+            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 100);
+    private static final int PIECE_BYTES = 16 * 1024;
+    private static final int RESERVE_BYTES = 2 << 20;
+
+    private final MemoryUse memory;
+    private final Thread thread = new Thread(this::watch, "heap-watch");
+    private volatile Runnable end;
+    private volatile boolean isClosed;
+
+    @SuppressWarnings("UnusedVariable") // it only keeps memory for the end
+    private byte @Nullable [][] reserve = new byte[RESERVE_BYTES / PIECE_BYTES][PIECE_BYTES];
+
+    private SoftReference<Object> canary = new SoftReference<>(new Object());
+
+    /** @param end runs at most once, after a little memory was freed for it */
+    public HeapWatch(MemoryUse memory, Runnable end) {
+        this.memory = memory;
+        this.end = end;
+    }
+
+    /** Replaces the action that ends the node. */
+    public void endBy(Runnable other) {
+        end = other;
+    }
+
+    public void start() {
+        // The first use of a class needs memory, so it must not come when the heap is full.
+        mustEnd(0);
+        LockSupport.parkNanos(0);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void watch() {
+        for (int failures = 0; !isClosed; failures = isExhausted() ? failures + 1 : 0) {
+            if (mustEnd(failures)) {
+                reserve = null;
+                end.run();
+                return;
+            }
+            LockSupport.parkNanos(PERIOD_NS);
+        }
+    }
+
+    private boolean mustEnd(int failures) {
+        return memory.hasRunOut() || failures == MAX_FAILURES;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        reserve = null;
+        LockSupport.unpark(thread);
+    }
+
+    private boolean isExhausted() {
+        try {
+            Runtime runtime = Runtime.getRuntime();
+            long freeBytes = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
+            if (canary.get() != null && freeBytes >= MIN_FREE_BYTES) {
+                return false;
+            }
+            canary = new SoftReference<>(new Object());
+            List<SoftReference<byte[]>> pieces = new ArrayList<>();
+            while (canary.get() != null && (long) pieces.size() * PIECE_BYTES < MIN_FREE_BYTES) {
+                pieces.add(new SoftReference<>(new byte[PIECE_BYTES]));
+            }
+            return canary.get() == null;
+        } catch (OutOfMemoryError e) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package dev.rondo.server.client;
+
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.Users;
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.pubsub.Kind;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The clients connected to a node, by id. Thread-safe. */
+public final class Clients {
+    private final Map<Long, Client> byId = new ConcurrentHashMap<>();
+    private final AtomicLong nextId = new AtomicLong(1);
+    private final Clock clock;
+    private final Users users;
+    private final ClientMemory memory;
+    private final Set<Client> moveHearers = ConcurrentHashMap.newKeySet();
+    private final List<Consumer<Client>> whenOpened = new CopyOnWriteArrayList<>();
+
+    /** New clients are the user "default" of {@code users}. */
+    public Clients(Clock clock, Users users) {
+        this.clock = clock;
+        this.users = users;
+        this.memory = new ClientMemory(clock);
+    }
+
+    /** Registers an action for new clients. It runs on the event loop of the client. */
+    public void whenOpened(Consumer<Client> action) {
+        whenOpened.add(action);
+    }
+
+    public Client opened(Connection connection) {
+        boolean free = !users.isLoginNeeded();
+        Client client = new Client(nextId.getAndIncrement(), connection, clock.nowMs(), users.defaultAccount(), free);
+        connection.authenticated(free);
+        byId.put(client.id(), client);
+        memory.opened(client);
+        whenOpened.forEach(action -> action.accept(client));
+        return client;
+    }
+
+    public void closed(Client client) {
+        byId.remove(client.id());
+        memory.closed(client);
+        moveHearers.remove(client);
+    }
+
+    /** Ends another client. It leaves this list at once, although its event loop closes the connection later. */
+    public void kill(Client client) {
+        client.connection().close();
+        byId.remove(client.id());
+    }
+
+    /**
+     * Closes the connections of all clients that are logged in to one of the accounts, except for {@code caller}. The
+     * shared connections of gateways stay, because other users need them.
+     */
+    public void disconnect(Collection<Account> accounts, Client caller) {
+        Set<Account> gone = Set.copyOf(accounts);
+        for (Client client : byId.values()) {
+            if (client != caller && !client.isShared() && gone.contains(client.account())) {
+                kill(client);
+            }
+        }
+    }
+
+    /**
+     * Closes the connection after the current reply if the client has deleted its own user. Must run on the client's
+     * event loop.
+     */
+    public static void closeIfDeleted(Client client) {
+        if (client.account().isDeleted() && !client.isShared()) {
+            client.connection().closeAfterReply();
+        }
+    }
+
+    /** Closes the connections of clients with subscriptions that their user is no longer allowed to have. */
+    public void enforce(Users.@Nullable Revocation revocation) {
+        if (revocation == null) {
+            return;
+        }
+        for (Client client : byId.values()) {
+            if (client.account() == revocation.account() && client.isSubscribed()) {
+                client.execute(() -> {
+                    if (!client.listensOnlyTo((kind, name) -> revocation.allows(name, kind == Kind.PATTERN))) {
+                        client.connection().close();
+                    }
+                });
+            }
+        }
+    }
+
+    /** Sets whether a client is told which slots move (CLIENT MAINT_NOTIFICATIONS). */
+    public void hearsMoves(Client client, boolean yes) {
+        if (yes) {
+            moveHearers.add(client);
+        }
+        if (!yes || find(client.id()) == null) { // it may have closed while its transaction ran on another thread
+            moveHearers.remove(client);
+        }
+    }
+
+    /** RESP2 has no form for these messages. */
+    private boolean isHearingMoves(Client client) {
+        return client.protocol() == 3 && moveHearers.contains(client);
+    }
+
+    /** Whether any client wants messages about moving slots. */
+    public boolean isAnyoneHearingMoves() {
+        for (Client client : moveHearers) {
+            if (isHearingMoves(client)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Sends a message about moving slots to the clients that want it. Those with TLS get the second form. */
+    public void announceMove(byte[] plain, byte[] withTls) {
+        for (Client client : moveHearers) {
+            if (isHearingMoves(client)) {
+                client.push(client.connection().usesTls() ? withTls : plain, () -> isHearingMoves(client));
+            }
+        }
+    }
+
+    /** The present memory of all clients in bytes. Visits each of them. */
+    public long memoryBytes() {
+        long sum = 0;
+        for (Client client : byId.values()) {
+            sum += client.memoryBytes();
+        }
+        return sum;
+    }
+
+    /** The memory of all clients as it is measured regularly. That is much cheaper than {@link #memoryBytes}. */
+    public ClientMemory memory() {
+        return memory;
+    }
+
+    public @Nullable Client find(long id) {
+        return byId.get(id);
+    }
+
+    /** A live view of the connected clients, in no particular order. */
+    public Collection<Client> all() {
+        return byId.values();
+    }
+}

@@ -1,0 +1,187 @@
+package dev.rondo.server.cluster;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The orderly departure of a node from its cluster:
+ *
+ * <ol>
+ *   <li>The node announces that it takes no more slots.
+ *   <li>It hands its slots over, to their replicas if possible. It serves each slot until then.
+ *   <li>It keeps its replicas until no slot depends on them.
+ *   <li>It continues to redirect clients until they know the new primaries. Clients take a closed connection for a
+ *       failure, and wait before they try again.
+ * </ol>
+ *
+ * <p>In commit mode {@code raft}, the groups change their leaders, and only the last step is done here.
+ *
+ * <p>Used once, by the thread that stops the node. Any thread may call {@link #hurry} and the queries.
+ */
+public final class GracefulLeave {
+    private static final Logger log = LoggerFactory.getLogger(GracefulLeave.class);
+    private static final long POLL_MS = 20;
+    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** If no client was redirected for this time, all clients know the new primaries. */
+    private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long LONGEST_LINGER_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final ClusterService cluster;
+    private final Keyspace keyspace;
+    private final LongSupplier redirectTime;
+    private final CountDownLatch hurried = new CountDownLatch(1);
+    private volatile boolean underWay;
+
+    /**
+     * Prepares the departure.
+     *
+     * @param redirectTime the clock of {@link #redirectClients}, on the scale of {@link System#nanoTime}
+     */
+    public GracefulLeave(ClusterService cluster, Keyspace keyspace, LongSupplier redirectTime) {
+        this.cluster = cluster;
+        this.keyspace = keyspace;
+        this.redirectTime = redirectTime;
+    }
+
+    /** Whether the node is leaving. */
+    public boolean isUnderWay() {
+        return underWay;
+    }
+
+    /** Ends {@link #handOver} and {@link #redirectClients}, or makes them do nothing if they have not begun. */
+    public void hurry() {
+        hurried.countDown();
+    }
+
+    /**
+     * Hands over everything that this node serves or keeps for other nodes. Returns when one of these is true:
+     *
+     * <ul>
+     *   <li>Everything is handed over.
+     *   <li>No other node can take it.
+     *   <li>{@link #hurry} was called.
+     *   <li>{@code timeoutMs} is over.
+     * </ul>
+     *
+     * @return the time that is left for {@link #redirectClients}, in milliseconds
+     */
+    public long handOver(long timeoutMs) {
+        if (timeoutMs <= 0 || hurried.getCount() == 0 || isFree() || !hasSuccessors()) {
+            return 0;
+        }
+        underWay = true;
+        long startNs = System.nanoTime();
+        log.info("Leaving the cluster: {} slots to hand over", served());
+        cluster.bus().setWeight(0);
+        try {
+            String outcome = await(startNs, timeoutMs * 1_000_000L);
+            long tookMs = (System.nanoTime() - startNs) / 1_000_000L;
+            if (isFree()) {
+                log.info("Everything is handed over after {} ms", tookMs);
+            } else {
+                log.warn("Leaving after {} ms, because {}: {}", tookMs, outcome, remainder());
+            }
+            return timeoutMs - tookMs;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            log.warn("Leaving after an interrupt: {}", remainder());
+            return 0;
+        }
+    }
+
+    private String await(long startNs, long timeoutNs) throws InterruptedException {
+        long reportedNs = startNs;
+        while (!isFree()) {
+            long nowNs = System.nanoTime();
+            if (!hasSuccessors()) {
+                return "no other node stays";
+            }
+            if (nowNs - startNs > timeoutNs) {
+                return "leave-timeout is over";
+            }
+            if (nowNs - reportedNs > REPORT_NS) {
+                reportedNs = nowNs;
+                log.info("Leaving the cluster: {}", remainder());
+            }
+            if (hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+                return "it was told to leave now";
+            }
+        }
+        return "done";
+    }
+
+    /** What still depends on this node, for the log. */
+    private String remainder() {
+        int served = served();
+        return served + " slots are still served here, " + Math.max(0, held() - served) + " others have replicas here"
+                + (cluster.isMerging() ? ", and writes from a network split are not merged yet" : "");
+    }
+
+    /**
+     * Waits until no client was redirected for a while. Does nothing if this node still serves slots.
+     *
+     * @param hasClients whether clients are connected; they may not have asked since their slots have moved
+     */
+    public void redirectClients(long timeoutMs, boolean hasClients) {
+        if (served() > 0 || !hasSuccessors()) {
+            return;
+        }
+        cluster.announceMoves();
+        long shortestNs = hasClients ? QUIET_NS : 0;
+        long longestNs = Math.min(LONGEST_LINGER_NS, timeoutMs * 1_000_000L);
+        long startNs = redirectTime.getAsLong();
+        long nowNs = startNs;
+        try {
+            while (nowNs - startNs < longestNs
+                    && (nowNs - startNs < shortestNs || nowNs - cluster.redirectedAtNs() < QUIET_NS)
+                    && !hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+                nowNs = redirectTime.getAsLong();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Whether another node is reachable that is not leaving itself. */
+    private boolean hasSuccessors() {
+        return cluster.reachable().stream().anyMatch(member -> !isSelf(member) && member.weight() > 0);
+    }
+
+    private boolean isSelf(Member member) {
+        return member.id().equals(cluster.self().id());
+    }
+
+    /**
+     * Whether no slot depends on this node: it serves none, has nothing to merge, and has no replica that the table
+     * counts on.
+     */
+    private boolean isFree() {
+        return held() == 0 && served() == 0 && !cluster.isMerging(); // the first is far cheaper than the second
+    }
+
+    /** The number of slots for which the table names this node as an owner. */
+    private int held() {
+        SlotTable table = cluster.table();
+        int held = 0;
+        for (int first = 0; first < SlotTable.SLOTS; first = table.runEnd(first)) {
+            held += table.isOwner(cluster.self().id(), first) ? table.runEnd(first) - first : 0;
+        }
+        return held;
+    }
+
+    private int served() {
+        int served = 0;
+        for (int i = 0; i < KeySlot.SLOTS; i++) {
+            served += keyspace.slot(i).isServed() ? 1 : 0;
+        }
+        return served;
+    }
+}

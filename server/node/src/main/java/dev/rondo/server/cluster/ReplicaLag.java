@@ -1,0 +1,11 @@
+package dev.rondo.server.cluster;
+
+import dev.rondo.membership.Member;
+
+/**
+ * A node that receives this node's stream.
+ *
+ * @param backlogBytes bytes of the stream that the node has not applied yet
+ * @param lagSeconds seconds since the node last acknowledged anything; 0 if it has nothing to acknowledge
+ */
+public record ReplicaLag(Member member, long backlogBytes, long lagSeconds) {}

@@ -1,0 +1,239 @@
+package dev.rondo.server.cluster;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.proto.AllowanceProtos.Report;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares the free heap of each node among the primaries that write to it. A replica can't refuse a write, so each
+ * primary stays within an allowance that its replicas have granted in advance, like a sender within a TCP window.
+ *
+ * <ul>
+ *   <li>A node divides its free heap into one share for each member, and one in reserve for reports that are under way.
+ *   <li>A primary reports the size of the slots that a replica follows. What the replica has less, it has yet to apply.
+ *       That memory is not free.
+ *   <li>A grant is a limit for the primary's {@linkplain MemoryUse#growthBytes growth}: its reported growth plus a
+ *       share. So a report may be lost or repeated.
+ *   <li>A replica can't evict the keys of its primaries. So it tells its primaries when it is overfull, and they evict
+ *       keys.
+ *   <li>A node that is gone or silent holds nobody back.
+ * </ul>
+ *
+ * <p>Thread-safe. It takes no slot lock, and sends nothing under its own monitor.
+ */
+final class WriteAllowances {
+    /** A node reports at least this often. */
+    static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** A report is forgotten after this time. */
+    static final long VALID_NS = 3 * REPEAT_NS;
+    /** A node reports at once when its memory has changed by its share divided by this number. */
+    private static final int CHANGE_DIVISOR = 16;
+
+    private static final long QUIET_PERIOD_MS = 100;
+    private static final long BUSY_PERIOD_MS = 10;
+
+    /** Some slots, and the size of their entries on one node. */
+    private record Portion(int slots, long bytes) {
+        static final Portion NONE = new Portion(0, 0);
+
+        Portion plus(Portion other) {
+            return new Portion(slots + other.slots, bytes + other.bytes);
+        }
+    }
+
+    private record Received(Report report, long atNs) {}
+
+    /**
+     * The memory of this node at one moment.
+     *
+     * @param replicated the slots that this node serves, by replica
+     * @param followed the slots that this node has complete replicas of, by primary
+     */
+    private record Measurement(
+            SlotTable table,
+            long growthBytes,
+            long freeBytes,
+            Map<NodeId, Portion> replicated,
+            Map<NodeId, Portion> followed,
+            long atNs) {}
+
+    private final Member self;
+    private final Keyspace keyspace;
+    private final MemoryUse memory;
+    private final BiConsumer<NodeId, Report> bus;
+    private final LongSupplier nanoTime;
+    private final Map<NodeId, Received> peers = new HashMap<>(); // guarded by this, like the fields below
+    private @Nullable Measurement last; // null before the first tick
+    private long reportedShareBytes;
+    private boolean isBusy; // whether the last report was due before its time
+
+    /** @param bus sends a message without waiting */
+    WriteAllowances(Member self, Keyspace keyspace, BiConsumer<NodeId, Report> bus, LongSupplier nanoTime) {
+        this.self = self;
+        this.keyspace = keyspace;
+        this.memory = keyspace.memory();
+        this.bus = bus;
+        this.nanoTime = nanoTime;
+    }
+
+    /** The time until the next tick. It is short while memory changes fast, so that grants come in time. */
+    synchronized long periodMs() {
+        return isBusy ? BUSY_PERIOD_MS : QUIET_PERIOD_MS;
+    }
+
+    /** Measures and reports, if there is news. One thread must call it after each {@link #periodMs}. */
+    void tick(SlotTable table, List<Member> reachable) {
+        if (isDue(table)) {
+            adopt(measure(table), reachable).forEach(bus);
+        }
+    }
+
+    private synchronized boolean isDue(SlotTable table) {
+        if (last == null || !last.table.equals(table) || nanoTime.getAsLong() - last.atNs >= REPEAT_NS) {
+            return true;
+        }
+        long grownBytes = Math.abs(memory.growthBytes() - last.growthBytes);
+        long shareChange = Math.abs(shareBytes(last, memory.freeBytes()) - reportedShareBytes);
+        return grownBytes > 0 && !memory.isAllowed(CHANGE_DIVISOR * grownBytes)
+                || shareChange > Math.abs(reportedShareBytes) / CHANGE_DIVISOR;
+    }
+
+    /** Reads the growth first and the free memory last. So a concurrent write may count twice, but is never missed. */
+    private Measurement measure(SlotTable table) {
+        long growthBytes = memory.growthBytes();
+        Map<NodeId, Portion> replicated = new HashMap<>();
+        Map<NodeId, Portion> followed = new HashMap<>();
+        for (SlotTable.Range range : table.ranges()) {
+            List<Member> owners = range.owners();
+            int rank = table.ownerIndex(self.id(), range.first());
+            if (rank > 0) {
+                followed.merge(owners.get(0).id(), completeSlots(range), Portion::plus);
+            } else if (rank == 0 && owners.size() > 1) {
+                Portion served = completeSlots(range);
+                owners.subList(1, owners.size())
+                        .forEach(replica -> replicated.merge(replica.id(), served, Portion::plus));
+            }
+        }
+        return new Measurement(table, growthBytes, memory.freeBytes(), replicated, followed, nanoTime.getAsLong());
+    }
+
+    private Portion completeSlots(SlotTable.Range range) {
+        int slots = 0;
+        long bytes = 0;
+        for (int index = range.first(); index <= range.last(); index++) {
+            Slot slot = keyspace.slot(index);
+            if (slot.isServed() || slot.isInSync()) {
+                slots++;
+                bytes += slot.bytes();
+            }
+        }
+        return new Portion(slots, bytes);
+    }
+
+    /** Returns the reports for the other nodes. */
+    private synchronized Map<NodeId, Report> adopt(Measurement now, List<Member> reachable) {
+        boolean hasGrown = last == null || last.growthBytes != now.growthBytes;
+        isBusy = last != null && now.atNs - last.atNs < REPEAT_NS;
+        last = now;
+        Set<NodeId> others = reachable.stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(self.id()))
+                .collect(Collectors.toSet());
+        peers.keySet().retainAll(others);
+        peers.values().removeIf(peer -> now.atNs - peer.atNs >= VALID_NS);
+        reportedShareBytes = shareBytes(now, now.freeBytes);
+        applyGrants(now, reportedShareBytes);
+        Map<NodeId, Report> reports = new HashMap<>();
+        others.forEach(id -> reports.put(id, reportFor(now, id, reportedShareBytes, hasGrown || grantOf(id) == null)));
+        return reports;
+    }
+
+    /** Takes the report of another node. Does not block. */
+    void received(NodeId from, Report message) {
+        Report answer = note(from, message);
+        if (answer != null) {
+            bus.accept(from, answer);
+        }
+    }
+
+    private synchronized @Nullable Report note(NodeId from, Report report) {
+        Received before = peers.put(from, new Received(report, nanoTime.getAsLong()));
+        if (last == null) {
+            return null;
+        }
+        long shareBytes = shareBytes(last, last.freeBytes);
+        applyGrants(last, shareBytes);
+        boolean isNew = before == null || before.report.getIncarnation() != report.getIncarnation();
+        return report.getWantsAnswer() || isNew ? reportFor(last, from, shareBytes, false) : null;
+    }
+
+    private Report reportFor(Measurement own, NodeId id, long shareBytes, boolean wantsAnswer) {
+        Received peer = peers.get(id);
+        Portion replicated = own.replicated.getOrDefault(id, Portion.NONE);
+        return Report.newBuilder()
+                .setIncarnation(self.incarnation())
+                .setGrowthBytes(own.growthBytes)
+                .setReplicatedSlots(replicated.slots)
+                .setReplicatedBytes(replicated.bytes)
+                .setGrantee(peer == null ? 0 : peer.report.getIncarnation())
+                .setGrantedBytes(peer == null ? 0 : peer.report.getGrowthBytes() + shareBytes)
+                .setShareBytes(shareBytes)
+                .setOverfull(memory.isOverfull())
+                .setWantsAnswer(wantsAnswer)
+                .build();
+    }
+
+    /** What each primary may add to this node. Negative if this node has too much already. */
+    private long shareBytes(Measurement own, long freeBytes) {
+        long unappliedBytes = 0;
+        for (Map.Entry<NodeId, Received> peer : peers.entrySet()) {
+            Report there = peer.getValue().report;
+            Portion here = own.followed.getOrDefault(peer.getKey(), Portion.NONE);
+            if (there.getReplicatedSlots()
+                    == here.slots) { // otherwise slots are moving, and the sizes can't be compared
+                unappliedBytes += Math.max(0, there.getReplicatedBytes() - here.bytes);
+            }
+        }
+        return (freeBytes - unappliedBytes) / (own.table.members().size() + 1);
+    }
+
+    /** The last report of a node, if it has a grant for this run of this node. */
+    private @Nullable Report grantOf(NodeId id) {
+        Received peer = peers.get(id);
+        return peer != null && peer.report.getGrantee() == self.incarnation() ? peer.report : null;
+    }
+
+    /** Limits the writes of this node by the smallest grant. The node gets a share of its own heap, like the others. */
+    private void applyGrants(Measurement own, long ownShareBytes) {
+        memory.replicaOverfull(own.replicated.keySet().stream()
+                .map(this::grantOf)
+                .anyMatch(grant -> grant != null && grant.getOverfull()));
+        if (own.replicated.isEmpty() && own.followed.isEmpty()) {
+            memory.allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
+            return;
+        }
+        long totalBytes = own.growthBytes + ownShareBytes;
+        long atOnceBytes = ownShareBytes;
+        for (NodeId replica : own.replicated.keySet()) {
+            Report grant = grantOf(replica);
+            if (grant != null) {
+                totalBytes = Math.min(totalBytes, grant.getGrantedBytes());
+                atOnceBytes = Math.min(atOnceBytes, grant.getShareBytes());
+            }
+        }
+        memory.allowGrowthTo(totalBytes, atOnceBytes);
+    }
+}

@@ -1,0 +1,346 @@
+package dev.rondo.server.cluster.commands;
+
+import static dev.rondo.server.command.CommandSpec.command;
+import static dev.rondo.server.command.CommandSpec.subcommand;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.group.LinkStats;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.MemberLookup;
+import dev.rondo.server.cluster.status.SlotCoverage;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Category;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.metrics.SlotLoad;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** CLUSTER and its subcommands, READONLY, READWRITE, ASKING: the slot table in the forms that cluster clients read. */
+public final class ClusterCommands {
+    private static final String NO_HANDS =
+            "ERR Rondo assigns slots and roles by itself: start a node with --join to add it, stop one to remove it";
+
+    /** This node's cluster; null on a plain server. */
+    private final @Nullable ClusterService cluster;
+
+    private final Runnable leave;
+    private final SlotStatsCommand statistics;
+
+    /**
+     * Creates the commands. On a plain server, {@code cluster} is null, and they answer with an error.
+     *
+     * @param leave makes this node hand over its slots and stop
+     * @param load returns the load of the slots; null while it is not measured
+     */
+    public ClusterCommands(@Nullable ClusterService cluster, Runnable leave, Supplier<@Nullable SlotLoad> load) {
+        this.cluster = cluster;
+        this.leave = leave;
+        this.statistics = new SlotStatsCommand(load);
+    }
+
+    public List<CommandSpec> commands() {
+        return List.of(
+                command("cluster", -2)
+                        .subcommands(reading().toArray(new CommandSpec[0]))
+                        .subcommands(byHand().toArray(new CommandSpec[0]))
+                        .subcommands(sub("leave", -2, this::leave, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI))
+                        .container(),
+                command("readonly", 1)
+                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE)
+                        .acl(Category.CONNECTION)
+                        .routing(Routing.CLUSTER_ONLY)
+                        .runs(call -> readOnly(call, true)),
+                command("readwrite", 1)
+                        .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE)
+                        .acl(Category.CONNECTION)
+                        .routing(Routing.CLUSTER_ONLY)
+                        .runs(call -> readOnly(call, false)),
+                command("asking", 1)
+                        .flags(Flag.FAST, Flag.CONNECTION_STATE)
+                        .acl(Category.CONNECTION)
+                        .routing(Routing.CLUSTER_ONLY)
+                        .runs(this::asking));
+    }
+
+    private List<CommandSpec> reading() {
+        return List.of(
+                sub("slots", 2, call -> topology(call).slots(call.reply()), Flag.LOADING)
+                        .tips("nondeterministic_output"),
+                sub("shards", 2, call -> topology(call).shards(call.reply()), Flag.LOADING)
+                        .tips("nondeterministic_output"),
+                sub("nodes", 2, call -> topology(call).nodes(call.reply())).tips("nondeterministic_output"),
+                sub("slot-stats", -4, statistics::reply, Flag.LOADING)
+                        .tips("nondeterministic_output", "request_policy:all_shards"),
+                sub("info", 2, this::info).tips("nondeterministic_output"),
+                sub("myid", 2, this::myId),
+                sub("myshardid", 2, call -> call.reply()
+                                .bulk(topology(call).myShard().hex()))
+                        .tips("nondeterministic_output"),
+                sub("keyslot", 3, call -> call.reply().integer(KeySlot.of(call.argument(2)))),
+                sub("countkeysinslot", 3, this::countKeysInSlot),
+                sub("getkeysinslot", 4, this::getKeysInSlot).tips("nondeterministic_output"),
+                sub("links", 2, this::links).tips("nondeterministic_output"),
+                sub("replicas", 3, this::replicas, Flag.ADMIN).tips("nondeterministic_output"),
+                sub("slaves", 3, this::replicas, Flag.ADMIN).tips("nondeterministic_output"),
+                sub("count-failure-reports", 3, this::countFailureReports, Flag.ADMIN)
+                        .tips("nondeterministic_output"),
+                sub("help", 2, ClusterCommands::help, Flag.LOADING));
+    }
+
+    /** The commands for manual administration in Redis Cluster. Rondo rejects them. */
+    private List<CommandSpec> byHand() {
+        Map<String, Integer> arities = new TreeMap<>(Map.ofEntries(
+                Map.entry("meet", -4),
+                Map.entry("addslots", -3),
+                Map.entry("addslotsrange", -4),
+                Map.entry("delslots", -3),
+                Map.entry("delslotsrange", -4),
+                Map.entry("setslot", -4),
+                Map.entry("flushslots", 2),
+                Map.entry("forget", 3),
+                Map.entry("replicate", 3),
+                Map.entry("failover", -2),
+                Map.entry("reset", -2),
+                Map.entry("bumpepoch", 2),
+                Map.entry("set-config-epoch", 3),
+                Map.entry("saveconfig", 2)));
+        List<CommandSpec> specs = new ArrayList<>();
+        arities.forEach((name, arity) -> specs.add(subcommand("cluster", name, arity)
+                .flags(Flag.ADMIN, Flag.STALE, name.equals("reset") ? Flag.NOSCRIPT : Flag.NO_ASYNC_LOADING)
+                .tips(name.equals("bumpepoch") ? new String[] {"nondeterministic_output"} : new String[0])
+                .routing(Routing.CLUSTER_ONLY)
+                .runs(call -> {
+                    service();
+                    throw new CommandException(NO_HANDS);
+                })));
+        return specs;
+    }
+
+    private CommandSpec sub(String name, int arity, CommandSpec.Body body, Flag... more) {
+        return subcommand("cluster", name, arity)
+                .flags(Flag.STALE)
+                .flags(more)
+                .routing(Routing.CLUSTER_ONLY)
+                .runs(call -> {
+                    service();
+                    body.run(call);
+                });
+    }
+
+    private ClusterService service() {
+        if (cluster == null) {
+            throw new CommandException(Errors.CLUSTER_DISABLED);
+        }
+        return cluster;
+    }
+
+    private ClusterTopology topology(Call call) {
+        return new ClusterTopology(service(), Client.of(call));
+    }
+
+    private void myId(Call call) {
+        call.reply()
+                .bulk(ClusterTopology.idOf(service().self(), Client.of(call)).hex());
+    }
+
+    private void replicas(Call call) {
+        topology(call).replicas(Ascii.string(call.argument(2)), call.reply());
+    }
+
+    // ---- clients' state ----
+
+    private void readOnly(Call call, boolean yes) {
+        service();
+        if (!call.isInScript()) { // a script ends before it could matter
+            Client.of(call).readOnly(yes);
+        }
+        call.reply().ok();
+    }
+
+    /** Does nothing. Slots move without ASK redirections, so a client that sends ASKING needs no special treatment. */
+    private void asking(Call call) {
+        service();
+        call.reply().ok();
+    }
+
+    private void info(Call call) {
+        SlotTable table = service().table();
+        SlotCoverage coverage = SlotCoverage.of(table, service().reachable());
+        Collection<LinkStats> links = service().links().values();
+        String text = "cluster_state:" + (coverage.isWhole() ? "ok" : "fail")
+                + "\r\ncluster_slots_assigned:" + coverage.assigned()
+                + "\r\ncluster_slots_ok:" + (coverage.assigned() - coverage.failed())
+                + "\r\ncluster_slots_pfail:0"
+                + "\r\ncluster_slots_fail:" + coverage.failed()
+                + "\r\ncluster_known_nodes:" + table.members().size()
+                + "\r\ncluster_size:" + coverage.primaries()
+                + "\r\ncluster_current_epoch:" + table.epoch()
+                + "\r\ncluster_my_epoch:" + table.epoch()
+                + "\r\ncluster_stats_messages_sent:"
+                + links.stream().mapToLong(LinkStats::sentMessages).sum()
+                + "\r\ncluster_stats_messages_received:"
+                + links.stream().mapToLong(LinkStats::receivedMessages).sum()
+                + "\r\ntotal_cluster_links_buffer_limit_exceeded:"
+                + service().replication().brokenStreams()
+                + "\r\n";
+        call.reply().verbatim("txt", Ascii.bytes(text));
+    }
+
+    private void links(Call call) {
+        Map<NodeId, LinkStats> links = service().links();
+        ReplyWriter reply = call.reply();
+        reply.array(2 * links.size());
+        links.forEach((peer, stats) -> {
+            link(reply, "to", peer, stats);
+            link(reply, "from", peer, stats);
+        });
+    }
+
+    private void link(ReplyWriter reply, String direction, NodeId peer, LinkStats stats) {
+        long backlog = direction.equals("to") ? service().replication().backlog(peer) : 0;
+        reply.map(6);
+        reply.bulk("direction");
+        reply.bulk(direction);
+        reply.bulk("node");
+        reply.bulk(peer.hex());
+        reply.bulk("create-time");
+        reply.integer(stats.createTimeMs());
+        reply.bulk("events");
+        reply.bulk(direction.equals("to") && backlog > 0 ? "rw" : "r");
+        reply.bulk("send-buffer-allocated");
+        reply.integer(backlog);
+        reply.bulk("send-buffer-used");
+        reply.integer(backlog);
+    }
+
+    private void countFailureReports(Call call) {
+        String id = Ascii.string(call.argument(2));
+        boolean known = service().table().members().stream()
+                .anyMatch(member -> member.id().hex().equals(id));
+        if (!known) {
+            throw new CommandException("ERR Unknown node " + id);
+        }
+        call.reply().integer(0);
+    }
+
+    /** CLUSTER LEAVE [node]: the node, by default this one, hands over its slots and stops. */
+    private void leave(Call call) {
+        if (call.count() > 3) {
+            throw new CommandException("ERR wrong number of arguments for 'cluster|leave' command");
+        }
+        Member member =
+                call.count() == 2 ? service().self() : new MemberLookup(service()).find(Ascii.string(call.argument(2)));
+        if (member.id().equals(service().self().id())) {
+            leave.run();
+        } else if (!service().bus().askToLeave(member.id())) {
+            throw new CommandException("ERR Node " + member.address() + " can't be reached from here");
+        }
+        call.reply().ok();
+    }
+
+    // ---- keys of a slot: replicas only at the replica port, because everywhere else this node is a primary ----
+
+    private static Slot slotArgument(Call call) {
+        long slot = call.longArgument(2);
+        if (slot < 0 || slot >= KeySlot.SLOTS) {
+            throw new CommandException("ERR Invalid slot");
+        }
+        return call.keyspace().slot((int) slot);
+    }
+
+    /** Whether the client sees the keys of a locked slot. A single command waits for the slot like any other read. */
+    private static boolean isShown(Call call, Slot slot) {
+        if (Client.of(call).isAtReplicaPort()) {
+            return slot.role() == Slot.Role.REPLICA && slot.isInSync();
+        }
+        if (slot.isServed() && call.mayWait()) {
+            call.servedSlots().checkVacant(slot);
+            call.seenRange(slot.index(), slot.index());
+        }
+        return slot.isServed();
+    }
+
+    private void countKeysInSlot(Call call) {
+        Slot slot = slotArgument(call);
+        if (!call.mayWait()) { // a transaction has locks already, and must take no further one
+            call.reply().integer(isShown(call, slot) ? slot.size() : 0);
+            return;
+        }
+        slot.lock();
+        try {
+            call.reply().integer(isShown(call, slot) ? slot.size() : 0);
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    private void getKeysInSlot(Call call) {
+        Slot slot = slotArgument(call);
+        long most = call.longArgument(3);
+        if (most < 0) {
+            throw new CommandException("ERR Invalid number of keys");
+        }
+        List<byte[]> keys = new ArrayList<>();
+        slot.lock();
+        try {
+            boolean over = !isShown(call, slot);
+            for (long cursor = 0; !over && keys.size() < most; over = cursor == 0) {
+                cursor = slot.scan(cursor, entry -> keys.add(entry.key()));
+            }
+        } finally {
+            slot.unlock();
+        }
+        List<byte[]> answer = keys.subList(0, (int) Math.min(most, keys.size()));
+        call.reply().array(answer.size());
+        answer.forEach(call.reply()::bulk);
+    }
+
+    private static void help(Call call) {
+        List<String> lines = List.of(
+                "CLUSTER <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
+                "COUNTKEYSINSLOT <slot>",
+                "    Return the number of keys in <slot> on this node.",
+                "GETKEYSINSLOT <slot> <count>",
+                "    Return up to <count> key names of <slot> on this node.",
+                "INFO",
+                "    Return information about the cluster.",
+                "KEYSLOT <key>",
+                "    Return the hash slot of <key>.",
+                "LEAVE [<node>]",
+                "    Have this or another node hand over what it serves, and stop.",
+                "LINKS",
+                "    Return the bus links of this node.",
+                "MYID",
+                "    Return this node's id.",
+                "NODES",
+                "    Return the nodes and the slots that they serve.",
+                "REPLICAS <node-id>",
+                "    Return the nodes that hold copies of slots which <node-id> serves.",
+                "SHARDS",
+                "    Return the nodes and their slot ranges.",
+                "SLOT-STATS (SLOTSRANGE <first> <last> | ORDERBY <metric> [LIMIT <limit>] [ASC|DESC])",
+                "    Return the load of the slots that this node serves.",
+                "SLOTS",
+                "    Return the slot ranges and their owners.",
+                "HELP",
+                "    Print this help.");
+        call.reply().array(lines.size());
+        lines.forEach(call.reply()::simple);
+    }
+}

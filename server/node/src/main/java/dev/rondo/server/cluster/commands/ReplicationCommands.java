@@ -1,0 +1,283 @@
+package dev.rondo.server.cluster.commands;
+
+import static dev.rondo.server.command.CommandSpec.command;
+
+import dev.rondo.membership.Member;
+import dev.rondo.server.client.Blocked;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.ReplicaLag;
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Category;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.DeferredCommand;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.replication.primary.ReplicationProgress;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * WAIT, WAITAOF and ROLE. WAIT blocks a client until enough replicas have its writes. The writes may be in slots with
+ * different replicas. The reply is the number of replicas that each of the writes has reached. WAITAOF waits for the
+ * append-only file of this node. Replicas don't tell what they have on disk, so none of them ever satisfies WAITAOF.
+ */
+public final class ReplicationCommands {
+    /** The position of a request that does not wait for the disk. */
+    private static final long ANY_POSITION = Long.MIN_VALUE;
+
+    /** The append-only log of this node. Thread-safe. */
+    public interface LocalLog {
+        boolean isOn();
+
+        /** The position after everything that was appended. */
+        long position();
+
+        /** The position up to which everything is on disk; very high if the log is off, -1 while it has no base. */
+        long synced();
+
+        /** Adds an action that runs when more is on disk. It must not block. */
+        void whenChanged(Runnable action);
+    }
+
+    /**
+     * What a client waits for.
+     *
+     * @param progress of its writes to the replicas; null if that is not tracked
+     * @param fixedCount the number of other nodes that have the writes, if there is no progress
+     * @param position in the log of this node; 0 if it does not wait for the log
+     */
+    private record Goal(@Nullable ReplicationProgress progress, int fixedCount, long replicas, long position) {
+        int reached() {
+            return progress == null ? fixedCount : progress.replicas();
+        }
+    }
+
+    /** How often waiting clients check which replicas follow the slots. */
+    private static final long LOOK_MS = 100;
+
+    /** A client that waits. */
+    private final class Waiter implements Blocked {
+        private final Client client;
+        private final DeferredCommand late;
+        private final Goal goal;
+        private final Consumer<ReplyWriter> answer;
+        private volatile @Nullable Future<?> alarm;
+
+        Waiter(Client client, DeferredCommand late, Goal goal, Consumer<ReplyWriter> answer) {
+            this.client = client;
+            this.late = late;
+            this.goal = goal;
+            this.answer = answer;
+        }
+
+        void finishIfSatisfied() {
+            if (isReached(goal)) {
+                end(answer);
+            }
+        }
+
+        void lookAnew() {
+            if (goal.progress != null) {
+                goal.progress.lookAnew();
+                finishIfSatisfied();
+            }
+        }
+
+        /** Ends the wait with a reply. Only the first caller succeeds: it removes the waiter from {@link #waiters}. */
+        private boolean end(Consumer<ReplyWriter> reply) {
+            if (!leave()) {
+                return false;
+            }
+            client.blocked(null);
+            client.connection().resume(writer -> late.answer(writer, reply));
+            return true;
+        }
+
+        private boolean leave() {
+            Future<?> set = alarm;
+            if (set != null) {
+                set.cancel(false);
+            }
+            return waiters.remove(client, this);
+        }
+
+        @Override
+        public boolean isOver() {
+            return waiters.get(client) != this;
+        }
+
+        @Override
+        public boolean hasTimeout() {
+            return alarm != null;
+        }
+
+        @Override
+        public boolean unblock(boolean withError) {
+            return end(withError ? reply -> reply.error(Blocked.UNBLOCKED) : answer);
+        }
+    }
+
+    private final @Nullable ClusterService cluster;
+    private final LocalLog log;
+    private final Map<Client, Waiter> waiters = new ConcurrentHashMap<>();
+    private final AtomicBoolean isLookScheduled = new AtomicBoolean();
+
+    /** Creates the commands. On a plain server, {@code cluster} is null, and there are no replicas. */
+    public ReplicationCommands(@Nullable ClusterService cluster, LocalLog log) {
+        this.cluster = cluster;
+        this.log = log;
+        log.whenChanged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
+        if (cluster != null) {
+            cluster.replication().whenAcknowledged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
+        }
+    }
+
+    public List<CommandSpec> commands(String commitMode) {
+        String insteadOfWait = commitMode.equals("async")
+                ? "commit-mode replica makes every write wait"
+                : "in this commit mode, every write already waits";
+        return List.of(
+                command("wait", 3)
+                        .acl(Category.CONNECTION)
+                        .tips("request_policy:all_shards", "response_policy:agg_min")
+                        .routing(Routing.unsupported("ERR WAIT does not work through the gateway; " + insteadOfWait))
+                        .runs(this::await),
+                command("waitaof", 4)
+                        .flags(Flag.NOSCRIPT)
+                        .acl(Category.CONNECTION)
+                        .tips("request_policy:all_shards", "response_policy:agg_min")
+                        .routing(Routing.unsupported("ERR WAITAOF does not work through the gateway"))
+                        .runs(this::awaitFiles),
+                command("role", 1)
+                        .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST)
+                        .acl(Category.ADMIN, Category.DANGEROUS)
+                        .routing(Routing.LOCAL)
+                        .runs(this::role));
+    }
+
+    /** Replies as a master, because every node is the primary of its slots, except at the replica port. */
+    private void role(Call call) {
+        if (cluster != null && Client.of(call).isAtReplicaPort()) {
+            roleOfReplica(call.reply(), cluster.clientRouting().ownPrimary(), cluster.reachable());
+            return;
+        }
+        List<ReplicaLag> replicas = cluster == null ? List.of() : cluster.followers();
+        long offset = cluster == null ? 0 : cluster.replication().offset();
+        call.reply().array(3);
+        call.reply().bulk("master");
+        call.reply().integer(offset);
+        call.reply().array(replicas.size());
+        for (ReplicaLag replica : replicas) {
+            call.reply().array(3);
+            call.reply().bulk(replica.member().host());
+            call.reply().bulkLong(replica.member().mainPort());
+            call.reply().bulkLong(offset - replica.backlogBytes());
+        }
+    }
+
+    /** The replicas follow several primaries, whose offsets can't be compared. So the reply has none. */
+    private static void roleOfReplica(ReplyWriter reply, Member primary, List<Member> reachable) {
+        reply.array(5);
+        reply.bulk("slave");
+        reply.bulk(primary.host());
+        reply.integer(primary.mainPort());
+        reply.bulk(reachable.contains(primary) ? "connected" : "connect");
+        reply.integer(-1);
+    }
+
+    private static void refuseAtReplicaPort(Call call, String command) {
+        if (Client.of(call).isAtReplicaPort()) {
+            throw new CommandException("ERR " + command + " cannot be used with replica instances.");
+        }
+    }
+
+    private void await(Call call) {
+        refuseAtReplicaPort(call, "WAIT");
+        long replicas = call.longArgument(1);
+        long timeoutMs = timeoutMs(call.argument(2));
+        BitSet written = Client.of(call).writtenSlots();
+        boolean byQuorum = cluster != null && cluster.authority().commitsByQuorum();
+        int fixedCount = cluster != null && byQuorum ? cluster.authority().replicaCount() : 0;
+        ReplicationProgress progress = cluster == null || byQuorum
+                ? null
+                : cluster.replication().progress(written == null ? new BitSet() : written);
+        Goal goal = new Goal(progress, fixedCount, replicas, ANY_POSITION);
+        await(call, goal, timeoutMs, reply -> reply.integer(goal.reached()));
+    }
+
+    private boolean isReached(Goal goal) {
+        return goal.reached() >= goal.replicas && log.synced() >= goal.position;
+    }
+
+    /** Waits until the timeout if any replica is required. */
+    private void awaitFiles(Call call) {
+        refuseAtReplicaPort(call, "WAITAOF");
+        long local = call.longArgument(1);
+        if (local < 0 || local > 1) {
+            throw new CommandException("ERR value is out of range, value must between 0 and 1");
+        }
+        long replicas =
+                Arguments.toLong(call.argument(2), 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
+        long timeoutMs = timeoutMs(call.argument(3));
+        if (local > 0 && !log.isOn()) {
+            throw new CommandException("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
+        }
+        long position = log.position();
+        await(call, new Goal(null, 0, replicas, local > 0 ? position : ANY_POSITION), timeoutMs, reply -> {
+            reply.array(2);
+            reply.integer(log.isOn() && log.synced() >= position ? 1 : 0);
+            reply.integer(0);
+        });
+    }
+
+    private static long timeoutMs(byte[] text) {
+        long timeoutMs =
+                Arguments.toLong(text, Long.MIN_VALUE, Long.MAX_VALUE, "ERR timeout is not an integer or out of range");
+        if (timeoutMs < 0) {
+            throw new CommandException("ERR timeout is negative");
+        }
+        return timeoutMs;
+    }
+
+    private void await(Call call, Goal goal, long timeoutMs, Consumer<ReplyWriter> answer) {
+        Client client = Client.of(call);
+        if (isReached(goal) || !call.mayWait()) {
+            answer.accept(call.reply());
+            return;
+        }
+        Waiter waiter = new Waiter(client, call.deferReply(), goal, answer);
+        client.connection().block(waiter::leave);
+        client.blocked(waiter);
+        if (timeoutMs > 0) {
+            waiter.alarm =
+                    client.connection().loop().schedule(() -> waiter.end(answer), timeoutMs, TimeUnit.MILLISECONDS);
+        }
+        waiters.put(client, waiter);
+        waiter.finishIfSatisfied(); // an acknowledgement may have come before the waiter was added
+        scheduleLook();
+    }
+
+    /** Makes the waiters check regularly which replicas follow their slots, for as long as there are waiters. */
+    private void scheduleLook() {
+        if (cluster != null && !waiters.isEmpty() && !isLookScheduled.get() && !isLookScheduled.getAndSet(true)) {
+            cluster.tasks().after(LOOK_MS, this::look);
+        }
+    }
+
+    private void look() {
+        isLookScheduled.set(false);
+        scheduleLook();
+        waiters.values().forEach(Waiter::lookAnew);
+    }
+}

@@ -1,0 +1,354 @@
+package dev.rondo.server.cluster.commands;
+
+import static dev.rondo.server.command.CommandSpec.command;
+import static dev.rondo.server.command.CommandSpec.subcommand;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.group.LinkCut;
+import dev.rondo.membership.group.LinkStats;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.MemberLookup;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.replication.verify.ReplicaDigest;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * RONDO and its subcommands: administration beyond the commands of Redis. They can break links to other nodes, so the
+ * directive enable-admin-command guards them. It is off by default.
+ */
+public final class RondoCommands {
+    private static final String NOT_ALLOWED = "ERR RONDO command not allowed. If the enable-admin-command option is set"
+            + " to \"local\", you can run it from a local connection, otherwise you need to set this option in the"
+            + " configuration file, and then restart the server.";
+
+    private final @Nullable ClusterService cluster;
+    private final Config config;
+    private final List<CommandSpec> ofGateway;
+
+    /**
+     * Creates the commands. On a plain server, {@code cluster} is null, and they answer with an error.
+     *
+     * @param ofGateway further subcommands, which gateways use
+     */
+    public RondoCommands(@Nullable ClusterService cluster, Config config, List<CommandSpec> ofGateway) {
+        this.cluster = cluster;
+        this.config = config;
+        this.ofGateway = ofGateway;
+    }
+
+    public List<CommandSpec> commands() {
+        return List.of(command("rondo", -2)
+                .subcommands(
+                        sub("nodes", 2, this::nodes),
+                        sub("slots", 2, this::slots),
+                        sub("links", 2, this::links),
+                        sub("break-link", -3, this::breakLink),
+                        sub("heal-link", 3, this::healLink),
+                        sub("heal-all", 2, this::healAll),
+                        sub("rebalance", 2, this::rebalance),
+                        sub("digest", -2, this::digest),
+                        sub("help", 2, RondoCommands::help))
+                .subcommands(ofGateway.toArray(CommandSpec[]::new))
+                .container());
+    }
+
+    private CommandSpec sub(String name, int arity, CommandSpec.Body body) {
+        return subcommand("rondo", name, arity)
+                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
+                .routing(Routing.LOCAL)
+                .runs(call -> {
+                    if (!config.allows(Config.ADMIN_COMMAND, Client.of(call).isFromThisHost())) {
+                        throw new CommandException(NOT_ALLOWED);
+                    }
+                    service();
+                    body.run(call);
+                });
+    }
+
+    private ClusterService service() {
+        if (cluster == null) {
+            throw new CommandException(Errors.CLUSTER_DISABLED);
+        }
+        return cluster;
+    }
+
+    // ---- what there is ----
+
+    private void nodes(Call call) {
+        SlotTable table = service().table();
+        Map<NodeId, Member> members = new MemberLookup(service()).all();
+        ReplyWriter reply = call.reply();
+        reply.array(members.size());
+        for (Member member : members.values()) {
+            reply.map(9);
+            field(reply, "id", member.id().hex());
+            field(reply, "address", member.address(Client.of(call).connection().usesTls()));
+            field(reply, "bus-port", member.busPort());
+            field(reply, "zone", member.zone());
+            field(reply, "weight", member.weight());
+            field(reply, "state", state(member));
+            field(reply, "coordinator", member.id().equals(service().bus().coordinator()) ? 1 : 0);
+            field(reply, "primary-slots", table.primarySlots(member.id()).cardinality());
+            field(reply, "replica-slots", replicas(table, member));
+        }
+    }
+
+    /** "myself", "reachable", "leaving" or "unreachable". */
+    private String state(Member member) {
+        boolean reachable =
+                service().reachable().stream().anyMatch(each -> each.id().equals(member.id()));
+        boolean myself = member.id().equals(service().self().id());
+        return !reachable ? "unreachable" : member.weight() == 0 ? "leaving" : myself ? "myself" : "reachable";
+    }
+
+    private static int replicas(SlotTable table, Member member) {
+        int replicas = 0;
+        for (SlotTable.Range range : table.ranges()) {
+            boolean holds =
+                    range.owners().stream().skip(1).anyMatch(owner -> owner.id().equals(member.id()));
+            replicas += holds ? range.last() - range.first() + 1 : 0;
+        }
+        return replicas;
+    }
+
+    /** Lists each range: first slot, last slot, owners (the primary first), planned owners. */
+    private void slots(Call call) {
+        SlotTable table = service().table();
+        ReplyWriter reply = call.reply();
+        int mark = reply.mark();
+        int count = 0;
+        for (SlotTable.Range range : service().clientRouting().ranges()) {
+            int first = range.first();
+            while (first <= range.last()) {
+                List<Member> target = table.target(first);
+                int last = first;
+                while (last < range.last() && table.target(last + 1).equals(target)) {
+                    last = Math.min(range.last(), table.runEnd(last + 1) - 1);
+                }
+                reply.array(4);
+                reply.integer(first);
+                reply.integer(last);
+                addresses(reply, range.owners());
+                addresses(reply, target);
+                count++;
+                first = last + 1;
+            }
+        }
+        reply.arrayAt(mark, count);
+    }
+
+    private static void addresses(ReplyWriter reply, List<Member> members) {
+        reply.array(members.size());
+        members.forEach(member -> reply.bulk(member.address()));
+    }
+
+    private void links(Call call) {
+        Map<NodeId, LinkStats> traffic = service().links();
+        Map<Member, LinkCut> cuts = service().bus().brokenLinks();
+        List<Member> others = new ArrayList<>(new MemberLookup(service()).all().values());
+        others.removeIf(member -> member.id().equals(service().self().id()));
+        ReplyWriter reply = call.reply();
+        reply.array(others.size());
+        for (Member other : others) {
+            LinkStats stats = traffic.getOrDefault(other.id(), LinkStats.NONE);
+            reply.map(7);
+            field(reply, "node", other.id().hex());
+            field(reply, "address", other.address());
+            field(reply, "state", traffic.containsKey(other.id()) ? "up" : "down");
+            field(reply, "broken", broken(cuts, other));
+            field(reply, "sent-bytes", stats.sentBytes());
+            field(reply, "received-bytes", stats.receivedBytes());
+            field(reply, "backlog-bytes", service().replication().backlog(other.id()));
+        }
+    }
+
+    private static String broken(Map<Member, LinkCut> cuts, Member other) {
+        for (Map.Entry<Member, LinkCut> each : cuts.entrySet()) {
+            if (each.getKey().id().equals(other.id())) {
+                return switch (each.getValue()) {
+                    case INCOMING -> "in";
+                    case OUTGOING -> "out";
+                    case BOTH -> "both";
+                };
+            }
+        }
+        return "no";
+    }
+
+    private static void field(ReplyWriter reply, String name, String value) {
+        reply.bulk(name);
+        reply.bulk(value);
+    }
+
+    private static void field(ReplyWriter reply, String name, long value) {
+        reply.bulk(name);
+        reply.integer(value);
+    }
+
+    /**
+     * RONDO DIGEST [slot]: digests of what this node holds.
+     *
+     * <ul>
+     *   <li>For a slot, the reply has its keys, each with version, expiry and digest.
+     *   <li>Without a slot, the reply has the ids of all primaries: this node, the nodes that it follows, and an empty
+     *       name for replicas that follow no node. Each id has a flat list with four numbers for each run of equal
+     *       slots: first slot, last slot, sequence, digest.
+     * </ul>
+     */
+    private void digest(Call call) {
+        if (call.count() > 3) {
+            throw CommandException.syntax();
+        }
+        if (call.count() == 3) {
+            digestEntries(call);
+            return;
+        }
+        if (!call.mayWait()) {
+            throw new CommandException("ERR RONDO DIGEST takes a while, which a transaction can't wait for");
+        }
+        Connection connection = Client.of(call).connection();
+        service()
+                .replication()
+                .takeInventory()
+                .whenComplete((replicas, failure) -> connection.resume(reply -> {
+                    if (failure == null) {
+                        write(replicas, reply);
+                    } else {
+                        reply.error("ERR The slots can't be summed up: " + failure);
+                    }
+                }));
+        connection.suspend();
+    }
+
+    private static void write(List<ReplicaDigest> replicas, ReplyWriter reply) {
+        Map<String, List<Long>> runs = new TreeMap<>();
+        ReplicaDigest first = null;
+        for (int i = 0; i < replicas.size(); i++) {
+            ReplicaDigest replica = replicas.get(i);
+            first = first == null ? replica : first;
+            if (i + 1 == replicas.size() || !replica.isFollowedBy(replicas.get(i + 1))) {
+                String primary =
+                        replica.primary() == null ? "" : replica.primary().hex();
+                runs.computeIfAbsent(primary, id -> new ArrayList<>())
+                        .addAll(List.of(
+                                (long) first.slot(), (long) replica.slot(), replica.sequence(), replica.digest()));
+                first = null;
+            }
+        }
+        reply.map(runs.size());
+        runs.forEach((primary, numbers) -> {
+            reply.bulk(primary);
+            reply.array(numbers.size());
+            numbers.forEach(reply::integer);
+        });
+    }
+
+    private void digestEntries(Call call) {
+        long slot = call.longArgument(2);
+        if (slot < 0 || slot >= SlotTable.SLOTS) {
+            throw new CommandException("ERR Invalid slot");
+        }
+        List<ReplicaDigest.OfEntry> entries = service().replication().digestEntries((int) slot);
+        call.reply().map(entries.size());
+        for (ReplicaDigest.OfEntry entry : entries) {
+            call.reply().bulk(entry.key());
+            call.reply()
+                    .bulk("version " + entry.version() + ", expiry " + entry.expireAtMs() + ", digest "
+                            + Long.toHexString(entry.digest()));
+        }
+    }
+
+    // ---- what can be done ----
+
+    /** RONDO BREAK-LINK node [ONEWAY IN|OUT]. */
+    private void breakLink(Call call) {
+        LinkCut cut = LinkCut.BOTH;
+        if (call.count() == 5 && word(call, 3).equals("oneway")) {
+            cut = switch (word(call, 4)) {
+                case "in" -> LinkCut.INCOMING;
+                case "out" -> LinkCut.OUTGOING;
+                default -> throw CommandException.syntax();
+            };
+        } else if (call.count() != 3) {
+            throw CommandException.syntax();
+        }
+        try {
+            service().breakLink(named(call), cut);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException("ERR " + e.getMessage());
+        }
+        call.reply().ok();
+    }
+
+    private static String word(Call call, int index) {
+        return Ascii.string(call.argument(index)).toLowerCase(Locale.ROOT);
+    }
+
+    private Member named(Call call) {
+        return new MemberLookup(service()).find(Ascii.string(call.argument(2)));
+    }
+
+    private void healLink(Call call) {
+        Member other = named(call);
+        if (!service().healLink(other.id())) {
+            throw new CommandException("ERR This node has not broken its link to " + other.address());
+        }
+        call.reply().ok();
+    }
+
+    /** Replies with the number of links healed. */
+    private void healAll(Call call) {
+        long healed = service().bus().brokenLinks().keySet().stream()
+                .filter(member -> service().healLink(member.id()))
+                .count();
+        call.reply().integer(healed);
+    }
+
+    private void rebalance(Call call) {
+        service().bus().replan();
+        call.reply().ok();
+    }
+
+    private static void help(Call call) {
+        List<String> lines = List.of(
+                "RONDO <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
+                "BREAK-LINK <node> [ONEWAY (IN|OUT)]",
+                "    Drop all traffic of the cluster bus between this node and <node>, or one direction of it.",
+                "DIGEST [<slot>]",
+                "    Return digests of the slots that this node holds, or of the keys in one, to compare copies with.",
+                "HEAL-ALL",
+                "    Heal every link that this node has broken; return how many.",
+                "HEAL-LINK <node>",
+                "    Heal the link to <node>.",
+                "LINKS",
+                "    Return the links of this node to the others.",
+                "NODES",
+                "    Return the nodes that this one knows of.",
+                "REBALANCE",
+                "    Have the slots planned anew.",
+                "SLOTS",
+                "    Return the slot ranges, their owners and their owners to be.",
+                "HELP",
+                "    Print this help.",
+                "<node> is a node's id, the beginning of it, or host:port.");
+        call.reply().array(lines.size());
+        lines.forEach(call.reply()::simple);
+    }
+}

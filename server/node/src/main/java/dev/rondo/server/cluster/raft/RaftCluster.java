@@ -1,0 +1,796 @@
+package dev.rondo.server.cluster.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.raft.core.GroupMessage;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.Message;
+import dev.rondo.raft.wal.PacketCodec;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
+import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
+import dev.rondo.server.cluster.raft.checkpoint.Checkpointer;
+import dev.rondo.server.cluster.raft.checkpoint.RaftLogBudget;
+import dev.rondo.server.cluster.raft.group.GroupPlacement;
+import dev.rondo.server.cluster.raft.group.ServedGroups;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.peer.Heartbeat;
+import dev.rondo.server.cluster.raft.peer.Packet;
+import dev.rondo.server.cluster.raft.peer.PeerSender;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.routing.SlotAuthority;
+import dev.rondo.server.cluster.transaction.MetadataEffects;
+import dev.rondo.server.cluster.transaction.Transactions;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.jvm.Guard;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.InfoSection;
+import dev.rondo.server.metrics.Metrics;
+import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.persistence.snapshot.LoadException;
+import dev.rondo.server.persistence.snapshot.SlotsFile;
+import dev.rondo.server.proto.RaftProtos.NodeStatus;
+import dev.rondo.server.replication.protocol.EffectApplier;
+import dev.rondo.server.replication.protocol.SlotChangeCodec;
+import dev.rondo.server.transport.Purpose;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's part in a cluster with commit mode {@code raft}. It finds the other members of the Raft groups, or founds
+ * the groups, and tells clients who leads them. Thread-safe.
+ *
+ * <p>The class is long because it creates and connects all parts of this commit mode.
+ */
+public final class RaftCluster implements SlotAuthority, AutoCloseable {
+    /** Has everything that a node keeps, inside its data folder. */
+    public static final String FOLDER = "raft";
+
+    private static final Logger log = LoggerFactory.getLogger(RaftCluster.class);
+    private static final long TICK_MS = 100;
+    private static final long LAST_TICK_S = 2;
+    private static final long REMINDER_NS = TimeUnit.SECONDS.toNanos(10);
+    /** News that are older do not count. */
+    private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Clients are not sent to a leader that was silent for longer. */
+    static final long SILENT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Clients must wait before further writes while more bytes than this wait for a majority. */
+    private static final long MAX_WAITING_BYTES = 64L << 20;
+    /** A larger write or transaction is refused. The log and the network handle each change as a whole. */
+    private static final long MAX_REQUEST_BYTES = 64L << 20;
+
+    private static final int LOADERS = 2;
+    /** The number of groups whose changes can be applied at the same time. */
+    private static final int REPLAYERS = 4;
+    /** The size of a message's kind and of the mark of its cluster. */
+    private static final int HEAD_BYTES = 9;
+
+    private static final int MARK_DIGITS = 16;
+    private static final Heartbeat NOTHING = new Heartbeat("", null, List.of(), 0, List.of());
+    private static final Comparator<Member> BY_ID = Comparator.comparing(Member::id);
+
+    private final ClusterService service;
+    private final ClusterFile file;
+    private final LibraryReplicator libraries;
+    private final ClusterClock clock;
+    private final PeerTable peerTable;
+    private final ServedGroups served = new ServedGroups();
+    private final LeaderWaitTimeout leaderWaitTimeout = new LeaderWaitTimeout(System::nanoTime);
+    private final LeaderlessSlots leaderless;
+    private final RaftCommits commits;
+    private final SlotStateMachine slots;
+    private final CheckpointFolder checkpoints;
+    private final CheckpointTransfers transfers;
+    private final Databases databases;
+    private final Consumer<String> stop;
+    private final int seeds;
+    private final ExecutorService loader = Executors.newFixedThreadPool(LOADERS, daemon("raft-loader"));
+    private final ExecutorService replayer = Executors.newFixedThreadPool(REPLAYERS, daemon("raft-replayer"));
+    private final ExecutorService files = Executors.newSingleThreadExecutor(daemon("raft-copies"));
+    private final ExecutorService libraryThread = Executors.newSingleThreadExecutor(daemon("raft-libraries"));
+    private final ExecutorService transactionThread = Executors.newSingleThreadExecutor(daemon("slot-transactions"));
+    private final Transactions transactions;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon("raft-members"));
+    private final Consumer<Boolean> holdBack;
+    /** The members that the nodes of the bus agree on. */
+    private volatile List<Member> agreed = List.of();
+    /** All members that were ever agreed on, each as it was the last time. */
+    private final Map<NodeId, Member> met = new ConcurrentHashMap<>();
+
+    private volatile @Nullable GroupHost host; // null until this node belongs to a cluster
+    private final RateLimitedWarning strangers = new RateLimitedWarning(
+            log,
+            "messages ignored of nodes that belong to another Raft cluster; stop them, or give them an empty folder");
+    /** Tells messages of different clusters apart; 0 while this node does not belong to one. */
+    private volatile long clusterMark;
+
+    private final AtomicBoolean isTickDue = new AtomicBoolean();
+    private volatile boolean isKnown; // whether every group has a leader
+    private volatile boolean isRetiring;
+    /** The groups in which this node is silent because it is stuck, a bit for each. They elect other leaders. */
+    private volatile long yieldedGroups;
+
+    // All fields below belong to the timer thread.
+    private long tableEpoch;
+    private List<Member> shownMembers = List.of();
+    private List<List<NodeId>> shownGroups = List.of();
+    private boolean hasFounded;
+    private boolean holdsBack;
+
+    /**
+     * Opens what the node has on disk.
+     *
+     * @param folder the node's data folder
+     * @param seeds the number of other nodes that this one was told to join
+     * @param slotLeft called, under the slot's lock, when this node no longer serves the slot
+     * @param holdBack called with true when too many writes wait for a majority, and with false when there is room
+     *     again
+     * @param stop stops the node with a sentence for the user
+     */
+    public RaftCluster(
+            ClusterService service,
+            Databases databases,
+            EffectApplier applier,
+            CommitRules rules,
+            ClusterClock clock,
+            Path folder,
+            int seeds,
+            Consumer<Slot> slotLeft,
+            Consumer<Boolean> holdBack,
+            Consumer<String> stop)
+            throws IOException {
+        this.holdBack = holdBack;
+        this.seeds = seeds;
+        this.service = service;
+        this.peerTable = new PeerTable(service.self().id(), System::nanoTime);
+        this.databases = databases;
+        this.stop = stop;
+        this.leaderless = new LeaderlessSlots(databases.get(0), service::isServedElsewhere, leaderWaitTimeout::mayWait);
+        Path raft = folder.resolve(FOLDER);
+        this.checkpoints = new CheckpointFolder(raft.resolve("checkpoints"));
+        this.file = new ClusterFile(raft);
+        this.libraries = new LibraryReplicator(
+                service.self().id(), new LibraryFile(raft.resolve("libraries")), peerTable, this::send, libraryThread);
+        this.clock = clock;
+        databases.expireOnlyAt(clock::isAgreed);
+        this.transfers = new CheckpointTransfers(
+                checkpoints, this::send, peerTable::node, System::nanoTime, files, this::isSound);
+        EffectApplier effects = new MetadataEffects(applier);
+        SlotChangeCodec changes = new SlotChangeCodec(effects, databases.types());
+        this.commits = new RaftCommits(
+                served, changes, rules, this::replicas, new Leaders(), System::nanoTime, MAX_REQUEST_BYTES);
+        this.transactions = new Transactions(
+                new TransactionGroups(served, service.self().id(), peerTable::leader, this::sendOfTransaction),
+                databases,
+                commits,
+                effects,
+                System::nanoTime,
+                clock::nowMs,
+                transactionThread);
+        commits.transactions(transactions);
+        commits.libraries(libraries);
+        this.slots = new SlotStateMachine(
+                databases,
+                service.replication().states(),
+                changes,
+                served,
+                checkpoints,
+                transfers,
+                peerTable::node,
+                slotLeft,
+                commits::progressed,
+                loader,
+                replayer,
+                clock::nowMs,
+                new SlotEvents());
+        if (file.cluster() != null) {
+            host = open(file.cluster());
+        }
+    }
+
+    private static ThreadFactory daemon(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    private GroupHost open(String cluster) throws IOException {
+        clusterMark = Long.parseUnsignedLong(cluster.substring(0, MARK_DIGITS), 16);
+        RaftLogBudget budget = RaftLogBudget.ofHeap();
+        return GroupHost.open(
+                file.folder(),
+                cluster,
+                PeerTable.number(service.self().id()),
+                budget.options(),
+                this::send,
+                slots,
+                new Checkpointer(checkpoints, transfers, databases, loader, budget, served, System::nanoTime),
+                served,
+                System::nanoTime);
+    }
+
+    /** Adds the threads of the groups to the watchdog. Call this after {@link #start}. */
+    public void watchBy(Watchdog watchdog) {
+        watchdog.watch("raft-members", timer);
+        GroupHost running = host;
+        if (running != null) {
+            running.watchBy(watchdog);
+        }
+    }
+
+    /** Adds what INFO shows. */
+    public void addTo(Info info) {
+        info.add(InfoSection.of("Raft", text -> {
+            GroupHost running = host;
+            if (running != null) {
+                running.describe(text);
+            }
+        }));
+    }
+
+    /** Adds the metrics of the groups. Never blocks. */
+    public void addTo(Metrics metrics) {
+        GroupHost running = host;
+        if (running != null) {
+            running.addTo(metrics);
+        }
+    }
+
+    /** What the groups of all nodes still wait for, as a sentence; null if each could lose a member now. */
+    public @Nullable String obstacle() {
+        if (host == null) {
+            return "The node does not belong to a cluster yet.";
+        }
+        List<List<NodeId>> groups = peerTable.groups(SILENT_NS);
+        long withoutLeader = groups.stream().filter(List::isEmpty).count();
+        if (withoutLeader > 0) {
+            return withoutLeader + " of " + groups.size() + " Raft groups have no leader.";
+        }
+        if (!clock.isAgreed(clock.nowMs())) {
+            return "The clocks of the nodes do not agree on the time.";
+        }
+        long behind = IntStream.range(0, groups.size())
+                .filter(group -> peerTable.ready(group, SILENT_NS).size()
+                        < groups.get(group).size())
+                .count();
+        return behind == 0 ? null : behind + " of " + groups.size() + " Raft groups lack members.";
+    }
+
+    /** Keeps the function libraries on disk. */
+    public LibraryReplicator libraries() {
+        return libraries;
+    }
+
+    /** Decides when the clients' replies may leave. */
+    public CommitMode commitMode() {
+        return commits;
+    }
+
+    /**
+     * Continues the groups that are on disk. They load their keys and run the commands in their logs, so the node must
+     * be complete and configured. Must be called once, before {@link #start}.
+     */
+    public void resume() {
+        GroupHost opened = host;
+        if (opened != null) {
+            opened.start();
+        }
+    }
+
+    /**
+     * Begins to look for the other nodes. The node must have joined the bus. Returns when every group has a leader, or
+     * when this seems to take long.
+     */
+    public void start() throws InterruptedException {
+        repeat(this::tick);
+        repeat(this::lookForMajorities);
+        long remindAtNs = System.nanoTime() + REMINDER_NS;
+        while (!isKnown && !timer.isShutdown()) {
+            TimeUnit.MILLISECONDS.sleep(10);
+            if (System.nanoTime() - remindAtNs > 0) {
+                remindAtNs = System.nanoTime() + REMINDER_NS;
+                if (host != null) {
+                    log.warn("Not all slots have a leader: a majority of the nodes with their data must be there");
+                    return; // this node may be able to serve the others
+                }
+                log.warn("This node does not belong to a cluster yet. A new one begins when most of the nodes that were"
+                        + " named to join are there");
+            }
+        }
+    }
+
+    // ---- regular work, on the timer thread ----
+
+    private void repeat(Runnable task) {
+        timer.scheduleWithFixedDelay(
+                () -> Guard.run(log, "A regular task of the Raft groups failed", task),
+                0,
+                TICK_MS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    /** Ends the wait of requests for groups that can't elect a leader on this node's side of a split. */
+    private void lookForMajorities() {
+        boolean isCutOff = false;
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            isCutOff |= leaderWaitTimeout.looked(group, peerTable.mayHearMajority(group, FRESH_NS));
+        }
+        if (isCutOff) {
+            service.releaseParked();
+        }
+    }
+
+    private void tick() {
+        GroupHost running = host;
+        Heartbeat own = running == null
+                ? NOTHING
+                : running.heartbeat(founders(), peerTable.heardOf(SILENT_NS), peerTable.seen(GroupHost.REMEMBER_NS));
+        peerTable.heard(service.self().id(), own);
+        clock.tick();
+        sendToAll(PeerSender.Kind.NEWS, own.toMessage(clock.reading()).toByteArray());
+        if (isRetiring) {
+            peerTable.retires(service.self().id());
+            sendToAll(PeerSender.Kind.RETIRING, new byte[0]);
+        }
+        if (running == null) {
+            join(reachableOthers());
+        } else {
+            if (!hasFounded) {
+                found(running, reachableOthers());
+            }
+            running.tick(peerTable);
+            transfers.tick();
+            transactions.tick();
+        }
+        publishTable();
+        limitWaitingBytes();
+    }
+
+    private List<NodeId> reachableOthers() {
+        return service.reachable().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(service.self().id()))
+                .toList();
+    }
+
+    private void limitWaitingBytes() {
+        long bytes = served.waitingBytes();
+        if (bytes > MAX_WAITING_BYTES && !holdsBack || bytes < MAX_WAITING_BYTES / 2 && holdsBack) {
+            holdsBack = !holdsBack;
+            holdBack.accept(holdsBack);
+        }
+    }
+
+    /** Takes the id of the others' cluster. If nobody has one, the coordinator begins a new cluster. */
+    private void join(List<NodeId> others) {
+        List<@Nullable Heartbeat> heard =
+                others.stream().map(id -> peerTable.newsOf(id, FRESH_NS)).toList();
+        String theirs = heard.stream()
+                .filter(heartbeat -> heartbeat != null && !heartbeat.cluster().isEmpty())
+                .map(Heartbeat::cluster)
+                .findFirst()
+                .orElse(null);
+        boolean areMostHere = 2 * others.size() >= seeds;
+        boolean mayFound = areMostHere && !heard.contains(null) && service.bus().isCoordinator();
+        if (theirs == null && !mayFound) {
+            return;
+        }
+        try {
+            if (theirs == null) {
+                file.found();
+            } else {
+                file.join(theirs);
+            }
+            GroupHost opened = open(requireNonNull(file.cluster()));
+            opened.start();
+            host = opened;
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private void fail(IOException e) {
+        log.error("This node can't be a member of the Raft groups", e);
+        stop.accept(String.valueOf(e.getMessage()));
+    }
+
+    /** Checks a checkpoint before another node gets it. Stops this node if it is damaged: a restart would fail too. */
+    private boolean isSound(Path checkpoint) {
+        try {
+            SlotsFile.check(checkpoint, databases.types());
+            return true;
+        } catch (LoadException e) {
+            fail(CheckpointFolder.damaged(checkpoint, e));
+        } catch (IOException e) {
+            log.warn("{} can't be read now", checkpoint, e);
+        }
+        return false;
+    }
+
+    private List<MemberId> founders() {
+        List<MemberId> founders = file.founders();
+        return founders == null ? List.of() : founders;
+    }
+
+    /**
+     * Starts the groups of a new cluster. The node that has founded the cluster chooses their first members, as soon as
+     * every reachable node has an identity.
+     */
+    private void found(GroupHost running, List<NodeId> others) {
+        List<@Nullable Heartbeat> heard =
+                others.stream().map(id -> peerTable.newsOf(id, FRESH_NS)).toList();
+        boolean areAllReady = heard.stream().allMatch(heartbeat -> heartbeat != null && heartbeat.member() != null);
+        if (file.founders() != null && founders().isEmpty() && areAllReady && 2 * others.size() >= seeds) {
+            try {
+                file.choose(peerTable.present(FRESH_NS));
+            } catch (IOException e) {
+                fail(e);
+            }
+        }
+        List<MemberId> founders = heard.stream()
+                .filter(heartbeat -> heartbeat != null && !heartbeat.founders().isEmpty())
+                .map(Heartbeat::founders)
+                .findFirst()
+                .orElse(founders());
+        if (!founders.isEmpty()) {
+            hasFounded = true;
+            running.found(founders);
+        }
+    }
+
+    /** Shows clients the present leaders, and lets requests go on that wait for one. */
+    private void publishTable() {
+        List<Member> present = members();
+        List<List<NodeId>> groups = peerTable.groups(SILENT_NS);
+        if (!present.equals(shownMembers) || !groups.equals(shownGroups)) {
+            shownMembers = present;
+            shownGroups = groups;
+            tableEpoch++;
+            service.publish(PeerTable.table(tableEpoch, present, groups));
+        } else if (leaderWaitTimeout.hasEnded()) {
+            service.releaseParked();
+        }
+        for (int group = 0; group < groups.size(); group++) {
+            if (served.of(group) != null || service.isServedElsewhere(SlotGroups.first(group))) {
+                leaderWaitTimeout.leaderFound(group); // perhaps the same one again, so the table need not have changed
+            }
+        }
+        isKnown = isKnown || groups.stream().noneMatch(List::isEmpty);
+    }
+
+    // ---- messages ----
+
+    private void send(NodeId to, PeerSender.Kind kind, byte[] body) {
+        send(to, kind, body.length, body.length > Packet.LARGE_BYTES, () -> ByteBuffer.wrap(body));
+    }
+
+    /**
+     * The transport makes the body, because that could delay the heartbeats of the raft thread.
+     *
+     * @param sizeBytes about the size of the body
+     */
+    private void send(NodeId to, PeerSender.Kind kind, long sizeBytes, boolean isBulk, Supplier<ByteBuffer> body) {
+        ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES)
+                .put((byte) kind.ordinal())
+                .putLong(clusterMark)
+                .flip();
+        service.directMessages().toAuthority(to, isBulk ? Purpose.BULK : Purpose.CONTROL, head, sizeBytes, body);
+    }
+
+    /**
+     * Sends to all members, and to nodes that have recently sent a Raft message. After a split, Raft messages resume
+     * seconds before the bus merges its views.
+     */
+    private void sendToAll(PeerSender.Kind kind, byte[] body) {
+        Set<NodeId> receivers = new HashSet<>(peerTable.recentRaftSenders(SILENT_NS));
+        for (Member member : members()) {
+            receivers.add(member.id());
+        }
+        receivers.remove(service.self().id());
+        for (NodeId id : receivers) {
+            send(id, kind, body);
+        }
+    }
+
+    private void sendOfTransaction(NodeId to, byte[] body) {
+        if (to.equals(service.self().id())) {
+            transactions.received(to, body);
+        } else {
+            send(to, PeerSender.Kind.TRANSACTION, body);
+        }
+    }
+
+    /** Sends messages of Raft groups. */
+    private void send(MemberId to, List<GroupMessage> messages) {
+        NodeId node = peerTable.node(to);
+        List<GroupMessage> sent = withoutYielded(messages);
+        if (node == null || sent.isEmpty()) {
+            return;
+        }
+        for (Packet packet : Packet.of(sent)) {
+            send(
+                    node,
+                    PeerSender.Kind.RAFT,
+                    packet.sizeBytes(),
+                    packet.isBulk(),
+                    () -> PacketCodec.encode(packet.messages()));
+        }
+    }
+
+    private List<GroupMessage> withoutYielded(List<GroupMessage> messages) {
+        long yielded = yieldedGroups;
+        return yielded == 0
+                ? messages
+                : messages.stream()
+                        .filter(each -> (yielded >>> each.group() & 1) == 0)
+                        .toList();
+    }
+
+    @Override
+    public void received(NodeId from, byte[] buffer, int offset, int length) {
+        try {
+            ByteBuffer message = ByteBuffer.wrap(buffer, offset, length);
+            PeerSender.Kind kind = PeerSender.Kind.of(message.get());
+            long theirs = message.getLong();
+            boolean isBeginning = kind == PeerSender.Kind.NEWS && (theirs == 0 || clusterMark == 0);
+            if (theirs != clusterMark && !isBeginning) {
+                strangers.happened(from.hex());
+                return;
+            }
+            Supplier<byte[]> body = () -> Arrays.copyOfRange(buffer, offset + HEAD_BYTES, offset + length);
+            switch (kind) {
+                case NEWS -> {
+                    NodeStatus status = NodeStatus.parseFrom(message);
+                    Heartbeat heartbeat = Heartbeat.of(status);
+                    clock.heard(from, status.getClock()); // only now, because a malformed message must not set the time
+                    peerTable.heard(from, heartbeat);
+                }
+                case RAFT -> {
+                    GroupHost running = host;
+                    if (running != null) {
+                        peerTable.sentRaftMessage(from);
+                        running.receive(usable(PacketCodec.decode(buffer, offset + HEAD_BYTES, length - HEAD_BYTES)));
+                    }
+                }
+                case CHECKPOINT_REQUEST -> transfers.requested(from, body.get());
+                case CHECKPOINT_PART -> transfers.received(from, body.get());
+                case TRANSACTION -> transactions.received(from, body.get());
+                case LIBRARIES -> libraries.received(from, body.get());
+                case LIBRARIES_KEPT -> libraries.kept(from, body.get());
+                case RETIRING -> peerTable.retires(from);
+            }
+        } catch (IOException | RuntimeException e) {
+            log.warn("A message of {} about the Raft groups can't be used", from.hex(), e);
+        }
+    }
+
+    /** Drops votes until clocks were compared. So with correct clocks, a leader never serves without an agreed time. */
+    private List<GroupMessage> usable(List<GroupMessage> messages) {
+        return clock.hasHeardAnyone()
+                ? messages
+                : messages.stream()
+                        .filter(each -> !(each.message() instanceof Message.VoteAnswer))
+                        .toList();
+    }
+
+    // ---- events ----
+
+    /** Only the members count. In this mode, the coordinator's tables have no slots. */
+    @Override
+    public void tableChanged(SlotTable previous, SlotTable next, Runnable beforeServing) {
+        membersChanged(next.members());
+        beforeServing.run();
+    }
+
+    void membersChanged(List<Member> newMembers) {
+        newMembers.forEach(member -> {
+            peerTable.met(member.id());
+            met.put(member.id(), member);
+        });
+        agreed = List.copyOf(newMembers);
+    }
+
+    @Override
+    public boolean yieldTo(Set<NodeId> successors) {
+        GroupHost running = host;
+        if (running != null) {
+            running.markStuck(!successors.isEmpty());
+        }
+        yieldedGroups = successors.isEmpty() ? 0 : peerTable.groupsWithMajorityOf(successors);
+        return yieldedGroups != 0;
+    }
+
+    @Override
+    public void retry() {
+        // The groups have their own timers.
+    }
+
+    @Override
+    public boolean needsLease() {
+        return false; // a leader needs its quorum for each reply
+    }
+
+    @Override
+    public boolean isDue(Slot slot) {
+        return leaderless.isDue(slot);
+    }
+
+    @Override
+    public int nextDue(int from) {
+        return leaderless.next(from);
+    }
+
+    @Override
+    public List<Member> reachable(List<Member> inView) {
+        return members().stream()
+                .filter(member -> inView.contains(member) || peerTable.isThere(member.id(), SILENT_NS))
+                .toList();
+    }
+
+    @Override
+    public boolean wasHeardAfter(NodeId node, long atNs) {
+        return peerTable.wasHeardAfter(node, atNs);
+    }
+
+    @Override
+    public boolean commitsByQuorum() {
+        return true;
+    }
+
+    @Override
+    public int replicaCount() {
+        GroupHost running = host;
+        return running == null ? 0 : running.replicasOfWrites();
+    }
+
+    /**
+     * The members that the nodes agree on, and those that this node hears or hears of nevertheless. Two nodes that
+     * can't reach each other don't agree on a common view, even if a third one reaches both.
+     */
+    private List<Member> members() {
+        List<Member> together = agreed;
+        List<Member> members = new ArrayList<>();
+        for (Member member : met.values()) {
+            if (together.contains(member) || peerTable.isThere(member.id(), SILENT_NS)) {
+                members.add(member);
+            }
+        }
+        members.sort(BY_ID);
+        return members;
+    }
+
+    private int replicas(Slot slot) {
+        GroupHost running = host;
+        return running == null ? 0 : running.replicas(SlotGroups.of(slot.index()));
+    }
+
+    /** Where clients find the slots that this node does not serve any more. */
+    private final class Leaders implements RaftCommits.Whereabouts {
+        @Override
+        public boolean isElsewhere(int slot) {
+            return service.isServedElsewhere(slot);
+        }
+
+        @Override
+        public String redirection(int slot, boolean withTls) {
+            return service.ownership().refusal(slot, withTls);
+        }
+    }
+
+    private final class SlotEvents implements SlotStateMachine.Listener {
+        @Override
+        public void leaderChanged() {
+            if (!isTickDue.getAndSet(true)) {
+                try {
+                    timer.execute(() -> {
+                        isTickDue.set(false);
+                        Guard.run(log, "The new leader can't be announced", RaftCluster.this::tick);
+                    });
+                } catch (RejectedExecutionException e) {
+                    log.debug("The node stops", e);
+                }
+            }
+        }
+
+        @Override
+        public void serves(Slot slot) {
+            clock.leads();
+            transactions.serves(slot);
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            Throwable reason = cause;
+            while (!(reason instanceof IOException) && reason.getCause() != null) {
+                reason = reason.getCause();
+            }
+            if (reason instanceof OutOfMemoryError) {
+                databases.memory().applyFailed(reason);
+                return;
+            }
+            log.error("This node stops, because its Raft log has failed: {}", reason.getMessage());
+            stop.accept("the Raft log has failed: " + reason.getMessage());
+        }
+    }
+
+    /**
+     * Lets other nodes take this node's places in the groups, if there are enough of them. Returns when they have, or
+     * after the timeout. Meanwhile, clients are still served.
+     */
+    public void retire(Duration timeout) {
+        NodeId self = service.self().id();
+        isRetiring = true;
+        peerTable.retires(self);
+        long endNs = System.nanoTime() + timeout.toNanos();
+        while (peerTable.groups(SILENT_NS).stream().anyMatch(members -> members.isEmpty() || members.contains(self))) {
+            if (System.nanoTime() - endNs > 0 || peerTable.present(SILENT_NS).size() <= GroupPlacement.REPLICAS) {
+                log.warn("This node stops while Raft groups still count on it. Until they have other members, the loss"
+                        + " of one more node can stop them");
+                return;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
+        }
+    }
+
+    /** Hands the leadership of all groups to other nodes, if there are any. Meanwhile, clients are still served. */
+    public void handOver() {
+        GroupHost running = host;
+        if (running != null) {
+            running.handOver(peerTable);
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        try {
+            if (!timer.awaitTermination(LAST_TICK_S, TimeUnit.SECONDS)) { // a tick uses all that is closed below
+                log.warn("A regular task of the Raft groups does not end");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        GroupHost running = host;
+        if (running != null) {
+            running.close();
+        }
+        transactionThread.shutdown();
+        files.shutdown();
+        libraryThread.shutdown();
+        loader.shutdown();
+        replayer.shutdown();
+    }
+}

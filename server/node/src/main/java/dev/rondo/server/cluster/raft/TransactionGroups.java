@@ -1,0 +1,76 @@
+package dev.rondo.server.cluster.raft;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.server.cluster.raft.group.ServedGroups;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.transaction.Groups;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the transactions over several slots with the groups of this node, and with the leaders of the others. */
+final class TransactionGroups implements Groups {
+    private final ServedGroups served;
+    private final NodeId self;
+    private final IntFunction<@Nullable NodeId> leaders;
+    private final BiConsumer<NodeId, byte[]> network;
+
+    /**
+     * @param leaders finds the leader of a group that this node does not serve; null if it is unknown
+     * @param network sends a message to any node, this one included
+     */
+    TransactionGroups(
+            ServedGroups served,
+            NodeId self,
+            IntFunction<@Nullable NodeId> leaders,
+            BiConsumer<NodeId, byte[]> network) {
+        this.served = served;
+        this.self = self;
+        this.leaders = leaders;
+        this.network = network;
+    }
+
+    @Override
+    public int of(int slot) {
+        return SlotGroups.of(slot);
+    }
+
+    @Override
+    public long term(int group) {
+        LeaderTerm term = served.of(group);
+        return term == null ? 0 : term.term();
+    }
+
+    @Override
+    public int servedSlot() {
+        int group = served.any();
+        return group < 0 ? -1 : SlotGroups.first(group);
+    }
+
+    @Override
+    public boolean refuses(int group) {
+        return served.refuses(group);
+    }
+
+    @Override
+    public void diverged(int group) {
+        LeaderTerm term = served.of(group);
+        if (term != null) {
+            term.diverged();
+        }
+    }
+
+    @Override
+    public void sendToLeader(int group, byte[] message) {
+        NodeId leader = served.of(group) == null ? leaders.apply(group) : self;
+        if (leader != null) {
+            network.accept(leader, message);
+        }
+    }
+
+    @Override
+    public void send(NodeId to, byte[] message) {
+        network.accept(to, message);
+    }
+}

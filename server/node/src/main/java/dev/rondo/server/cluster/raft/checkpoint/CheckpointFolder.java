@@ -1,0 +1,84 @@
+package dev.rondo.server.cluster.raft.checkpoint;
+
+import dev.rondo.raft.core.Snapshot;
+import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.file.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The files with the contents of checkpoints. Each name has the group, the index and the term. Thread-safe. */
+public final class CheckpointFolder {
+    private static final Pattern NAME = Pattern.compile("(\\d+)-(\\d+)-(\\d+)\\.rdb");
+
+    private final Path folder;
+
+    /** Creates the folder if it is missing, deletes unfinished files, and checks the format version of the others. */
+    public CheckpointFolder(Path folder) throws IOException {
+        this.folder = folder;
+        Files.createDirectories(folder);
+        for (Path file : files()) {
+            if (file.toString().endsWith(".tmp")) {
+                Files.delete(file);
+            } else if (NAME.matcher(file.getFileName().toString()).matches()) {
+                FileFormat.RAFT_CHECKPOINT.checkVersion(file);
+            }
+        }
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+
+    /** The error for a file that can't be read, with the remedy. */
+    public static IOException damaged(Path file, Exception cause) {
+        return new IOException(
+                file + " is damaged or missing; empty this node's folder, and start it with --join", cause);
+    }
+
+    /** The file of a checkpoint. */
+    public Path file(int group, Snapshot checkpoint) {
+        return folder.resolve(group + "-" + checkpoint.index() + "-" + checkpoint.term() + ".rdb");
+    }
+
+    /**
+     * A file to write before it gets its name.
+     *
+     * @param purpose a word, so that two files of a group can be written at the same time
+     */
+    Path temporary(int group, String purpose) {
+        return folder.resolve(group + "-" + purpose + ".tmp");
+    }
+
+    /** Gives a complete file its name, and returns when that is on disk. */
+    void finish(Path temporary, int group, Snapshot checkpoint) throws IOException {
+        Files.move(temporary, file(group, checkpoint), StandardCopyOption.ATOMIC_MOVE);
+        Folders.force(folder);
+    }
+
+    /** Deletes the files of a group with lower indexes. */
+    void keep(int group, Snapshot checkpoint) throws IOException {
+        deleteBefore(group, checkpoint.index());
+    }
+
+    /** Deletes all files of a group, except for those that have no name yet. */
+    void deleteAll(int group) throws IOException {
+        deleteBefore(group, Long.MAX_VALUE);
+    }
+
+    private void deleteBefore(int group, long index) throws IOException {
+        for (Path file : files()) {
+            Matcher name = NAME.matcher(file.getFileName().toString());
+            if (name.matches() && Integer.parseInt(name.group(1)) == group && Long.parseLong(name.group(2)) < index) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+}

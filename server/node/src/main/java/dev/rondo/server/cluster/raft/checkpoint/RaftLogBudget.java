@@ -1,0 +1,62 @@
+package dev.rondo.server.cluster.raft.checkpoint;
+
+import dev.rondo.raft.node.NodeOptions;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+
+/**
+ * How much memory the logs of a node's groups may take before checkpoints shorten them. Immutable.
+ *
+ * @param totalBytes for all groups together
+ */
+public record RaftLogBudget(long totalBytes) {
+    /** The size of a group's log that causes a checkpoint, unless its checkpoints are large. */
+    private static final long MAX_GROUP_BYTES = 8L << 20;
+    /** How much longer a log may get while its last checkpoint is sent. A new one lets the transfer begin again. */
+    private static final int TIMES_WHILE_SENT = 8;
+
+    /** An eighth of the heap of this JVM. */
+    public static RaftLogBudget ofHeap() {
+        return new RaftLogBudget(Runtime.getRuntime().maxMemory() / 8);
+    }
+
+    private long shareBytes() {
+        return Math.min(MAX_GROUP_BYTES, totalBytes / SlotGroups.GROUPS);
+    }
+
+    /**
+     * The size above which a group needs a checkpoint. A busy group may exceed its share while others leave room.
+     * Groups with a transfer under way may do so until all logs exceed the budget by half.
+     *
+     * <p>A checkpoint writes all keys of the group. With a fixed size, each write would cost more the more keys there
+     * are. So a log may have half the size of its last checkpoint, while all logs take at most half of the budget.
+     *
+     * @param usedBytes the size of all logs
+     * @param isBeingSent whether another node fetches the group's last checkpoint
+     * @param checkpointBytes the size of that checkpoint; 0 if it is unknown
+     */
+    long maxGroupBytes(long usedBytes, boolean isBeingSent, long checkpointBytes) {
+        long bytes = usedBytes > totalBytes ? shareBytes() : MAX_GROUP_BYTES;
+        boolean mayWait = isBeingSent && usedBytes <= totalBytes + totalBytes / 2;
+        long usualBytes = mayWait ? TIMES_WHILE_SENT * bytes : bytes;
+        return usedBytes <= totalBytes / 2 ? Math.max(usualBytes, checkpointBytes / 2) : usualBytes;
+    }
+
+    /**
+     * Whether a group's log must stop growing: all logs take twice the budget, and this one more than an equal part.
+     * Such a group always needs a checkpoint.
+     */
+    boolean isFarExceeded(long usedBytes, long groupBytes) {
+        return usedBytes > 2 * totalBytes && groupBytes > totalBytes / SlotGroups.GROUPS;
+    }
+
+    /**
+     * The default options, with lower limits for a small budget. A checkpoint leaves at most a quarter of a group's
+     * share in the log. The entries that wait for the machine take at most twice the budget in all groups together.
+     */
+    public NodeOptions options() {
+        NodeOptions usual = NodeOptions.DEFAULT;
+        long keptBytes = Math.min(usual.keptLogBytes(), shareBytes() / 4);
+        int unappliedBytes = (int) Math.min(usual.maxUnappliedBytes(), 2 * totalBytes / SlotGroups.GROUPS);
+        return new NodeOptions(usual.groups(), usual.tick(), usual.raft(), keptBytes, unappliedBytes);
+    }
+}

@@ -1,0 +1,127 @@
+package dev.rondo.server.cluster.raft.peer;
+
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.proto.RaftProtos.ClockReading;
+import dev.rondo.server.proto.RaftProtos.NodeStatus;
+import dev.rondo.server.proto.RaftProtos.NodeStatus.GroupLeader;
+import dev.rondo.server.proto.RaftProtos.NodeStatus.RaftMember;
+import dev.rondo.server.proto.RaftProtos.NodeStatus.SeenNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node tells all others several times a second.
+ *
+ * @param cluster the id of its cluster; empty if it does not belong to one yet
+ * @param member its identity in the Raft groups; null if it does not belong to a cluster yet
+ * @param founders the first members of the groups, if this node has founded the cluster; otherwise empty
+ * @param loaded the groups whose state it has almost up to the last commit, a bit for each
+ * @param departures how often it has left each group. It is another member after each time
+ * @param led the groups that it serves, and those of other leaders that it has heard of
+ * @param seen when it last heard each node
+ */
+public record Heartbeat(
+        String cluster,
+        @Nullable MemberId member,
+        List<MemberId> founders,
+        long loaded,
+        List<Integer> departures,
+        List<Led> led,
+        List<Seen> seen) {
+    private static final int MAX_VOTERS = 100;
+
+    /**
+     * A node that was heard.
+     *
+     * @param node its number
+     * @param ageMs the time since then
+     */
+    public record Seen(long node, long ageMs) {}
+
+    /**
+     * A group with its leader.
+     *
+     * @param leader the number of the node that serves the group
+     * @param ageMs the time since the leader has said so
+     * @param others the numbers of the other nodes that have all committed changes, or will get them. A node that is
+     *     not among them can leave the group
+     */
+    public record Led(int group, long term, long leader, long ageMs, List<Long> others) {}
+
+    /** News of a node that has left no group and heard nobody. */
+    public Heartbeat(String cluster, @Nullable MemberId member, List<MemberId> founders, long loaded, List<Led> led) {
+        this(cluster, member, founders, loaded, Collections.nCopies(SlotGroups.GROUPS, 0), led, List.of());
+    }
+
+    /** Its identity in a group; null if it does not belong to a cluster yet. */
+    @Nullable MemberId member(int group) {
+        return member == null ? null : member.after(departures.get(group));
+    }
+
+    boolean hasLoaded(int group) {
+        return (loaded >>> group & 1) != 0;
+    }
+
+    /** The message has the reading of the clock too, which saves a packet. */
+    public NodeStatus toMessage(ClockReading clock) {
+        NodeStatus.Builder message = NodeStatus.newBuilder()
+                .setClock(clock)
+                .setCluster(cluster)
+                .setLoaded(loaded)
+                .addAllDepartures(departures);
+        if (member != null) {
+            message.setMember(encode(member));
+        }
+        founders.forEach(each -> message.addFounders(encode(each)));
+        for (Led each : led) {
+            message.addLed(GroupLeader.newBuilder()
+                    .setGroup(each.group)
+                    .setTerm(each.term)
+                    .setLeader(each.leader)
+                    .setAgeMs(each.ageMs)
+                    .addAllOthers(each.others));
+        }
+        for (Seen each : seen) {
+            message.addSeen(SeenNode.newBuilder().setNode(each.node).setAgeMs(each.ageMs));
+        }
+        return message.build();
+    }
+
+    public static Heartbeat of(NodeStatus message) throws IOException {
+        if (!message.hasClock() || message.getDeparturesCount() != SlotGroups.GROUPS) {
+            throw new IOException("the status of a node is incomplete");
+        }
+        List<Led> led = new ArrayList<>();
+        for (GroupLeader each : message.getLedList()) {
+            if (each.getGroup() < 0 || each.getGroup() >= SlotGroups.GROUPS || each.getOthersCount() > MAX_VOTERS) {
+                throw new IOException("impossible status of group " + each.getGroup());
+            }
+            led.add(new Led(each.getGroup(), each.getTerm(), each.getLeader(), each.getAgeMs(), each.getOthersList()));
+        }
+        return new Heartbeat(
+                message.getCluster(),
+                message.hasMember() ? decode(message.getMember()) : null,
+                message.getFoundersList().stream().map(Heartbeat::decode).toList(),
+                message.getLoaded(),
+                message.getDeparturesList(),
+                led,
+                message.getSeenList().stream()
+                        .map(each -> new Seen(each.getNode(), each.getAgeMs()))
+                        .toList());
+    }
+
+    private static RaftMember encode(MemberId member) {
+        return RaftMember.newBuilder()
+                .setNode(member.node())
+                .setIncarnation(member.incarnation())
+                .build();
+    }
+
+    private static MemberId decode(RaftMember member) {
+        return new MemberId(member.getNode(), member.getIncarnation());
+    }
+}

@@ -1,0 +1,380 @@
+package dev.rondo.server.cluster.raft.peer;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.server.cluster.raft.group.GroupPlacement;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this node has heard of the other nodes and of the leaders of the groups. Even an idle node asks about each group
+ * ten times a second, so the queries for groups use loops instead of streams. Thread-safe.
+ */
+public final class PeerTable {
+    private static final int HEX_DIGITS = 16;
+    /** A node that leaves says so several times within this time. */
+    private static final long RETIRING_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A node that was silent for longer gets as much time to recover. */
+    static final long RECOVERY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The newest message of a node, when the node has recovered from its last silence, and how long that was. */
+    private record Heard(Heartbeat heartbeat, long atNs, long recoveredNs, long silenceNs) {}
+
+    /** The last known leader of a group, and when it has said that it leads. */
+    private record Leader(long term, long node, List<Long> others, long atNs) {}
+
+    private final long self;
+    private final LongSupplier nanoTime;
+    private final Map<NodeId, Heard> heard = new HashMap<>(); // guarded by this, like all fields below
+    private final Map<Long, NodeId> nodes = new HashMap<>();
+    /** When each member of the cluster was last heard, by this node or another one. */
+    private final Map<Long, Long> seenNs = new HashMap<>();
+    /**
+     * The same, but news after a silence counts as if it had waited in a socket during all of it. Otherwise a node that
+     * has paused would count a dead one for longer than the others do.
+     */
+    private final Map<Long, Long> surelySeenNs = new HashMap<>();
+
+    /** When each node last said that it retires. It counts again if it is still heard {@link #RETIRING_NS} later. */
+    private final Map<Long, Long> retiredNs = new HashMap<>();
+
+    /** When each node last sent a message of a group to this one. */
+    private final Map<NodeId, Long> raftMessageNs = new HashMap<>();
+
+    private final long startedNs;
+    private final @Nullable Leader[] leaders = new Leader[SlotGroups.GROUPS];
+
+    public PeerTable(NodeId self, LongSupplier nanoTime) {
+        this.self = number(self);
+        this.nanoTime = nanoTime;
+        this.startedNs = nanoTime.getAsLong();
+    }
+
+    /** The number of a node in the Raft groups: the first half of its id, about. */
+    public static long number(NodeId node) {
+        return Long.parseUnsignedLong(node.hex().substring(0, HEX_DIGITS), 16);
+    }
+
+    /** Notes a node of the cluster, from which this one may never hear itself. */
+    public synchronized void met(NodeId node) {
+        nodes.put(number(node), node);
+    }
+
+    /** Notes a message of a group. Its sender may lead groups before it was announced as a member. */
+    public synchronized void sentRaftMessage(NodeId from) {
+        if (raftMessageNs.put(from, nanoTime.getAsLong()) == null) {
+            met(from);
+        }
+    }
+
+    /** The nodes that have sent a message of a group within the last {@code maxAgeNs} nanoseconds. */
+    public synchronized List<NodeId> recentRaftSenders(long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        raftMessageNs.values().removeIf(atNs -> nowNs - atNs > maxAgeNs);
+        return List.copyOf(raftMessageNs.keySet());
+    }
+
+    /** Takes news of a node, which can be this one. */
+    public synchronized void heard(NodeId from, Heartbeat heartbeat) {
+        long nowNs = nanoTime.getAsLong();
+        Heard last = heard.getOrDefault(from, new Heard(heartbeat, nowNs, nowNs, 0));
+        long silenceNs = nowNs - last.atNs;
+        Heard now = silenceNs > RECOVERY_NS
+                ? new Heard(heartbeat, nowNs, nowNs + RECOVERY_NS, silenceNs)
+                : new Heard(heartbeat, nowNs, last.recoveredNs, last.silenceNs);
+        heard.put(from, now);
+        nodes.put(number(from), from);
+        if (heartbeat.member() != null) {
+            noteSeen(number(from), nowNs, 0);
+        }
+        long maxDelayNs = nowNs - now.recoveredNs < 0 ? now.silenceNs : 0;
+        for (Heartbeat.Seen each : heartbeat.seen()) {
+            noteSeen(each.node(), nowNs - TimeUnit.MILLISECONDS.toNanos(each.ageMs()), maxDelayNs);
+        }
+        for (Heartbeat.Led led : heartbeat.led()) {
+            Leader known = leaders[led.group()];
+            long atNs = nowNs - TimeUnit.MILLISECONDS.toNanos(led.ageMs());
+            boolean isNewer = known == null || led.term() > known.term;
+            if (isNewer || led.term() == known.term && atNs - known.atNs > 0) {
+                leaders[led.group()] = new Leader(led.term(), led.leader(), led.others(), atNs);
+            }
+        }
+    }
+
+    private void noteSeen(long node, long atNs, long maxDelayNs) {
+        seenNs.merge(node, atNs, PeerTable::later);
+        surelySeenNs.merge(node, atNs - maxDelayNs, PeerTable::later);
+    }
+
+    private static Long later(Long oneNs, Long otherNs) {
+        return oneNs - otherNs > 0 ? oneNs : otherNs;
+    }
+
+    /** A node leaves the cluster for good, so that the groups need not wait for its return. */
+    public synchronized void retires(NodeId node) {
+        retiredNs.put(number(node), nanoTime.getAsLong());
+    }
+
+    private boolean isRetired(long node) {
+        Long atNs = retiredNs.get(node);
+        return atNs != null && seenNs.getOrDefault(node, atNs) - atNs < RETIRING_NS;
+    }
+
+    /**
+     * The leaders that were heard within the last {@code maxAgeNs} nanoseconds, for nodes that can't hear them. Without
+     * this node, which tells of itself.
+     */
+    public synchronized List<Heartbeat.Led> heardOf(long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        List<Heartbeat.Led> known = new ArrayList<>();
+        for (int group = 0; group < leaders.length; group++) {
+            Leader leader = leaders[group];
+            if (leader != null && leader.node != self && nowNs - leader.atNs <= maxAgeNs) {
+                long ageMs = TimeUnit.NANOSECONDS.toMillis(nowNs - leader.atNs) + 1;
+                known.add(new Heartbeat.Led(group, leader.term, leader.node, ageMs, leader.others));
+            }
+        }
+        return known;
+    }
+
+    /**
+     * The members of the cluster that this node has heard within the last {@code maxAgeNs} nanoseconds. Without those
+     * that only others have heard: two nodes could remind each other of a dead one for ever.
+     */
+    public synchronized List<Heartbeat.Seen> seen(long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        List<Heartbeat.Seen> seen = new ArrayList<>();
+        for (Heard each : heard.values()) {
+            MemberId member = each.heartbeat.member();
+            if (member != null && nowNs - each.atNs <= maxAgeNs && !isRetired(member.node())) {
+                seen.add(new Heartbeat.Seen(member.node(), TimeUnit.NANOSECONDS.toMillis(nowNs - each.atNs) + 1));
+            }
+        }
+        return seen;
+    }
+
+    /**
+     * The numbers of the nodes that count in the {@code GroupPlan}. All nodes must agree on them, or they would move
+     * the groups back and forth. So a node counts if any node has heard it within the last {@code maxAgeNs}
+     * nanoseconds. After a restart of the whole cluster, the members of the groups count too, because they may still
+     * come. A node that {@linkplain #retires retires} does not count, if enough others do.
+     */
+    public synchronized Set<Long> counted(long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        Set<Long> counted = new HashSet<>();
+        surelySeenNs.forEach((node, atNs) -> {
+            if (nowNs - atNs <= maxAgeNs) {
+                counted.add(node);
+            }
+        });
+        if (nowNs - startedNs <= maxAgeNs) {
+            Set<Long> unseen = new HashSet<>();
+            for (Leader leader : leaders) {
+                if (leader != null) {
+                    unseen.add(leader.node);
+                    unseen.addAll(leader.others);
+                }
+            }
+            unseen.removeAll(seenNs.keySet());
+            counted.addAll(unseen);
+        }
+        Set<Long> staying = new HashSet<>(counted);
+        staying.removeIf(this::isRetired);
+        return staying.size() >= GroupPlacement.REPLICAS ? staying : counted;
+    }
+
+    /** Whether every group has a leader that was heard within the last {@code maxAgeNs} nanoseconds. */
+    public synchronized boolean areAllLed(long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        for (Leader leader : leaders) {
+            if (leader == null || nowNs - leader.atNs > maxAgeNs) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Whether the members of a group that were heard within the last {@code maxAgeNs} nanoseconds, by this node or by
+     * one that it hears, may be a majority. Half of the known members is enough: a member that lags is not known.
+     */
+    public synchronized boolean mayHearMajority(int group, long maxAgeNs) {
+        Leader last = leaders[group];
+        if (last == null) {
+            return true;
+        }
+        long nowNs = nanoTime.getAsLong();
+        int heardMembers = wasSeenSince(last.node, nowNs - maxAgeNs) ? 1 : 0;
+        for (Long other : last.others) {
+            heardMembers += wasSeenSince(other, nowNs - maxAgeNs) ? 1 : 0;
+        }
+        return 2 * heardMembers >= 1 + last.others.size();
+    }
+
+    private boolean wasSeenSince(Long node, long sinceNs) {
+        Long atNs = seenNs.get(node);
+        return atNs != null && atNs - sinceNs >= 0;
+    }
+
+    /** Whether some nodes include the leader and a majority of each group. Silent leaders do not count. */
+    public synchronized boolean haveAllGroups(Set<NodeId> some, long maxAgeNs) {
+        Set<Long> numbers = some.stream().map(PeerTable::number).collect(Collectors.toSet());
+        return areAllLed(maxAgeNs)
+                && Arrays.stream(leaders).allMatch(leader -> {
+                    long followers =
+                            leader.others.stream().filter(numbers::contains).count();
+                    return numbers.contains(leader.node) && 2 * (1 + followers) > 1 + leader.others.size();
+                });
+    }
+
+    /** The groups in which some other nodes are a majority without this one, a bit for each. */
+    public synchronized long groupsWithMajorityOf(Set<NodeId> some) {
+        Set<Long> numbers = some.stream().map(PeerTable::number).collect(Collectors.toSet());
+        long groups = 0;
+        for (int group = 0; group < leaders.length; group++) {
+            Leader last = leaders[group];
+            if (last != null) {
+                Set<Long> members = new HashSet<>(last.others);
+                members.add(last.node);
+                members.add(self); // a member that lags is not known
+                groups |= 2 * members.stream().filter(numbers::contains).count() > members.size() ? 1L << group : 0;
+            }
+        }
+        return groups;
+    }
+
+    /** The newest message of a node; null if none came within the last {@code maxAgeNs} nanoseconds. */
+    public synchronized @Nullable Heartbeat newsOf(NodeId node, long maxAgeNs) {
+        Heard last = heard.get(node);
+        return last == null || nanoTime.getAsLong() - last.atNs > maxAgeNs ? null : last.heartbeat;
+    }
+
+    /**
+     * Whether a node was heard within the last {@code maxAgeNs} nanoseconds, or whether others have heard it as a
+     * leader.
+     */
+    public synchronized boolean isThere(NodeId node, long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        return newsOf(node, maxAgeNs) != null
+                || Arrays.stream(leaders)
+                        .anyMatch(leader ->
+                                leader != null && leader.node == number(node) && nowNs - leader.atNs <= maxAgeNs);
+    }
+
+    /** Whether any node has heard this member after a time, as far as this node knows. */
+    public synchronized boolean wasHeardAfter(NodeId node, long atNs) {
+        return seenNs.getOrDefault(number(node), atNs) - atNs > 0;
+    }
+
+    /** The identities of the nodes that were heard within the last {@code maxAgeNs} nanoseconds. */
+    public synchronized List<MemberId> present(long maxAgeNs) {
+        List<MemberId> present = new ArrayList<>();
+        for (Heard each : heard.values()) {
+            MemberId member = each.heartbeat.member();
+            if (member != null && nanoTime.getAsLong() - each.atNs <= maxAgeNs) {
+                present.add(member);
+            }
+        }
+        return present;
+    }
+
+    /** As {@link #present}, with the identities that the nodes have in a group. */
+    public synchronized List<MemberId> candidates(int group, long maxAgeNs) {
+        return members(group, maxAgeNs, last -> true);
+    }
+
+    private List<MemberId> members(int group, long maxAgeNs, Predicate<Heard> condition) {
+        long nowNs = nanoTime.getAsLong();
+        List<MemberId> members = new ArrayList<>(heard.size());
+        for (Heard last : heard.values()) {
+            MemberId member = last.heartbeat.member(group);
+            if (member != null && nowNs - last.atNs <= maxAgeNs && condition.test(last)) {
+                members.add(member);
+            }
+        }
+        return members;
+    }
+
+    /**
+     * The members that have this group's state, almost up to the last commit, among those that were heard within the
+     * last {@code maxAgeNs} nanoseconds.
+     */
+    public synchronized List<MemberId> ready(int group, long maxAgeNs) {
+        return members(group, maxAgeNs, last -> last.heartbeat.hasLoaded(group));
+    }
+
+    /**
+     * As {@link #ready}, without nodes that have just returned from a silence. Such a node may not know yet that it has
+     * lost its groups, and that it must load their states again.
+     */
+    public synchronized List<MemberId> steady(int group, long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        return members(group, maxAgeNs, last -> last.heartbeat.hasLoaded(group) && nowNs - last.recoveredNs >= 0);
+    }
+
+    /** The node of a member; null if it was never heard. */
+    public synchronized @Nullable NodeId node(MemberId member) {
+        return nodes.get(member.node());
+    }
+
+    /** The last known leader of a group; null if there is none. */
+    public synchronized @Nullable NodeId leader(int group) {
+        Leader known = leaders[group];
+        return known == null ? null : nodes.get(known.node);
+    }
+
+    /**
+     * The members of each group that this node knows, the leader first. The list of a group is empty if its leader was
+     * not heard within the last {@code maxAgeNs} nanoseconds.
+     */
+    public synchronized List<List<NodeId>> groups(long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        List<List<NodeId>> groups = new ArrayList<>(leaders.length);
+        for (Leader leader : leaders) {
+            List<NodeId> members = new ArrayList<>();
+            NodeId node = leader == null ? null : nodes.get(leader.node);
+            if (leader != null && node != null && nowNs - leader.atNs <= maxAgeNs) {
+                members.add(node);
+                for (Long other : leader.others) {
+                    NodeId known = nodes.get(other);
+                    if (known != null) {
+                        members.add(known);
+                    }
+                }
+            }
+            groups.add(members);
+        }
+        return groups;
+    }
+
+    /** Makes a slot table in which the leaders are the primaries. Slots of groups without a leader have no owners. */
+    public static SlotTable table(long epoch, List<Member> members, List<List<NodeId>> groups) {
+        SlotTable.Builder table = SlotTable.builder(epoch, members);
+        Set<NodeId> ids = members.stream().map(Member::id).collect(Collectors.toSet());
+        for (int group = 0; group < groups.size(); group++) {
+            List<NodeId> owners = groups.get(group);
+            if (!owners.isEmpty() && ids.contains(owners.get(0))) {
+                List<NodeId> present =
+                        owners.stream().filter(ids::contains).distinct().toList();
+                for (int i = 0; i < SlotGroups.SLOTS_PER_GROUP; i++) {
+                    table.owners(SlotGroups.first(group) + i, present);
+                }
+            }
+        }
+        return table.build();
+    }
+}

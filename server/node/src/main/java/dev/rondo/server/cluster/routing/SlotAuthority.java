@@ -1,0 +1,65 @@
+package dev.rondo.server.cluster.routing;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.keyspace.Slot;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides who owns each slot: the planner ({@code PlannerAuthority}), or the Raft groups ({@code RaftCluster}).
+ * Thread-safe. Event loops call the queries, so these take no lock of a slot.
+ */
+public interface SlotAuthority {
+
+    /**
+     * Follows a new table of the coordinator. Called on the membership thread.
+     *
+     * @param beforeServing must run once, before the table makes this node serve any slot
+     */
+    void tableChanged(SlotTable previous, SlotTable next, Runnable beforeServing);
+
+    /** Repeats requests to other nodes that have had no result. Called regularly. */
+    void retry();
+
+    /** Whether only a lease keeps this node from serving slots after the other nodes have replaced it. */
+    boolean needsLease();
+
+    /** Whether this node does not serve the slot yet, but may soon, so that requests should wait. */
+    boolean isDue(Slot slot);
+
+    /** The first slot from {@code from} on that {@linkplain #isDue is due}; -1 if there is none. */
+    int nextDue(int from);
+
+    /**
+     * The members that this node hears.
+     *
+     * @param inView those that are in the view of the bus
+     */
+    List<Member> reachable(List<Member> inView);
+
+    /**
+     * Whether this node, or one that it hears, has heard a node outside the view after a time.
+     *
+     * @param atNs a value of {@link System#nanoTime}
+     */
+    boolean wasHeardAfter(NodeId node, long atNs);
+
+    /** The number of replicas that WAIT can reach for every slot of this node. */
+    int replicaCount();
+
+    /** Whether {@link #replicaCount} replicas always have a write before its client gets the reply. */
+    boolean commitsByQuorum();
+
+    /** A message from another node's authority has arrived. The buffer must not be kept. Called by any thread. */
+    void received(NodeId from, byte[] buffer, int offset, int length);
+
+    /**
+     * Gives up the slots that some other nodes can serve without this one, until the next call. Must not block.
+     *
+     * @param successors the nodes that work while this one is stuck; empty if it is not stuck
+     * @return whether there are such slots
+     */
+    boolean yieldTo(Set<NodeId> successors);
+}

@@ -1,0 +1,47 @@
+package dev.rondo.server.cluster.status;
+
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.keyspace.Keyspace;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node serves its slots, and whether these slots have enough replicas to lose another node. Automatic
+ * upgrades wait until all nodes are ready before they stop the next one. Thread-safe.
+ */
+public final class Readiness {
+    private final ClusterService cluster;
+    private final Keyspace keyspace;
+
+    public Readiness(ClusterService cluster, Keyspace keyspace) {
+        this.cluster = cluster;
+        this.keyspace = keyspace;
+    }
+
+    /** What the node still waits for, as a sentence; null if it is ready. */
+    public @Nullable String obstacle() {
+        if (cluster.ownership().lease().isOver(System.nanoTime(), System.currentTimeMillis())) {
+            return "The node asks the others whether they have replaced it.";
+        }
+        if (cluster.ownership().isReplaced()) {
+            return "The other nodes have replaced this one, and it has not returned yet.";
+        }
+        if (cluster.ownership().nextDue(0) >= 0) {
+            return "The node is about to serve more slots.";
+        }
+        int incomplete = SlotCounts.of(keyspace).incomplete();
+        if (incomplete > 0) {
+            return "Replicas of " + incomplete + " slots are not complete on this node yet.";
+        }
+        if (cluster.replication().lacksReplicas()) {
+            return "The slots of this node do not have all their replicas on other nodes yet.";
+        }
+        return isAnyoneLeaving(cluster.table()) ? "A node is leaving." : null;
+    }
+
+    /** Whether a node that leaves the cluster still has slots to give up. */
+    static boolean isAnyoneLeaving(SlotTable table) {
+        return table.anyRun(first -> table.owners(first).stream()
+                .anyMatch(owner -> owner.weight() == 0 && !table.target(first).contains(owner)));
+    }
+}

@@ -1,0 +1,44 @@
+package dev.rondo.server.cluster.transaction;
+
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.protocol.EffectApplier;
+import dev.rondo.server.resp.Ascii;
+import java.util.Arrays;
+
+/**
+ * Applies effects to slots, and also the changes of {@linkplain Slot#metadata metadata}. These look like a command
+ * that no client can send. So the log, the checkpoints and the followers need nothing else for transactions.
+ * Thread-safe.
+ */
+public final class MetadataEffects implements EffectApplier {
+    /** The empty name of the command. Its arguments are the name of the note, and the content unless it is removed. */
+    private static final byte[] NOTE = {};
+
+    private final EffectApplier commands;
+
+    /**
+     * @param commands applies all other effects
+     */
+    public MetadataEffects(EffectApplier commands) {
+        this.commands = commands;
+    }
+
+    /** The effect that sets a note. */
+    static byte[][] note(String name, byte[] content) {
+        return new byte[][] {NOTE, Ascii.bytes(name), content};
+    }
+
+    /** The effect that removes a note. */
+    static byte[][] withoutNote(String name) {
+        return new byte[][] {NOTE, Ascii.bytes(name)};
+    }
+
+    @Override
+    public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
+        if (!Arrays.equals(command[0], NOTE)) {
+            return commands.apply(slot, version, nowMs, command);
+        }
+        slot.setMetadata(Ascii.string(command[1]), command.length > 2 ? command[2] : null);
+        return true;
+    }
+}

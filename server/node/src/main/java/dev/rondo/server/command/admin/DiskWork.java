@@ -1,0 +1,33 @@
+package dev.rondo.server.command.admin;
+
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Faults;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs work that waits for the disk, on behalf of one client. A new thread does the work. The client is suspended until
+ * it gets its reply, which it gets even if the work fails. A transaction must reply at once, so there the event loop
+ * does the work.
+ */
+final class DiskWork {
+    private DiskWork() {}
+
+    /** Runs {@code work} and answers the client with the result. */
+    static void answer(Call call, String threadName, Supplier<Consumer<ReplyWriter>> work) {
+        Client client = Client.of(call);
+        if (client.isInTransaction()) {
+            work.get().accept(call.reply());
+            return;
+        }
+        Connection connection = client.connection();
+        byte[][] request = call.arguments();
+        Thread worker = new Thread(() -> connection.resume(Faults.replyOf(request, work)), threadName);
+        worker.setDaemon(true);
+        worker.start();
+        connection.suspend();
+    }
+}

@@ -1,0 +1,217 @@
+package dev.rondo.server.command.connection;
+
+import static dev.rondo.server.command.CommandSpec.command;
+
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Category;
+import dev.rondo.server.command.ChannelUse;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Help;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.dispatch.OutputPolicy;
+import dev.rondo.server.pubsub.Kind;
+import dev.rondo.server.pubsub.Subscriber;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Publishing, subscribing, and PUBSUB. */
+public final class PubSubCommands {
+    /** Maximum memory of the parsed patterns of one request. A pattern of three bytes can take 2 KB. */
+    private static final long MAX_PATTERN_BYTES = 64L << 20;
+
+    private static final String PUBSUB = "pubsub";
+
+    private final NodeParts parts;
+    private final OutputPolicy outputPolicy;
+
+    public PubSubCommands(NodeParts parts) {
+        this.parts = parts;
+        this.outputPolicy = new OutputPolicy(parts.config());
+    }
+
+    public List<CommandSpec> commands() {
+        return List.of(
+                subscribing("psubscribe", -2)
+                        .channels(ChannelUse.SUBSCRIBE_PATTERN)
+                        .flags(Flag.ENDLESS_REPLY)
+                        .runs(call -> subscribe(call, Kind.PATTERN)),
+                command("publish", 3)
+                        .flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.MAY_REPLICATE)
+                        .channels(ChannelUse.PUBLISH)
+                        .routing(Routing.ANY_NODE)
+                        .runs(this::publish),
+                introspection(),
+                subscribing("punsubscribe", -1).runs(call -> unsubscribe(call, Kind.PATTERN)),
+                command("spublish", 3)
+                        .flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.MAY_REPLICATE)
+                        .keys(1, 1, 1, "not_key")
+                        .channels(ChannelUse.PUBLISH)
+                        .runs(this::publishToShard),
+                subscribing("ssubscribe", -2)
+                        .keys(1, -1, 1, "not_key")
+                        .channels(ChannelUse.SUBSCRIBE)
+                        .flags(Flag.ENDLESS_REPLY)
+                        .routing(Routing.unsupported(
+                                "ERR Shard channels do not work through the gateway; use SUBSCRIBE and PUBLISH"))
+                        .runs(call -> subscribe(call, Kind.SHARD_CHANNEL)),
+                subscribing("subscribe", -2)
+                        .channels(ChannelUse.SUBSCRIBE)
+                        .flags(Flag.ENDLESS_REPLY)
+                        .runs(call -> subscribe(call, Kind.CHANNEL)),
+                subscribing("sunsubscribe", -1)
+                        .keys(1, -1, 1, "not_key")
+                        .runs(call -> unsubscribe(call, Kind.SHARD_CHANNEL)),
+                subscribing("unsubscribe", -1).runs(call -> unsubscribe(call, Kind.CHANNEL)));
+    }
+
+    private static CommandSpec subscribing(String name, int arity) {
+        return command(name, arity)
+                .flags(Flag.PUBSUB, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ALLOW_SUBSCRIBED)
+                .routing(Routing.LOCAL);
+    }
+
+    private CommandSpec introspection() {
+        return command(PUBSUB, -2)
+                .subcommands(
+                        sub("channels", -2).runs(call -> names(call, Kind.CHANNEL)),
+                        Help.of(
+                                PUBSUB,
+                                new Category[0],
+                                "CHANNELS [<pattern>]",
+                                "List the channels that somebody listens to here.",
+                                "NUMPAT",
+                                "Tell how many patterns somebody listens to here.",
+                                "NUMSUB [<channel> ...]",
+                                "Tell how many clients listen to each channel here; patterns do not count.",
+                                "SHARDCHANNELS [<pattern>]",
+                                "List the shard channels that somebody listens to here.",
+                                "SHARDNUMSUB [<shardchannel> ...]",
+                                "Tell how many clients listen to each shard channel here."),
+                        sub("numpat", 2).runs(call -> call.reply()
+                                .integer(parts.broker().count(Kind.PATTERN))),
+                        sub("numsub", -2).runs(call -> counts(call, Kind.CHANNEL)),
+                        sub("shardchannels", -2).runs(call -> names(call, Kind.SHARD_CHANNEL)),
+                        sub("shardnumsub", -2).runs(call -> counts(call, Kind.SHARD_CHANNEL)))
+                .container();
+    }
+
+    private static CommandSpec sub(String name, int arity) {
+        return CommandSpec.subcommand(PUBSUB, name, arity)
+                .flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE)
+                .routing(Routing.LOCAL);
+    }
+
+    // ---- publishing ----
+
+    private void publish(Call call) {
+        call.reply().integer(parts.broker().publish(call.argument(1), call.argument(2)));
+    }
+
+    private void publishToShard(Call call) {
+        call.reply().integer(parts.broker().publishShard(call.argument(1), call.argument(2)));
+    }
+
+    // ---- subscribing ----
+
+    private void subscribe(Call call, Kind kind) {
+        if (kind == Kind.PATTERN) {
+            checkPatterns(call);
+        }
+        Subscriber subscriber = Client.of(call).subscriber(parts.broker());
+        ReplyWriter confirmations = confirmations(call);
+        for (int i = 1; i < call.count(); i++) {
+            subscriber.subscribe(kind, call.argument(i));
+            confirm(confirmations, kind.subscribed(), call.argument(i), subscriber.count(kind));
+        }
+        outputPolicy.apply(Client.of(call));
+        send(call, confirmations);
+    }
+
+    /** Refuses the request before it has subscribed to anything. */
+    private static void checkPatterns(Call call) {
+        long sizeBytes = 0;
+        for (int i = 1; i < call.count(); i++) {
+            sizeBytes += Arguments.toGlob(call.argument(i)).sizeBytes();
+            if (sizeBytes > MAX_PATTERN_BYTES) {
+                throw new CommandException("ERR too many patterns for one request");
+            }
+        }
+    }
+
+    private void unsubscribe(Call call, Kind kind) {
+        Client client = Client.of(call);
+        Subscriber subscriber = client.subscriber(parts.broker());
+        ReplyWriter confirmations = confirmations(call);
+        if (!client.isInTransaction()) {
+            // Messages published earlier come before the confirmation. No message may follow it.
+            client.connection().takePushes(confirmations);
+        }
+        List<byte[]> names =
+                call.count() > 1 ? Arrays.asList(call.arguments()).subList(1, call.count()) : subscriber.names(kind);
+        for (byte[] name : names) {
+            subscriber.unsubscribe(kind, name);
+            confirm(confirmations, kind.unsubscribed(), name, subscriber.count(kind));
+        }
+        if (names.isEmpty()) {
+            confirm(confirmations, kind.unsubscribed(), null, subscriber.count(kind));
+        }
+        outputPolicy.apply(client);
+        send(call, confirmations);
+    }
+
+    /** Confirmations are pushes: CLIENT REPLY OFF and SKIP do not suppress them. */
+    private static ReplyWriter confirmations(Call call) {
+        if (Client.of(call).replies() == Client.Replies.ON) {
+            return call.reply();
+        }
+        ReplyWriter apart = new ReplyWriter(256);
+        apart.resp3(call.reply().isResp3());
+        return apart;
+    }
+
+    private static void send(Call call, ReplyWriter confirmations) {
+        if (confirmations != call.reply()) {
+            Client.of(call).push(confirmations.toByteArray(), () -> true);
+        }
+    }
+
+    private static void confirm(ReplyWriter reply, String what, byte @Nullable [] name, int count) {
+        reply.push(3);
+        reply.bulk(what);
+        reply.bulkOrNull(name);
+        reply.integer(count);
+    }
+
+    // ---- PUBSUB ----
+
+    private void names(Call call, Kind kind) {
+        if (call.count() > 3) {
+            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '"
+                    + Ascii.string(call.argument(1)) + "'. Try PUBSUB HELP.");
+        }
+        List<byte[]> names = parts.broker().names(kind);
+        if (call.count() == 3) {
+            names = names.stream()
+                    .filter(Arguments.toGlob(call.argument(2))::matches)
+                    .toList();
+        }
+        call.reply().array(names.size());
+        names.forEach(call.reply()::bulk);
+    }
+
+    private void counts(Call call, Kind kind) {
+        call.reply().array(2 * (call.count() - 2));
+        for (int i = 2; i < call.count(); i++) {
+            call.reply().bulk(call.argument(i));
+            call.reply().integer(parts.broker().subscribers(kind, call.argument(i)));
+        }
+    }
+}

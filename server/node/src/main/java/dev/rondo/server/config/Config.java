@@ -1,0 +1,722 @@
+package dev.rondo.server.config;
+
+import static dev.rondo.server.config.Directive.atStart;
+import static dev.rondo.server.config.Directive.live;
+import static dev.rondo.server.config.ValueParsers.bytes;
+import static dev.rondo.server.config.ValueParsers.bytesOrPercentage;
+import static dev.rondo.server.config.ValueParsers.choice;
+import static dev.rondo.server.config.ValueParsers.count;
+import static dev.rondo.server.config.ValueParsers.folder;
+import static dev.rondo.server.config.ValueParsers.integer;
+import static dev.rondo.server.config.ValueParsers.integerWithin;
+import static dev.rondo.server.config.ValueParsers.string;
+import static dev.rondo.server.config.ValueParsers.words;
+import static dev.rondo.server.config.ValueParsers.yesNo;
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.config.Directive.Kind;
+import dev.rondo.server.config.Directive.Trait;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of one node: a value for every directive. The constants are the directives that have an effect.
+ * {@link StockDirectives} has the others of redis.conf. Names and defaults match Redis where the concept is the same.
+ * Thread-safe.
+ *
+ * <p>The comments of the constants and the headings between them are written for users: the reference of directives is
+ * generated from them.
+ */
+public final class Config {
+    /** Refuses values that are valid for a directive, but that this node can't use. */
+    public interface Check<T> {
+        void check(T value) throws ConfigException;
+    }
+
+    /** Refuses invalid combinations of values. */
+    public interface Combination {
+        void check(Config draft) throws ConfigException;
+    }
+
+    /** Prepares new values of the directives for TLS, which may take long. */
+    public interface Preparation {
+        /**
+         * Checks the values.
+         *
+         * @return what puts them into effect
+         */
+        Runnable prepare(Config draft) throws ConfigException;
+    }
+
+    private static final int MOST = Integer.MAX_VALUE;
+    private static final List<Directive<?>> ALL = new ArrayList<>();
+
+    // ---- the process ----
+
+    /** Start the node in the background. */
+    public static final Directive<Boolean> DAEMONIZE = add(atStart("daemonize", false, yesNo()));
+    /** Notify the service manager when the node serves: {@code systemd}, {@code auto} or {@code no}. */
+    public static final Directive<String> SUPERVISED =
+            add(atStart("supervised", "no", choice("systemd", "auto", "no")));
+    /** The file for the process id. */
+    public static final Directive<String> PID_FILE = add(atStart("pidfile", "", string()));
+    /** The file for the log; empty = standard output. */
+    public static final Directive<String> LOG_FILE = add(atStart("logfile", "", string()));
+
+    /** {@code text}, or {@code json} for one object in each line. */
+    public static final Directive<String> LOG_FORMAT = add(atStart("log-format", "text", choice("text", "json")));
+
+    /** {@code debug}, {@code verbose}, {@code notice}, {@code warning} or {@code nothing}. */
+    public static final Directive<String> LOG_LEVEL =
+            add(live("loglevel", "notice", choice("debug", "verbose", "notice", "warning", "nothing")));
+    /** The folder for the node's identity and data. */
+    public static final Directive<String> DIR =
+            add(atStart("dir", ".", folder()).with(Trait.PROTECTED));
+    /** The number of threads that run commands; 0 = one for each core but one. */
+    public static final Directive<Integer> IO_THREADS = add(atStart("io-threads", 0, integer(0, 128)));
+
+    /** Runs per second of periodic tasks, such as expiry. */
+    public static final Directive<Integer> HZ = add(live("hz", 10, integerWithin(1, 500)));
+    /** The number of databases without a cluster. */
+    public static final Directive<Integer> DATABASES = add(atStart("databases", 16, integer(1, 1024)));
+
+    // ---- clients ----
+
+    /** The port for clients without TLS; 0 = none. */
+    public static final Directive<Integer> PORT = add(atStart("port", 6379, integer(0, 65_535)));
+
+    /** The addresses to listen on. */
+    public static final Directive<List<String>> BIND = add(atStart("bind", List.of("127.0.0.1"), words()));
+    /** Connections that may wait to be accepted. */
+    public static final Directive<Integer> TCP_BACKLOG = add(atStart("tcp-backlog", 511, integer(0, MOST)));
+    /** Idle seconds before TCP probes a client; 0 = never. */
+    public static final Directive<Integer> TCP_KEEPALIVE = add(live("tcp-keepalive", 300, integer(0, MOST)));
+    /** Idle seconds before a client is disconnected; 0 = never. */
+    public static final Directive<Integer> TIMEOUT = add(live("timeout", 0, integer(0, MOST)));
+    /** Maximum number of connections. */
+    public static final Directive<Integer> MAX_CLIENTS = add(live("maxclients", 10_000, integer(1, MOST)));
+    /** Maximum bytes of one argument. */
+    public static final Directive<Long> MAX_BULK_BYTES =
+            add(live("proto-max-bulk-len", 512L << 20, bytes(1L << 20, MOST - 64)));
+    /** Maximum bytes of a client's unprocessed requests. */
+    public static final Directive<Long> MAX_QUERY_BYTES =
+            add(live("client-query-buffer-limit", 1L << 30, bytes(1L << 20, Long.MAX_VALUE)));
+    /** Limits for unsent output. The class {@code replica} applies to each other node. */
+    public static final Directive<OutputLimits> OUTPUT_LIMITS =
+            add(live("client-output-buffer-limit", OutputLimits.defaults(), OutputLimits.parser()));
+    /** The keyspace events to publish, in Redis's letters. */
+    public static final Directive<String> NOTIFY_KEYSPACE_EVENTS =
+            add(ofCluster("notify-keyspace-events", "", new EventLetters()));
+    /** Maximum number of keys for CLIENT TRACKING; 0 = unlimited. */
+    public static final Directive<Long> TRACKING_TABLE_MAX_KEYS =
+            add(live("tracking-table-max-keys", 1_000_000L, count(0)));
+    /** Milliseconds until clients that wait for a script get BUSY; 0 = never. */
+    public static final Directive<Long> BUSY_REPLY_THRESHOLD_MS =
+            add(live("busy-reply-threshold", 5000L, count(0)).alias("lua-time-limit"));
+
+    // ---- TLS for clients ----
+
+    /** The port for clients with TLS; 0 = none. */
+    public static final Directive<Integer> TLS_PORT = add(atStart("tls-port", 0, integer(0, 65_535)));
+    /** The certificate of this node, followed by those of intermediate authorities. */
+    public static final Directive<String> TLS_CERT_FILE = add(tls("tls-cert-file", "", string()));
+
+    /** The private key of the node's certificate. */
+    public static final Directive<String> TLS_KEY_FILE = add(tls("tls-key-file", "", string()));
+    /** The password of {@code tls-key-file}. */
+    public static final Directive<String> TLS_KEY_FILE_PASS =
+            add(tls("tls-key-file-pass", "", string()).with(Trait.SECRET));
+    /** The certificates of the trusted authorities. */
+    public static final Directive<String> TLS_CA_CERT_FILE = add(tls("tls-ca-cert-file", "", string()));
+
+    /** A folder with certificates of trusted authorities. */
+    public static final Directive<String> TLS_CA_CERT_DIR = add(tls("tls-ca-cert-dir", "", string()));
+    /** Whether clients need a certificate: {@code yes}, {@code no} or {@code optional}. */
+    public static final Directive<String> TLS_AUTH_CLIENTS =
+            add(tls("tls-auth-clients", "yes", choice("no", "yes", "optional")));
+    /** {@code TLSv1.2}, {@code TLSv1.3} or both; empty = those that the JVM regards as secure. */
+    public static final Directive<String> TLS_PROTOCOLS = add(tls("tls-protocols", "", string()));
+    /** Cipher suites up to TLS 1.2, in the form of OpenSSL; empty = those with forward secrecy. */
+    public static final Directive<String> TLS_CIPHERS = add(tls("tls-ciphers", "", string()));
+    /** Cipher suites of TLS 1.3, separated by colons; empty = all. */
+    public static final Directive<String> TLS_CIPHERSUITES = add(tls("tls-ciphersuites", "", string()));
+
+    /** Use the node's order of cipher suites. */
+    public static final Directive<Boolean> TLS_PREFER_SERVER_CIPHERS =
+            add(tls("tls-prefer-server-ciphers", false, yesNo()));
+    /** Let clients resume sessions. */
+    public static final Directive<Boolean> TLS_SESSION_CACHING = add(tls("tls-session-caching", true, yesNo()));
+    /** Maximum number of cached sessions. */
+    public static final Directive<Integer> TLS_SESSION_CACHE_SIZE =
+            add(tls("tls-session-cache-size", 20 * 1024, integer(0, MOST)));
+    /** Seconds for which a session is cached. */
+    public static final Directive<Integer> TLS_SESSION_CACHE_TIMEOUT =
+            add(tls("tls-session-cache-timeout", 300, integer(0, MOST)));
+    /** Whether MIGRATE and the console use TLS at ports for clients. A cluster then needs {@code cluster-secret}. */
+    public static final Directive<Boolean> TLS_CLUSTER = add(atStart("tls-cluster", false, yesNo()));
+    /** The certificate for outgoing connections; empty = {@code tls-cert-file}. */
+    public static final Directive<String> TLS_CLIENT_CERT_FILE = add(tls("tls-client-cert-file", "", string()));
+
+    /** The private key of {@code tls-client-cert-file}. */
+    public static final Directive<String> TLS_CLIENT_KEY_FILE = add(tls("tls-client-key-file", "", string()));
+    /** The password of {@code tls-client-key-file}. */
+    public static final Directive<String> TLS_CLIENT_KEY_FILE_PASS =
+            add(tls("tls-client-key-file-pass", "", string()).with(Trait.SECRET));
+
+    // ---- access ----
+
+    /** The password of the user "default". */
+    public static final Directive<String> REQUIRE_PASS =
+            add(live("requirepass", "", string()).with(Trait.SECRET));
+    /** A file that contains only {@code requirepass}. */
+    public static final Directive<String> REQUIRE_PASS_FILE = add(atStart("requirepass-file", "", string()));
+    /** The file of users, relative to {@code dir}. */
+    public static final Directive<String> ACL_FILE = add(atStart("aclfile", "", string()));
+    /** The channels of new users: {@code allchannels} or {@code resetchannels}. */
+    public static final Directive<String> ACL_PUBSUB_DEFAULT =
+            add(live("acl-pubsub-default", "resetchannels", choice("allchannels", "resetchannels")));
+
+    /** Maximum entries of ACL LOG. */
+    public static final Directive<Long> ACL_LOG_MAX_LEN = add(live("acllog-max-len", 128L, count(0)));
+    /** Refuse clients of other machines while "default" needs no password. */
+    public static final Directive<Boolean> PROTECTED_MODE = add(live("protected-mode", true, yesNo()));
+
+    /** Allow DEBUG: {@code no}, {@code yes} or {@code local}. */
+    public static final Directive<String> DEBUG_COMMAND = add(atStart("enable-debug-command", "no", callers()));
+    /** Allow CONFIG SET of {@code dbfilename}: {@code no}, {@code yes} or {@code local}. */
+    public static final Directive<String> PROTECTED_CONFIGS = add(atStart("enable-protected-configs", "no", callers()));
+    /** Allow RONDO, which {@code rondo admin} uses: {@code no}, {@code yes} or {@code local}. */
+    public static final Directive<String> ADMIN_COMMAND = add(atStart("enable-admin-command", "no", callers()));
+
+    // ---- monitoring ----
+
+    /** The port for Prometheus and probes; 0 = none. */
+    public static final Directive<Integer> METRICS_PORT = add(atStart("metrics-port", 0, integer(0, 65_535)));
+
+    /** The port of the console, on loopback; 0 = none. */
+    public static final Directive<Integer> CONSOLE_PORT = add(atStart("console-port", 0, integer(0, 65_535)));
+
+    /** Microseconds from which SLOWLOG records a command; -1 = never. */
+    public static final Directive<Long> SLOWLOG_SLOWER_THAN =
+            add(live("slowlog-log-slower-than", 10_000L, count(-1)).alias("commandlog-execution-slower-than"));
+
+    /** Maximum entries of SLOWLOG. */
+    public static final Directive<Long> SLOWLOG_MAX_LEN =
+            add(live("slowlog-max-len", 128L, count(0)).alias("commandlog-slow-execution-max-len"));
+    /** Bytes from which COMMANDLOG records a request; -1 = never. */
+    public static final Directive<Long> LARGE_REQUEST_BYTES =
+            add(live("commandlog-request-larger-than", 1L << 20, count(-1)));
+
+    /** Maximum number of recorded requests. */
+    public static final Directive<Long> LARGE_REQUEST_MAX_LEN =
+            add(live("commandlog-large-request-max-len", 128L, count(0)));
+    /** Bytes from which COMMANDLOG records a reply; -1 = never. */
+    public static final Directive<Long> LARGE_REPLY_BYTES =
+            add(live("commandlog-reply-larger-than", 1L << 20, count(-1)));
+
+    /** Maximum number of recorded replies. */
+    public static final Directive<Long> LARGE_REPLY_MAX_LEN =
+            add(live("commandlog-large-reply-max-len", 128L, count(0)));
+    /** Measure the load of each slot for CLUSTER SLOT-STATS. */
+    public static final Directive<Boolean> SLOT_STATS = add(live("cluster-slot-stats-enabled", false, yesNo()));
+
+    /** Milliseconds from which LATENCY records an event; 0 = never. */
+    public static final Directive<Long> LATENCY_THRESHOLD_MS = add(live("latency-monitor-threshold", 0L, count(0)));
+    /** Keep a latency histogram for each command. */
+    public static final Directive<Boolean> LATENCY_TRACKING = add(live("latency-tracking", true, yesNo()));
+    /** The percentiles in INFO latencystats. */
+    public static final Directive<List<Double>> LATENCY_PERCENTILES =
+            add(live("latency-tracking-info-percentiles", List.of(50.0, 99.0, 99.9), new Percentiles()));
+
+    // ---- the cluster ----
+
+    /** {@code no} runs a single server, with databases and without CROSSSLOT. */
+    public static final Directive<Boolean> CLUSTER_ENABLED = add(atStart("cluster-enabled", true, yesNo()));
+    /** Bus addresses {@code host:port} of other nodes, separated by commas. */
+    public static final Directive<List<String>> JOIN = add(atStart("join", List.of(), words()));
+    /** The port for clients that know nothing of clusters; 0 = none. */
+    public static final Directive<Integer> GATEWAY_PORT = add(atStart("gateway-port", 0, integer(0, 65_535)));
+    /** The port for reads from this node's replicas; 0 = none. */
+    public static final Directive<Integer> REPLICA_PORT = add(atStart("replica-port", 0, integer(0, 65_535)));
+
+    /** Nodes with different names never form one cluster. */
+    public static final Directive<String> CLUSTER_NAME = add(atStart("cluster-name", "rondo", string()));
+    /** The secret that authenticates nodes and encrypts their traffic, with at least 16 characters. */
+    public static final Directive<String> CLUSTER_SECRET =
+            add(atStart("cluster-secret", "", string()).with(Trait.SECRET));
+    /** A file that contains only {@code cluster-secret}. */
+    public static final Directive<String> CLUSTER_SECRET_FILE = add(atStart("cluster-secret-file", "", string()));
+    /** The former secret, while the nodes change it. */
+    public static final Directive<String> CLUSTER_OLD_SECRET =
+            add(atStart("cluster-old-secret", "", string()).with(Trait.SECRET));
+
+    /** A file that contains only {@code cluster-old-secret}. */
+    public static final Directive<String> CLUSTER_OLD_SECRET_FILE =
+            add(atStart("cluster-old-secret-file", "", string()));
+    /** Whether messages from nodes without a secret are accepted too, while a cluster gets its first one. */
+    public static final Directive<Boolean> SECRET_OPTIONAL = add(atStart("cluster-secret-optional", false, yesNo()));
+    /** Whether a node may start without a secret although other machines can reach its bus. */
+    public static final Directive<Boolean> ALLOW_OPEN_BUS = add(atStart("cluster-allow-open-bus", false, yesNo()));
+    /** The bus port; 0 = the client port plus 10000. */
+    public static final Directive<Integer> CLUSTER_PORT = add(atStart("cluster-port", 0, integer(0, 65_535)));
+
+    /** The address that clients are sent to; empty = from {@code bind}. */
+    public static final Directive<String> ANNOUNCE_IP = add(atStart("cluster-announce-ip", "", string()));
+    /** The announced {@code port}; 0 = the real one. */
+    public static final Directive<Integer> ANNOUNCE_PORT = add(atStart("cluster-announce-port", 0, integer(0, 65_535)));
+    /** The announced {@code tls-port}; 0 = the real one. */
+    public static final Directive<Integer> ANNOUNCE_TLS_PORT =
+            add(atStart("cluster-announce-tls-port", 0, integer(0, 65_535)));
+    /** The announced {@code replica-port}; 0 = the real one. */
+    public static final Directive<Integer> ANNOUNCE_REPLICA_PORT =
+            add(atStart("cluster-announce-replica-port", 0, integer(0, 65_535)));
+    /** The announced bus port; 0 = the real one. */
+    public static final Directive<Integer> ANNOUNCE_BUS_PORT =
+            add(atStart("cluster-announce-bus-port", 0, integer(0, 65_535)));
+    /** Replicas of each slot, 0 to 5. Mode {@code raft} ignores it. */
+    public static final Directive<Integer> REPLICAS = add(ofCluster("replicas", 1, integer(0, 5)));
+    /** When a write is acknowledged: {@code async}, {@code replica} or {@code raft}. */
+    public static final Directive<String> COMMIT_MODE =
+            add(ofCluster("commit-mode", "async", choice("async", "replica", "raft")));
+    /** Milliseconds that a reply waits for replicas in mode {@code replica}. */
+    public static final Directive<Integer> COMMIT_TIMEOUT_MS = add(live("commit-timeout", 5000, integer(1, 3_600_000)));
+    /** If no replica confirms a write in mode {@code replica}: {@code refuse} or {@code continue}. */
+    public static final Directive<String> COMMIT_WITHOUT_REPLICAS =
+            add(ofCluster("commit-without-replicas", "refuse", choice("refuse", "continue")));
+
+    /** Allow requests with keys of several slots. Needs mode {@code raft}. */
+    public static final Directive<Boolean> CROSS_SLOT_TRANSACTIONS =
+            add(ofCluster("cross-slot-transactions", false, yesNo()));
+
+    /** Refuse writes to a slot with fewer replicas. */
+    public static final Directive<Integer> MIN_REPLICAS_TO_WRITE =
+            add(live("min-replicas-to-write", 0, integer(0, MOST)).alias("min-slaves-to-write"));
+    /** If no node has a slot's data: {@code wait}, or {@code reset} it to empty. */
+    public static final Directive<String> LOST_SLOTS = add(ofCluster("lost-slots", "wait", choice("wait", "reset")));
+    /** Milliseconds without progress of a thread until this node counts as stuck; at least 3000 apply. */
+    public static final Directive<Long> NODE_TIMEOUT_MS = add(live("cluster-node-timeout", 15_000L, count(0)));
+    /** The rack or zone. A slot's owners are in different zones if possible. */
+    public static final Directive<String> ZONE =
+            add(atStart("zone", "", string()).alias("availability-zone"));
+
+    /** This node's relative share of the slots, 1 to 10000. */
+    public static final Directive<Integer> WEIGHT = add(atStart("weight", 100, integer(1, 10_000)));
+    /** Seconds that a stopping node has to hand over its slots; 0 = no handover. */
+    public static final Directive<Integer> LEAVE_TIMEOUT = add(live("leave-timeout", 30, integer(0, 86_400)));
+    /** Seconds that the last snapshot of a stopping server waits for a script that has begun to write. */
+    public static final Directive<Integer> SHUTDOWN_TIMEOUT = add(live("shutdown-timeout", 10, integer(0, MOST)));
+    /** Seconds that slots wait, after a restart, for nodes that may have newer data on disk. */
+    public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", 60, integer(0, 86_400)));
+    /** Maximum number of slots that move for balance at once. */
+    public static final Directive<Integer> REBALANCE_SLOTS =
+            add(ofCluster("rebalance-slots", 1024, integer(1, 16_384)));
+    /** Bytes per second that a node sends in full syncs; 0 = as much as one thread sends in half of its time. */
+    public static final Directive<Long> COPY_RATE = add(live("copy-rate", 0L, anyBytes()));
+
+    // ---- memory and eviction ----
+
+    /** Maximum bytes of data; 0 = only the heap limits it. */
+    public static final Directive<Long> MAX_MEMORY = add(live("maxmemory", 0L, anyBytes()));
+
+    /** Maximum for all client buffers, in bytes or percent of {@code maxmemory}; 0 = half of the heap. */
+    public static final Directive<Long> MAX_MEMORY_CLIENTS = add(live("maxmemory-clients", 0L, bytesOrPercentage()));
+
+    /** Which keys to evict: one of the eight policies of Redis 7.2. */
+    public static final Directive<String> MAX_MEMORY_POLICY = add(live(
+            "maxmemory-policy",
+            "noeviction",
+            choice(
+                    "volatile-lru",
+                    "volatile-lfu",
+                    "volatile-random",
+                    "volatile-ttl",
+                    "allkeys-lru",
+                    "allkeys-lfu",
+                    "allkeys-random",
+                    "noeviction")));
+    /** Keys compared for each eviction; at most 64 apply. */
+    public static final Directive<Integer> MAX_MEMORY_SAMPLES = add(live("maxmemory-samples", 5, integer(1, MOST)));
+    /** How much time a request spends on eviction, 0 to 100. */
+    public static final Directive<Integer> EVICTION_TENACITY =
+            add(live("maxmemory-eviction-tenacity", 10, integer(0, 100)));
+    /** How slowly LFU counters grow. */
+    public static final Directive<Integer> LFU_LOG_FACTOR = add(live("lfu-log-factor", 10, integer(0, MOST)));
+    /** Idle minutes that lower an LFU counter by one. */
+    public static final Directive<Integer> LFU_DECAY_TIME = add(live("lfu-decay-time", 1, integer(0, MOST)));
+    /** Don't count this node's replicas for {@code maxmemory}. */
+    public static final Directive<Boolean> REPLICA_IGNORE_MAX_MEMORY =
+            add(live("replica-ignore-maxmemory", true, yesNo()).alias("slave-ignore-maxmemory"));
+
+    // ---- persistence ----
+
+    /** Pairs of seconds and changes that start a snapshot. Only without a cluster. */
+    public static final Directive<SavePoints> SAVE =
+            add(live("save", SavePoints.OF_REDIS, SavePoints.parser()).with(Trait.ADDS_UP));
+    /** Name of the snapshot in the data folder. */
+    public static final Directive<String> DB_FILENAME =
+            add(live("dbfilename", "dump.rdb", string("[^/]+", "dbfilename can't be a path, just a filename"))
+                    .with(Trait.PROTECTED));
+    /** Refuse writes after a failed snapshot, until one succeeds. */
+    public static final Directive<Boolean> STOP_WRITES_ON_SAVE_ERROR =
+            add(live("stop-writes-on-bgsave-error", true, yesNo()));
+
+    /** Compress strings in snapshots. */
+    public static final Directive<Boolean> RDB_COMPRESSION = add(live("rdbcompression", true, yesNo()));
+    /** Microseconds that a snapshot waits after each key, for tests. */
+    public static final Directive<Integer> RDB_KEY_SAVE_DELAY =
+            add(live("rdb-key-save-delay", 0, integer(0, MOST)).with(Trait.HIDDEN));
+
+    /** Write an append-only file (AOF). */
+    public static final Directive<Boolean> APPEND_ONLY = add(live("appendonly", false, yesNo()));
+    /** The base name of the AOF's files. */
+    public static final Directive<String> APPEND_FILENAME = add(atStart(
+            "appendfilename", "appendonly.aof", string("[^/]+", "appendfilename can't be a path, just a filename")));
+    /** The folder of the AOF. */
+    public static final Directive<String> APPEND_DIR_NAME = add(atStart(
+            "appenddirname", "appendonlydir", string("[^/]+", "appenddirname can't be a path, just a dirname")));
+    /** When the AOF is synced: {@code always}, {@code everysec} or {@code no}. */
+    public static final Directive<String> APPEND_FSYNC =
+            add(live("appendfsync", "everysec", choice("everysec", "always", "no")));
+    /** Growth that starts an AOF rewrite; 0 = never. */
+    public static final Directive<Integer> REWRITE_PERCENTAGE =
+            add(live("auto-aof-rewrite-percentage", 100, integer(0, MOST)));
+
+    /** Minimum bytes for an automatic rewrite. */
+    public static final Directive<Long> REWRITE_MIN_BYTES =
+            add(live("auto-aof-rewrite-min-size", 64L << 20, anyBytes()));
+    /** Start even if the end of the AOF is incomplete. */
+    public static final Directive<Boolean> LOAD_TRUNCATED_LOG = add(live("aof-load-truncated", true, yesNo()));
+
+    // ---- size limits of compact encodings ----
+
+    /** Maximum fields of a compact hash. */
+    public static final Directive<Long> HASH_MAX_LISTPACK_ENTRIES =
+            add(live("hash-max-listpack-entries", 512L, count(0)).alias("hash-max-ziplist-entries"));
+    /** Maximum bytes of a compact hash's field or value. */
+    public static final Directive<Long> HASH_MAX_LISTPACK_VALUE =
+            add(live("hash-max-listpack-value", 64L, anyBytes()).alias("hash-max-ziplist-value"));
+    /** Maximum members of an intset. */
+    public static final Directive<Long> SET_MAX_INTSET_ENTRIES = add(live("set-max-intset-entries", 512L, count(0)));
+    /** Maximum members of a compact set. */
+    public static final Directive<Long> SET_MAX_LISTPACK_ENTRIES =
+            add(live("set-max-listpack-entries", 128L, count(0)));
+    /** Maximum bytes of a compact set's member. */
+    public static final Directive<Long> SET_MAX_LISTPACK_VALUE = add(live("set-max-listpack-value", 64L, anyBytes()));
+    /** Maximum members of a compact sorted set. */
+    public static final Directive<Long> ZSET_MAX_LISTPACK_ENTRIES =
+            add(live("zset-max-listpack-entries", 128L, count(0)).alias("zset-max-ziplist-entries"));
+    /** Maximum bytes of a compact sorted set's member. */
+    public static final Directive<Long> ZSET_MAX_LISTPACK_VALUE =
+            add(live("zset-max-listpack-value", 64L, anyBytes()).alias("zset-max-ziplist-value"));
+    /** Maximum elements of a list node; -1 to -5 = 4 to 64 KB. */
+    public static final Directive<Integer> LIST_MAX_LISTPACK_SIZE = add(
+            live("list-max-listpack-size", -2, integer(Integer.MIN_VALUE, MOST)).alias("list-max-ziplist-size"));
+    /** Maximum bytes of a stream node. */
+    public static final Directive<Long> STREAM_NODE_MAX_BYTES = add(live("stream-node-max-bytes", 4096L, anyBytes()));
+    /** Maximum entries of a stream node. */
+    public static final Directive<Long> STREAM_NODE_MAX_ENTRIES = add(live("stream-node-max-entries", 100L, count(0)));
+    /** Maximum bytes of a sparse HyperLogLog. */
+    public static final Directive<Long> HLL_SPARSE_MAX_BYTES = add(live("hll-sparse-max-bytes", 3000L, anyBytes()));
+
+    private static final Map<String, Directive<?>> BY_NAME = new LinkedHashMap<>();
+
+    static {
+        ALL.addAll(StockDirectives.all());
+        ALL.forEach(directive -> directive.names().forEach(name -> BY_NAME.put(name, directive)));
+    }
+
+    private final Map<Directive<?>, Object> values = new ConcurrentHashMap<>();
+    private final Map<Directive<?>, Check<?>> checks = new ConcurrentHashMap<>();
+    private final List<Combination> combinations = new CopyOnWriteArrayList<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final Object tlsLock = new Object(); // held during a change of TLS, before the lock of this object
+    private volatile Preparation tls = draft -> () -> {};
+    private final UserLines users = new UserLines();
+    private final Secrets secrets = new Secrets(this);
+    private final Set<String> effectless = new LinkedHashSet<>();
+    private final Set<Directive<?>> given = new HashSet<>(); // set at start
+    private volatile @Nullable Path file;
+
+    /** Creates a configuration with all defaults. */
+    public Config() {
+        ALL.forEach(directive -> values.put(directive, directive.defaultValue()));
+    }
+
+    private static <T> Directive<T> add(Directive<T> directive) {
+        ALL.add(directive);
+        return directive;
+    }
+
+    private static <T> Directive<T> ofCluster(String name, T defaultValue, ValueParser<T> parser) {
+        return live(name, defaultValue, parser).with(Trait.OF_CLUSTER);
+    }
+
+    /** A directive whose change makes the node read the files with keys and certificates again. */
+    private static <T> Directive<T> tls(String name, T defaultValue, ValueParser<T> parser) {
+        return live(name, defaultValue, parser).with(Trait.OF_TLS);
+    }
+
+    private static ValueParser<Long> anyBytes() {
+        return bytes(0, Long.MAX_VALUE);
+    }
+
+    /** A form for who may do something: nobody, everybody, or clients on this machine. */
+    private static ValueParser<String> callers() {
+        return choice("no", "yes", "local");
+    }
+
+    /** All directives. Those with an effect come first. */
+    public static List<Directive<?>> directives() {
+        return Collections.unmodifiableList(ALL);
+    }
+
+    /** Finds a directive by name, ignoring case. Returns null if there is none. */
+    public static @Nullable Directive<?> find(String name) {
+        return BY_NAME.get(name.toLowerCase(Locale.ROOT));
+    }
+
+    /** The current value. */
+    public <T> T get(Directive<T> directive) {
+        return value(directive, values);
+    }
+
+    @SuppressWarnings("unchecked") // each directive maps to a value that it has parsed
+    private static <T> T value(Directive<T> directive, Map<Directive<?>, Object> from) {
+        return (T) requireNonNull(from.get(directive));
+    }
+
+    /** Whether {@code callers} allows something to a client: to nobody, to everybody, or to clients on this machine. */
+    public boolean allows(Directive<String> callers, boolean isFromThisHost) {
+        String allowed = get(callers);
+        return allowed.equals("yes") || allowed.equals("local") && isFromThisHost;
+    }
+
+    /** Whether the node saves its keys at save points and when it stops. */
+    public boolean savesKeys() {
+        return !get(SAVE).all().isEmpty();
+    }
+
+    /** The current value as CONFIG GET shows it. */
+    public <T> String text(Directive<T> directive) {
+        return directive.parser().format(get(directive));
+    }
+
+    /** The current value as lines of a configuration file. */
+    <T> List<String> lines(Directive<T> directive) {
+        return directive.lines(get(directive));
+    }
+
+    /**
+     * Sets a directive at start.
+     *
+     * @throws ConfigException if the name or value is invalid; the message is a sentence for the user
+     */
+    public Config set(String name, String value) throws ConfigException {
+        Directive<?> directive = find(name);
+        if (directive == null) {
+            throw new ConfigException("there is no such directive");
+        }
+        boolean adds = directive.addsUp() && given.contains(directive) && !value.isEmpty();
+        values.put(directive, parse(directive, adds ? (text(directive) + " " + value).strip() : value, Map.of()));
+        given.add(directive);
+        secrets.settled(directive);
+        if (directive.kind() == Kind.WITHOUT_EFFECT) {
+            effectless.add(directive.name());
+        }
+        return this;
+    }
+
+    /** Whether the directive was set at start, possibly to its default. */
+    public boolean isGiven(Directive<?> directive) {
+        return given.contains(directive);
+    }
+
+    /** Replaces a value with the one that really applies. */
+    public <T> void correct(Directive<T> directive, T value) {
+        values.put(directive, value);
+    }
+
+    /** The directives without effect that were set at start, in the order in which they were set. */
+    public Set<String> effectless() {
+        return effectless;
+    }
+
+    /**
+     * Sets directives at run time. If one is refused, none is changed. Waits for the disk if one {@linkplain
+     * Directive#isOfTls belongs to TLS}.
+     *
+     * @param texts the values by name
+     * @throws ConfigException if a value is refused; the message continues "ERR CONFIG SET failed "
+     */
+    public void setAll(Map<String, String> texts) throws ConfigException {
+        if (texts.keySet().stream()
+                .noneMatch(name -> requireNonNull(find(name), name).isOfTls())) {
+            setChecked(texts);
+            return;
+        }
+        synchronized (tlsLock) { // other changes need not wait for the disk
+            Map<Directive<?>, Object> changed = parse(texts);
+            Runnable effect;
+            try {
+                effect = tls.prepare(draft(changed));
+            } catch (ConfigException e) {
+                throw related(changed.keySet().stream().filter(Directive::isOfTls), e);
+            }
+            setChecked(texts);
+            effect.run();
+        }
+    }
+
+    private synchronized void setChecked(Map<String, String> texts) throws ConfigException {
+        Map<Directive<?>, Object> changed = parse(texts);
+        checkTogether(changed);
+        change(changed);
+    }
+
+    /**
+     * Sets directives to the values that other nodes have. These values were changed one by one on several nodes, so
+     * they may be an invalid combination. They apply anyway, because the nodes must not differ.
+     *
+     * @throws ConfigException if a value is invalid, so that none was set, or if all were set but are an invalid
+     *     combination
+     */
+    public synchronized void follow(Map<String, String> texts) throws ConfigException {
+        Map<Directive<?>, Object> changed = parse(texts);
+        change(changed);
+        checkTogether(changed);
+    }
+
+    private Map<Directive<?>, Object> parse(Map<String, String> texts) throws ConfigException {
+        Map<Directive<?>, Object> changed = new LinkedHashMap<>();
+        for (Map.Entry<String, String> each : texts.entrySet()) {
+            Directive<?> directive = requireNonNull(find(each.getKey()), each.getKey());
+            try {
+                changed.put(directive, parse(directive, each.getValue(), changed));
+                check(directive, changed);
+            } catch (ConfigException e) {
+                throw new ConfigException("(possibly related to argument '" + each.getKey() + "') - " + e.getMessage());
+            }
+        }
+        return changed;
+    }
+
+    private void change(Map<Directive<?>, Object> changed) {
+        values.putAll(changed);
+        changed.keySet().forEach(secrets::settled);
+        listeners.forEach(Runnable::run);
+    }
+
+    private void checkTogether(Map<Directive<?>, Object> changed) throws ConfigException {
+        Config draft = draft(changed);
+        for (Combination each : combinations) {
+            try {
+                each.check(draft);
+            } catch (ConfigException e) {
+                throw related(changed.keySet().stream(), e);
+            }
+        }
+    }
+
+    /** The values as a change would leave them. */
+    private Config draft(Map<Directive<?>, Object> changed) {
+        Config draft = new Config();
+        draft.values.putAll(values);
+        draft.values.putAll(changed);
+        return draft;
+    }
+
+    private static ConfigException related(Stream<Directive<?>> changed, ConfigException e) {
+        String name = changed.map(Directive::name).findFirst().orElseThrow();
+        return new ConfigException("(possibly related to argument '" + name + "') - " + e.getMessage());
+    }
+
+    private <T> T parse(Directive<T> directive, String text, Map<Directive<?>, Object> changed) throws ConfigException {
+        return directive.parser().parse(text, value(directive, changed.containsKey(directive) ? changed : values));
+    }
+
+    @SuppressWarnings("unchecked") // each directive maps to a check of its own values
+    private <T> void check(Directive<T> directive, Map<Directive<?>, Object> changed) throws ConfigException {
+        Check<T> check = (Check<T>) checks.get(directive);
+        if (check != null) {
+            check.check(value(directive, changed));
+        }
+    }
+
+    /** Adds a check of a directive's new values. It runs at run time, before a value is set. */
+    public <T> void checkChanges(Directive<T> directive, Check<T> check) {
+        checks.put(directive, check);
+    }
+
+    /** Adds a check of all values together, as a change at run time would leave them. */
+    public void checkChanges(Combination combination) {
+        combinations.add(combination);
+    }
+
+    /**
+     * Sets what prepares changes of the directives for TLS. It runs even if the new values are the old ones, because
+     * the files that they name may have changed.
+     */
+    public void prepareTls(Preparation preparation) {
+        tls = preparation;
+    }
+
+    /** Adds an action that runs after each change at run time, on the thread that made the change. */
+    public void whenChanged(Runnable action) {
+        listeners.add(action);
+    }
+
+    public UserLines users() {
+        return users;
+    }
+
+    /** The secrets that come from outside the configuration. */
+    public Secrets secrets() {
+        return secrets;
+    }
+
+    // ---- file ----
+
+    /** The file from which the configuration was read; null if there is none. */
+    public @Nullable Path file() {
+        return file;
+    }
+
+    /**
+     * Reads a configuration file at start.
+     *
+     * @throws ConfigException with a sentence for each problem
+     */
+    public Config read(Path source) throws ConfigException {
+        return new ConfigReader(this).file(source).finish();
+    }
+
+    /** Sets the file that {@link #rewrite} writes to. */
+    void file(Path newFile) {
+        file = newFile;
+    }
+
+    /**
+     * Writes the current values to the configuration file, if there is one.
+     *
+     * @throws IOException if writing fails; the file is then unchanged
+     */
+    public void rewrite() throws IOException {
+        Path target = file;
+        if (target != null) {
+            new ConfigFile(target).rewrite(this);
+        }
+    }
+}

@@ -1,0 +1,221 @@
+package dev.rondo.server.config;
+
+import static dev.rondo.server.config.Directive.fixed;
+import static dev.rondo.server.config.Directive.withoutEffect;
+import static dev.rondo.server.config.ValueParsers.bytes;
+import static dev.rondo.server.config.ValueParsers.choice;
+import static dev.rondo.server.config.ValueParsers.choices;
+import static dev.rondo.server.config.ValueParsers.count;
+import static dev.rondo.server.config.ValueParsers.integer;
+import static dev.rondo.server.config.ValueParsers.octal;
+import static dev.rondo.server.config.ValueParsers.string;
+import static dev.rondo.server.config.ValueParsers.words;
+import static dev.rondo.server.config.ValueParsers.yesNo;
+
+import dev.rondo.server.config.Directive.Trait;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The directives of redis.conf that no part of Rondo reads. So a stock file starts a node, and tools find the
+ * directives that they ask for.
+ *
+ * <ul>
+ *   <li>Directives that only tune something have no effect, if Rondo does it in another way or not at all.
+ *   <li>Directives that promise something that Rondo does not do are fixed. Other values are refused with a reason that
+ *       says what to do instead.
+ * </ul>
+ */
+final class StockDirectives {
+    private static final int MOST = Integer.MAX_VALUE;
+
+    private static final String BUS_IS_ENCRYPTED =
+            "the bus has its own encryption; leave it out, and see cluster-secret";
+    private static final String OWN_CLUSTER =
+            "a Rondo cluster copies and balances by itself; leave it out, and name other nodes with join";
+    private static final String ALWAYS_ORDERLY =
+            "a node that is told to stop always hands over its slots first; leave it out, and see leave-timeout";
+
+    private StockDirectives() {}
+
+    static List<Directive<?>> all() {
+        List<Directive<?>> all = new ArrayList<>();
+        List.of(process(), memory(), snapshots(), appendOnlyFile(), replication(), cluster(), tls())
+                .forEach(all::addAll);
+        return all;
+    }
+
+    private static List<Directive<?>> process() {
+        return List.of(
+                fixed("syslog-enabled", false, yesNo(), "Rondo writes no syslog; leave it out, and see logfile")
+                        .with(Trait.IMMUTABLE),
+                withoutEffect("syslog-ident", "redis", string()).with(Trait.IMMUTABLE),
+                withoutEffect(
+                                "syslog-facility",
+                                "local0",
+                                choice(
+                                        "user", "local0", "local1", "local2", "local3", "local4", "local5", "local6",
+                                        "local7"))
+                        .with(Trait.IMMUTABLE),
+                fixed(
+                                "unixsocket",
+                                "",
+                                string(),
+                                "Rondo listens on TCP only; leave it out, and have clients connect to 127.0.0.1")
+                        .with(Trait.IMMUTABLE),
+                withoutEffect("unixsocketperm", 0, octal(0777)).with(Trait.IMMUTABLE),
+                fixed("socket-mark-id", 0L, count(0), "Rondo does not mark its connections; leave it out")
+                        .with(Trait.IMMUTABLE),
+                fixed("bind-source-addr", "", string(), "the bus uses the first address of bind; leave it out"),
+                withoutEffect("always-show-logo", false, yesNo()).with(Trait.IMMUTABLE),
+                withoutEffect("set-proc-title", true, yesNo()).with(Trait.IMMUTABLE),
+                withoutEffect("proc-title-template", "{title} {listen-addr} {server-mode}", string()),
+                withoutEffect("locale-collate", "", string()),
+                withoutEffect("server_cpulist", "", string()).with(Trait.IMMUTABLE),
+                withoutEffect("bio_cpulist", "", string()).with(Trait.IMMUTABLE),
+                withoutEffect("aof_rewrite_cpulist", "", string()).with(Trait.IMMUTABLE),
+                withoutEffect("bgsave_cpulist", "", string()).with(Trait.IMMUTABLE),
+                withoutEffect("oom-score-adj", "no", choice("no", "yes", "relative", "absolute")),
+                withoutEffect(
+                        "oom-score-adj-values",
+                        "0 200 800",
+                        words(words -> words.length == 3 && areNumbers(words), "wrong number of arguments")),
+                withoutEffect("disable-thp", true, yesNo()).with(Trait.IMMUTABLE),
+                withoutEffect("io-threads-do-reads", false, yesNo()).with(Trait.IMMUTABLE),
+                withoutEffect("dynamic-hz", true, yesNo()),
+                withoutEffect("crash-log-enabled", true, yesNo()),
+                withoutEffect("crash-memcheck-enabled", true, yesNo()),
+                withoutEffect("use-exit-on-panic", false, yesNo()).with(Trait.HIDDEN),
+                withoutEffect("watchdog-period", 0, integer(0, MOST)).with(Trait.HIDDEN),
+                withoutEffect("ignore-warnings", "", string()),
+                withoutEffect("enable-module-command", "no", choice("no", "yes", "local"))
+                        .with(Trait.IMMUTABLE),
+                fixed("shutdown-on-sigint", "default", signalOptions(), ALWAYS_ORDERLY),
+                fixed("shutdown-on-sigterm", "default", signalOptions(), ALWAYS_ORDERLY));
+    }
+
+    private static boolean areNumbers(String[] words) {
+        return Arrays.stream(words).allMatch(word -> word.matches("-?[0-9]{1,18}"));
+    }
+
+    private static ValueParser<String> signalOptions() {
+        return choices("default", "save", "nosave", "now", "force");
+    }
+
+    private static List<Directive<?>> memory() {
+        return List.of(
+                withoutEffect("list-compress-depth", 0, integer(0, MOST)),
+                withoutEffect("activerehashing", true, yesNo()),
+                withoutEffect("active-expire-effort", 1, integer(1, 10)),
+                withoutEffect("lazyfree-lazy-eviction", false, yesNo()),
+                withoutEffect("lazyfree-lazy-expire", false, yesNo()),
+                withoutEffect("lazyfree-lazy-server-del", false, yesNo()),
+                withoutEffect("lazyfree-lazy-user-del", false, yesNo()),
+                withoutEffect("lazyfree-lazy-user-flush", false, yesNo()),
+                withoutEffect("jemalloc-bg-thread", true, yesNo()),
+                withoutEffect("activedefrag", false, yesNo()),
+                withoutEffect("active-defrag-cycle-min", 1, integer(1, 99)),
+                withoutEffect("active-defrag-cycle-max", 25, integer(1, 99)),
+                withoutEffect("active-defrag-threshold-lower", 10, integer(0, 1000)),
+                withoutEffect("active-defrag-threshold-upper", 100, integer(0, 1000)),
+                withoutEffect("active-defrag-max-scan-fields", 1000L, count(1)),
+                withoutEffect("active-defrag-ignore-bytes", 100L << 20, bytes(1, Long.MAX_VALUE)),
+                withoutEffect("sanitize-dump-payload", "no", choice("no", "yes", "clients")));
+    }
+
+    private static List<Directive<?>> snapshots() {
+        return List.of(
+                withoutEffect("rdbchecksum", true, yesNo()).with(Trait.IMMUTABLE),
+                withoutEffect("rdb-del-sync-files", false, yesNo()),
+                withoutEffect("rdb-save-incremental-fsync", true, yesNo()),
+                withoutEffect("key-load-delay", 0, integer(Integer.MIN_VALUE, MOST))
+                        .with(Trait.HIDDEN),
+                withoutEffect("loading-process-events-interval-bytes", 2 << 20, integer(1024, MOST))
+                        .with(Trait.HIDDEN));
+    }
+
+    private static List<Directive<?>> appendOnlyFile() {
+        return List.of(
+                withoutEffect("no-appendfsync-on-rewrite", false, yesNo()),
+                withoutEffect("aof-use-rdb-preamble", true, yesNo()),
+                withoutEffect("aof-timestamp-enabled", false, yesNo()),
+                withoutEffect("aof-rewrite-incremental-fsync", true, yesNo()),
+                withoutEffect("aof-disable-auto-gc", false, yesNo()).with(Trait.HIDDEN));
+    }
+
+    private static List<Directive<?>> replication() {
+        return List.of(
+                fixed("replicaof", "", words(words -> words.length == 2, "wrong number of arguments"), OWN_CLUSTER)
+                        .alias("slaveof")
+                        .with(Trait.IMMUTABLE),
+                withoutEffect("masteruser", "", string()).with(Trait.SECRET),
+                withoutEffect("masterauth", "", string()).with(Trait.SECRET),
+                fixed(
+                                "replica-read-only",
+                                true,
+                                yesNo(),
+                                "writes always go to the slot's primary, and clients are sent there; leave it out")
+                        .alias("slave-read-only"),
+                withoutEffect("replica-serve-stale-data", true, yesNo()).alias("slave-serve-stale-data"),
+                withoutEffect("replica-lazy-flush", false, yesNo()).alias("slave-lazy-flush"),
+                withoutEffect("replica-priority", 100, integer(0, MOST)).alias("slave-priority"),
+                withoutEffect("replica-announced", true, yesNo()),
+                withoutEffect("replica-announce-ip", "", string()).alias("slave-announce-ip"),
+                withoutEffect("replica-announce-port", 0, integer(0, 65_535)).alias("slave-announce-port"),
+                withoutEffect("replica-ignore-disk-write-errors", false, yesNo()),
+                withoutEffect("min-replicas-max-lag", 10, integer(0, MOST)).alias("min-slaves-max-lag"),
+                withoutEffect("propagation-error-behavior", "ignore", choice("ignore", "panic", "panic-on-replicas")),
+                withoutEffect("repl-timeout", 60, integer(1, MOST)),
+                withoutEffect("repl-ping-replica-period", 10, integer(1, MOST)).alias("repl-ping-slave-period"),
+                withoutEffect("repl-backlog-size", 1L << 20, bytes(1, Long.MAX_VALUE)),
+                withoutEffect("repl-backlog-ttl", 3600L, count(0)),
+                withoutEffect("repl-disable-tcp-nodelay", false, yesNo()),
+                withoutEffect("repl-diskless-sync", true, yesNo()),
+                withoutEffect("repl-diskless-sync-delay", 5, integer(0, MOST)),
+                withoutEffect("repl-diskless-sync-max-replicas", 0, integer(0, MOST)),
+                withoutEffect("repl-diskless-load", "disabled", choice("disabled", "on-empty-db", "swapdb")));
+    }
+
+    private static List<Directive<?>> cluster() {
+        return List.of(
+                fixed(
+                        "cluster-require-full-coverage",
+                        false,
+                        yesNo(),
+                        "a node always serves the slots that it has, also when others are gone; set it to no"),
+                fixed(
+                                "cluster-replica-no-failover",
+                                false,
+                                yesNo(),
+                                "replicas always take over by themselves; leave it out")
+                        .alias("cluster-slave-no-failover"),
+                fixed(
+                        "cluster-announce-hostname",
+                        "",
+                        string(),
+                        "Rondo announces one address; leave it out, and name it with cluster-announce-ip"),
+                fixed(
+                        "cluster-preferred-endpoint-type",
+                        "ip",
+                        choice("ip", "hostname", "unknown-endpoint"),
+                        "Rondo announces one address; leave it out, and name it with cluster-announce-ip"),
+                withoutEffect("cluster-announce-human-nodename", "", string()),
+                withoutEffect("cluster-config-file", "nodes.conf", string()).with(Trait.IMMUTABLE),
+                withoutEffect("cluster-ping-interval", 0L, count(0)).with(Trait.HIDDEN),
+                withoutEffect("cluster-replica-validity-factor", 10, integer(0, MOST))
+                        .alias("cluster-slave-validity-factor"),
+                withoutEffect("cluster-migration-barrier", 1, integer(0, MOST)),
+                withoutEffect("cluster-allow-replica-migration", true, yesNo()),
+                withoutEffect("cluster-allow-reads-when-down", false, yesNo()),
+                withoutEffect("cluster-allow-pubsubshard-when-down", true, yesNo()),
+                withoutEffect("cluster-link-sendbuf-limit", 0L, bytes(0, Long.MAX_VALUE)));
+    }
+
+    /** The directives for TLS that Rondo does not follow. */
+    private static List<Directive<?>> tls() {
+        return List.of(
+                fixed("tls-replication", false, yesNo(), BUS_IS_ENCRYPTED),
+                withoutEffect("tls-dh-params-file", "", string()));
+    }
+}

@@ -1,0 +1,260 @@
+package dev.rondo.server.config;
+
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** Formats that several directives share. The error messages are those of Redis. */
+final class ValueParsers {
+    /** As in Redis, numbers must not have blanks, leading zeros or plus signs. */
+    private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,18}");
+
+    private ValueParsers() {}
+
+    /** Any text; blanks in it need quotes in a configuration file. */
+    static ValueParser<String> string() {
+        return new Text(text -> true, "");
+    }
+
+    /** A text that matches a pattern. */
+    static ValueParser<String> string(String pattern, String refusal) {
+        return new Text(Pattern.compile(pattern).asMatchPredicate(), refusal);
+    }
+
+    private record Text(Predicate<String> condition, String refusal) implements ValueParser<String> {
+        @Override
+        public String parse(String text, String present) throws ConfigException {
+            if (!condition.test(text)) {
+                throw new ConfigException(refusal);
+            }
+            return text;
+        }
+
+        @Override
+        public List<String> inFile(String value) {
+            return List.of(ConfigLine.quoted(value));
+        }
+    }
+
+    /** An empty text, or words with one blank between them that satisfy a condition. */
+    static ValueParser<String> words(Predicate<String[]> condition, String refusal) {
+        return new ValueParser<>() {
+            @Override
+            public String parse(String text, String present) throws ConfigException {
+                if (!text.isEmpty() && !condition.test(text.split(" ", -1))) {
+                    throw new ConfigException(refusal);
+                }
+                return text;
+            }
+
+            @Override
+            public boolean takesSeveralWords() {
+                return true;
+            }
+        };
+    }
+
+    /** A folder, shown as an absolute path. */
+    static ValueParser<String> folder() {
+        return new ValueParser<>() {
+            @Override
+            public String parse(String text, String present) {
+                return text;
+            }
+
+            @Override
+            public String format(String value) {
+                return Path.of(value).toAbsolutePath().normalize().toString();
+            }
+
+            @Override
+            public List<String> inFile(String value) {
+                return List.of(ConfigLine.quoted(format(value)));
+            }
+        };
+    }
+
+    /** One of several words, ignoring case. */
+    static ValueParser<String> choice(String... words) {
+        List<String> allowed = List.of(words);
+        return (text, present) -> chosen(text, allowed);
+    }
+
+    /** One or more of several words. */
+    static ValueParser<String> choices(String... words) {
+        List<String> allowed = List.of(words);
+        return new ValueParser<>() {
+            @Override
+            public String parse(String text, String present) throws ConfigException {
+                List<String> chosen = new ArrayList<>();
+                for (String word : text.split(" ", -1)) {
+                    chosen.add(chosen(word, allowed));
+                }
+                return String.join(" ", chosen);
+            }
+
+            @Override
+            public boolean takesSeveralWords() {
+                return true;
+            }
+        };
+    }
+
+    private static String chosen(String text, List<String> allowed) throws ConfigException {
+        String word = text.toLowerCase(Locale.ROOT);
+        if (!allowed.contains(word)) {
+            throw new ConfigException("argument(s) must be one of the following: " + String.join(", ", allowed));
+        }
+        return word;
+    }
+
+    static ValueParser<Boolean> yesNo() {
+        return new ValueParser<>() {
+            @Override
+            public Boolean parse(String text, Boolean present) throws ConfigException {
+                if (text.equalsIgnoreCase("yes")) {
+                    return true;
+                }
+                if (text.equalsIgnoreCase("no")) {
+                    return false;
+                }
+                throw new ConfigException("argument must be 'yes' or 'no'");
+            }
+
+            @Override
+            public String format(Boolean value) {
+                return value ? "yes" : "no";
+            }
+        };
+    }
+
+    static ValueParser<Integer> integer(int least, int most) {
+        return (text, present) -> (int) number(text, least, most);
+    }
+
+    /** Any number from 0 on. A number out of range becomes the nearest bound. */
+    static ValueParser<Integer> integerWithin(int least, int most) {
+        return (text, present) -> (int) Math.max(least, Math.min(most, number(text, 0, Integer.MAX_VALUE)));
+    }
+
+    /** A number of things, at least {@code least}. */
+    static ValueParser<Long> count(long least) {
+        return (text, present) -> number(text, least, Long.MAX_VALUE);
+    }
+
+    /** File permissions as octal digits, as in chmod. */
+    static ValueParser<Integer> octal(int most) {
+        return new ValueParser<>() {
+            @Override
+            public Integer parse(String text, Integer present) throws ConfigException {
+                int value;
+                try {
+                    value = Integer.parseInt(text, 8);
+                } catch (NumberFormatException e) {
+                    throw new ConfigException("argument couldn't be parsed as an octal number");
+                }
+                if (value < 0 || value > most) {
+                    throw new ConfigException(
+                            "argument must be between 0 and " + Integer.toOctalString(most) + " inclusive");
+                }
+                return value;
+            }
+
+            @Override
+            public String format(Integer value) {
+                return Integer.toOctalString(value);
+            }
+        };
+    }
+
+    /** A number of bytes, given with or without a unit: 100, 64kb, 1gb. */
+    static ValueParser<Long> bytes(long least, long most) {
+        return new ValueParser<>() {
+            @Override
+            public Long parse(String text, Long present) throws ConfigException {
+                long value;
+                try {
+                    value = MemorySize.parse(text);
+                } catch (NumberFormatException | ArithmeticException e) {
+                    throw new ConfigException("argument must be a memory value");
+                }
+                return within(value, least, most);
+            }
+
+            @Override
+            public List<String> inFile(Long value) {
+                return List.of(MemorySize.format(value));
+            }
+        };
+    }
+
+    /** A number of bytes, or a percentage such as 5%, which becomes a negative number. */
+    static ValueParser<Long> bytesOrPercentage() {
+        return new ValueParser<>() {
+            @Override
+            public Long parse(String text, Long present) throws ConfigException {
+                boolean isPercentage = text.endsWith("%");
+                long value;
+                try {
+                    value = MemorySize.parse(isPercentage ? text.substring(0, text.length() - 1) : text);
+                } catch (NumberFormatException | ArithmeticException e) {
+                    throw new ConfigException("argument must be a memory or percent value");
+                }
+                within(value, 0, Long.MAX_VALUE);
+                if (isPercentage && value > 100) {
+                    throw new ConfigException("percentage argument must be less or equal to 100");
+                }
+                return isPercentage ? -value : value;
+            }
+
+            @Override
+            public String format(Long value) {
+                return value < 0 ? -value + "%" : value.toString();
+            }
+        };
+    }
+
+    /** Words separated by blanks or commas. */
+    static ValueParser<List<String>> words() {
+        return new ValueParser<>() {
+            @Override
+            public List<String> parse(String text, List<String> present) {
+                return Arrays.stream(text.split("[\\s,]+"))
+                        .filter(word -> !word.isEmpty())
+                        .toList();
+            }
+
+            @Override
+            public String format(List<String> value) {
+                return String.join(" ", value);
+            }
+
+            @Override
+            public boolean takesSeveralWords() {
+                return true;
+            }
+        };
+    }
+
+    private static long number(String text, long least, long most) throws ConfigException {
+        if (INTEGER.matcher(text).matches()) {
+            BigInteger value = new BigInteger(text);
+            if (value.bitLength() < Long.SIZE) {
+                return within(value.longValue(), least, most);
+            }
+        }
+        throw new ConfigException("argument couldn't be parsed into an integer");
+    }
+
+    private static long within(long value, long least, long most) throws ConfigException {
+        if (value < least || value > most) {
+            throw new ConfigException("argument must be between " + least + " and " + most + " inclusive");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,69 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.commit.Effects;
+import dev.rondo.server.eviction.Evictor;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.net.Connection;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets a write wait for the next {@linkplain MemoryUse#allowGrowthTo allowance}, if that can cover it. So a client that
+ * writes faster than the replicas grant memory is slowed down, and gets OOM only if there is no room. Confined to one
+ * event loop.
+ */
+final class AllowanceGate {
+    /** After this time, the client's writes are refused at once, until one of them fits again. */
+    private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long RETRY_MS = 10;
+    /** A cache evicts this many times a large value. Its replicas share that memory, and each grants only a part. */
+    private static final int EVICTED_PER_BYTE = 8;
+    /** It evicts at most the size of its own keys, divided by this number, for one value. */
+    private static final int MAX_EVICTED_DIVISOR = 2;
+
+    private final MemoryUse memory;
+    private final Evictor evictor;
+
+    AllowanceGate(MemoryUse memory, Evictor evictor) {
+        this.memory = memory;
+        this.evictor = evictor;
+    }
+
+    /** Whether the gates refuse a request if memory is exhausted. */
+    static boolean needsMemory(Client client, CommandSpec spec) {
+        boolean isScript = spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP && spec.hasKeys();
+        return spec.is(Flag.DENYOOM) || isScript && !spec.is(Flag.READONLY) || client.isInTransaction();
+    }
+
+    /**
+     * Called for a request that would get OOM now. No slot may be locked.
+     *
+     * @return whether the client is suspended, and the request will pass all gates again
+     */
+    boolean holdsBack(Client client, byte[][] arguments) {
+        long bytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
+        boolean fitsShare = bytes <= memory.maxWriteBytes();
+        boolean mayEvict = memory.mayEvict() && EVICTED_PER_BYTE * bytes <= memory.servedBytes() / MAX_EVICTED_DIVISOR;
+        long nowNs = System.nanoTime();
+        if (client.lacksAllowanceSinceNs() == 0) {
+            if (!mayEvict && (!fitsShare || memory.isOver())) {
+                return false;
+            }
+            client.lacksAllowanceSinceNs(nowNs | 1);
+            if (!fitsShare) {
+                evictor.evictBytes(EVICTED_PER_BYTE * bytes);
+            }
+        } else if (nowNs - client.lacksAllowanceSinceNs() > MAX_WAIT_NS || memory.isOver() && !memory.mayEvict()) {
+            return false;
+        }
+        Connection connection = client.connection();
+        Future<?> retry =
+                connection.loop().schedule(() -> connection.retry(arguments), RETRY_MS, TimeUnit.MILLISECONDS);
+        connection.suspend(() -> retry.cancel(false));
+        return true;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.persistence.snapshot.LoadException;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.scripting.FunctionLibraries.Restoring;
+import dev.rondo.server.scripting.ScriptException;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the commands of an append-only log when a server without a cluster starts. Nothing expires meanwhile, since the
+ * log has the deletions too. Used by one thread.
+ */
+public final class AofReplayer implements Storage.Replay {
+    private static final Logger log = LoggerFactory.getLogger(AofReplayer.class);
+
+    private final CommandTable commands;
+    private final Databases databases;
+    private final ScriptLanes scripts;
+    private final Call call;
+    private final ReplyWriter reply = new ReplyWriter(1024);
+    private final SlotLocks locks = new SlotLocks();
+    private long failed;
+
+    public AofReplayer(Node node) {
+        this.commands = node.commands();
+        this.databases = node.databases();
+        this.scripts = node.scripts();
+        this.call = new Call(
+                databases,
+                (effects, nowMs) -> {},
+                node.commandStats().newShard(),
+                new SplittableRandom(),
+                new KeyspaceEvents(new Broker(Relay.NONE)));
+    }
+
+    @Override
+    public void load(List<byte[]> libraries) throws LoadException {
+        if (libraries.isEmpty()) {
+            return;
+        }
+        try {
+            scripts.libraryChanges().run(all -> all.restore(libraries, Restoring.FLUSH));
+        } catch (ScriptException e) {
+            throw new LoadException("a function library that can't be loaded: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void run(int database, byte[][] arguments, long nowMs) throws LoadException {
+        if (database >= databases.count()) {
+            throw new LoadException("a command in database " + database + ", but the directive databases allows only "
+                    + databases.count() + " databases");
+        }
+        Keyspace keyspace = databases.get(database);
+        CommandSpec spec = commands.named(arguments);
+        CommandSpec.Body replay = spec == null ? null : spec.aofReplay();
+        if (spec == null || replay == null) {
+            runOnKeys(keyspace, spec, arguments, nowMs);
+            return;
+        }
+        call.beginLoading(keyspace, keyspace.slot(0), reply, nowMs);
+        call.command(spec, arguments);
+        try {
+            replay.run(call);
+        } catch (CommandException e) {
+            throw new LoadException("the command " + spec.fullName() + ", which fails: " + e.getMessage());
+        }
+    }
+
+    private void runOnKeys(Keyspace keyspace, @Nullable CommandSpec spec, byte[][] arguments, long nowMs)
+            throws LoadException {
+        byte[][] keys = spec == null || !spec.hasKeys() ? null : spec.keys(arguments);
+        if (spec == null || keys == null || spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
+            throw new LoadException("the command " + Ascii.string(arguments[0]) + ", which can't be replayed");
+        }
+        locks.clear();
+        TransactionRunner.addSlots(locks, databases, keyspace, keys, spec, arguments);
+        locks.lock();
+        try {
+            reply.reset();
+            reply.clearError();
+            call.beginLoading(keyspace, locks.first(), reply, nowMs);
+            call.command(spec, arguments);
+            spec.body().run(call);
+        } catch (CommandException e) {
+            failed++;
+            log.debug("The command {} in the log fails: {}", spec.fullName(), e.getMessage());
+        } finally {
+            locks.unlock();
+        }
+    }
+
+    /** The number of commands that have returned an error. They have failed for the client, too. */
+    public long failed() {
+        return failed;
+    }
+}

@@ -1,0 +1,137 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.client.Blocked;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.DeferredCommand;
+import dev.rondo.server.command.KeyWait;
+import dev.rondo.server.keyspace.KeyWaiter;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client that waits for keys. Thread-safe.
+ *
+ * <p>Several events can end the wait: a write that serves the client, its timeout, CLIENT UNBLOCK, the loss of the
+ * slot, or the end of the connection. The first thread that {@linkplain #claim claims} the client decides.
+ *
+ * <ul>
+ *   <li>Nothing is taken from a key for a client before the claim.
+ *   <li>A client is never claimed if its connection is known to be closed.
+ *   <li>During the wait, only the thread that has claimed the client touches the state of the client.
+ * </ul>
+ */
+final class BlockedClient implements KeyWaiter, Blocked {
+    /** About what the queue for one key takes. */
+    private static final int QUEUE_BYTES = 256;
+
+    private final KeyWaits home;
+    private final DeferredCommand late;
+    private final Client client;
+    private final Keyspace keyspace;
+    private final KeyWait wait;
+    private final AtomicBoolean over = new AtomicBoolean();
+    private @Nullable Future<?> alarm; // confined to the client's event loop
+
+    BlockedClient(KeyWaits home, DeferredCommand late, Keyspace keyspace, KeyWait wait) {
+        this.home = home;
+        this.late = late;
+        this.client = Client.of(late.caller());
+        this.keyspace = keyspace;
+        this.wait = wait;
+    }
+
+    /** Serves the client's event loop. */
+    KeyWaits home() {
+        return home;
+    }
+
+    DeferredCommand late() {
+        return late;
+    }
+
+    Client client() {
+        return client;
+    }
+
+    Keyspace keyspace() {
+        return keyspace;
+    }
+
+    CommandSpec spec() {
+        return late.spec();
+    }
+
+    byte[][] arguments() {
+        return late.arguments();
+    }
+
+    KeyWait keyWait() {
+        return wait;
+    }
+
+    void alarm(Future<?> newAlarm) {
+        alarm = newAlarm;
+    }
+
+    /** Ends the wait, unless it has already ended. If this returns true, the caller must answer the client. */
+    boolean claim() {
+        return client.connection().isServed() && over.compareAndSet(false, true);
+    }
+
+    @Override
+    public boolean isOver() {
+        return over.get();
+    }
+
+    @Override
+    public long memoryBytes() {
+        return (long) QUEUE_BYTES * wait.keys().length;
+    }
+
+    @Override
+    public boolean hasTimeout() {
+        return wait.timeoutMs() > 0;
+    }
+
+    @Override
+    public boolean unblock(boolean withError) {
+        return home.unblock(this, withError);
+    }
+
+    /** Removes the client from all queues. Called on the client's event loop, with no slot locked. */
+    void leave() {
+        over.set(true);
+        if (alarm != null) {
+            alarm.cancel(false);
+        }
+        client.blocked(null);
+        for (byte[] key : wait.keys()) {
+            Slot slot = keyspace.slotOf(key);
+            slot.lock();
+            try {
+                slot.listeners().leave(key, this);
+            } finally {
+                slot.unlock();
+            }
+        }
+    }
+
+    @Override
+    public boolean waitsForDeletion() {
+        return wait.taker().waitsForDeletion();
+    }
+
+    @Override
+    public void keysTouched(Slot slot) {
+        home.schedule(client, () -> home.serveTouched(slot, client));
+    }
+
+    @Override
+    public void slotChanged(Slot slot) {
+        home.schedule(client, () -> home.redirect(this, slot));
+    }
+}

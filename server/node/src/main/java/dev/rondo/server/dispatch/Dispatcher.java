@@ -1,0 +1,559 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.client.Blocked;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.client.ClientCache;
+import dev.rondo.server.client.ClientDispatcher;
+import dev.rondo.server.client.LinkHeaders;
+import dev.rondo.server.client.RequestSlots;
+import dev.rondo.server.client.Transaction;
+import dev.rondo.server.client.UnconfirmedReads;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.DeferredCommand;
+import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Faults;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.KeyspacePass;
+import dev.rondo.server.command.SlotParkedException;
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.dispatch.Admission.Verdict;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Prefetcher;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.net.Hold;
+import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.resp.MemoryBudget;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes each request through the same steps: known command, arity, authentication, permission, subscriber mode, pause,
+ * memory, slot owner and queueing in MULTI, slot locks, run, commit. No command repeats a gate. One instance serves one
+ * event loop. All event loops share the {@link Node}.
+ *
+ * <ul>
+ *   <li>{@link Admission} has the gates that depend on what the node serves.
+ *   <li>{@link TransactionRunner} handles MULTI and EXEC.
+ *   <li>{@link Execution} runs the commands.
+ *   <li>{@link ScriptStarter} decides where scripts run.
+ *   <li>{@link RequestOrder} sees every reply, and keeps later requests behind one that the client will repeat.
+ * </ul>
+ *
+ * @see <a href="https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/">for the redirections</a>
+ */
+public final class Dispatcher implements ClientDispatcher, RequestHandler {
+    private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
+
+    private final Node node;
+    private final boolean isAtReplicaPort;
+    private final CommandTable commands;
+    private final Databases databases;
+    private final Ownership ownership;
+    private final AccessControl access;
+    private final CommandStats.Shard stats;
+    private final Call call;
+    private final @Nullable HeldReplies held;
+    private final KeyWaits waits;
+    private final SlotLocks locks = new SlotLocks();
+    private final Prefetcher prefetcher = new Prefetcher();
+    private final Execution execution;
+    private final Admission admission;
+    private final TransactionRunner transactions;
+    private final CrossSlotRunner crossSlots;
+    private final ScriptStarter scripts;
+    private final RequestOrder order;
+
+    public Dispatcher(Node node) {
+        this(node, false);
+    }
+
+    /**
+     * @param isAtReplicaPort whether the clients are those of the port at which this node is a replica
+     */
+    public Dispatcher(Node node, boolean isAtReplicaPort) {
+        this.node = node;
+        this.isAtReplicaPort = isAtReplicaPort;
+        this.commands = node.commands();
+        this.databases = node.databases();
+        this.ownership = node.ownership();
+        this.access = node.access();
+        this.stats = node.commandStats().newShard();
+        this.held = HeldReplies.of(node.commitMode(), System::nanoTime, this::countError);
+        CommitPath path = held == null ? node.commitMode().path() : held.ledger();
+        this.call = new Call(databases, path, stats, new SplittableRandom(), node.events(), ownership.isCluster());
+        call.access(access);
+        this.execution = new Execution(node, call);
+        this.admission = new Admission(node, execution);
+        this.waits = new KeyWaits(this::answerLate, node, call, admission, held == null ? null : held.ledger());
+        call.blocker(waits::block);
+        this.transactions = new TransactionRunner(node, call, execution, admission, waits, locks);
+        this.crossSlots = new CrossSlotRunner(node, call, execution, admission, transactions, this::answerLate);
+        this.scripts = new ScriptStarter(node, execution, held);
+        this.order = new RequestOrder(commands, execution);
+    }
+
+    /** Returns the dispatcher of a client's event loop. */
+    static Dispatcher of(Client client) {
+        return (Dispatcher) client.home();
+    }
+
+    private void countError(String error) {
+        execution.countError(error);
+    }
+
+    /** Whether {@code cross-slot-transactions yes} lets this command have keys of several slots. */
+    public static boolean couldCrossSlots(CommandSpec spec) {
+        return CrossSlotRunner.isSuitable(spec);
+    }
+
+    /** Whether {@code cross-slot-transactions yes} lets this transaction have keys of several slots. */
+    public static boolean couldCrossSlots(Transaction transaction) {
+        return CrossSlotRunner.isSuitable(transaction);
+    }
+
+    /** Answers a request that a gate of the caller has refused. */
+    public void reject(Client client, CommandSpec spec, ReplyWriter reply, String error) {
+        int start = reply.size();
+        execution.reject(client, spec, reply, error);
+        answered(client, null, reply, start, held == null ? 0 : held.ledger().size());
+    }
+
+    /** Whether a reply that waits can still become a redirection, such as MOVED. */
+    public boolean redirectsLate() {
+        return node.commitMode().redirectsLate();
+    }
+
+    @Override
+    public MemoryBudget budget() {
+        return databases.memory();
+    }
+
+    @Override
+    public void beginBatch() {
+        execution.beginBatch(node.clock().nowMs());
+        if (databases.tracking().isOverfull()) {
+            databases.tracking().shrink(databases);
+        }
+        if (held != null) {
+            held.beginBatch();
+        }
+    }
+
+    @Override
+    public void upcoming(Connection connection, List<byte[][]> requests) {
+        if (requests.size() >= Prefetcher.MIN_KEYS) {
+            prefetcher.fetch(databases.get(((Client) connection.session()).database()), requests);
+        }
+    }
+
+    @Override
+    public @Nullable Hold hold(Connection connection, ReplyWriter reply) {
+        return held == null ? null : held.hold(connection, reply);
+    }
+
+    @Override
+    public Object opened(Connection connection) {
+        Client client = node.clients().opened(connection);
+        client.home(this);
+        if (isAtReplicaPort) {
+            client.atReplicaPort();
+        }
+        return client;
+    }
+
+    /**
+     * Gives up what Redis gives up too: commands that block, and requests held back by CLIENT PAUSE. Redis never delays
+     * any other request, so those still run when they may.
+     */
+    @Override
+    public boolean abandon(Connection connection) {
+        Blocked wait = ((Client) connection.session()).blocked();
+        if (wait == Blocked.BY_PAUSE) {
+            return !node.pauseGate().isAsleep();
+        }
+        return wait instanceof BlockedClient blocked ? blocked.claim() : wait != null;
+    }
+
+    @Override
+    public void closed(Connection connection) {
+        Client client = (Client) connection.session();
+        client.gone();
+        node.clients().closed(client);
+        if (!client.isOnLane()) { // otherwise the script could subscribe the client after this
+            client.release();
+        }
+    }
+
+    @Override
+    public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
+        Client client = (Client) connection.session();
+        int start = reply.size();
+        int firstCommit = held == null ? 0 : held.ledger().size();
+        reply.resp3(client.protocol() == 3);
+        reply.clearError();
+        List<Transaction.Queued> queued = client.transaction().queue();
+        try {
+            if (held != null && client.keyspacePass() != null) {
+                client.keyspacePass().returnCommits(held.ledger());
+            }
+            dispatch(client, arguments, reply);
+            if (reply.size() - start > LinkHeaders.MAX_SHARED_BYTES && client.isShared()) {
+                relieveSharedLink(client, reply, start, firstCommit);
+            }
+        } catch (CommandException e) {
+            reply.truncate(start);
+            reply.error(e.getMessage());
+        } catch (RuntimeException | Error e) { // from a gate: Execution handles those of commands
+            reply.truncate(start);
+            reply.error(Faults.report(arguments, e));
+        }
+        if (connection.isSuspended() && reply.size() > start) { // the fault came after the request had begun to wait
+            connection.giveUpRequest();
+        }
+        boolean isSuspended = connection.isSuspended();
+        RequestSlots request = isSuspended || reply.errorAt(start) != null ? order.describe(arguments, queued) : null;
+        client.swapSuspendedRequest(isSuspended ? request : null);
+        answered(client, request, reply, start, firstCommit);
+    }
+
+    /**
+     * Handles a reply that would delay the other clients of a gateway. A read is sent back, and comes again over a link
+     * of its own. A write can't run twice, so only the requests of its client that follow it are sent back.
+     */
+    private void relieveSharedLink(Client link, ReplyWriter reply, int start, int firstCommit) {
+        if (Objects.requireNonNull(link.lastCommand()).is(Flag.READONLY)) {
+            reply.truncate(start);
+            if (held != null) {
+                held.ledger().truncate(firstCommit);
+            }
+            Admission.sendBack(reply);
+        } else {
+            Objects.requireNonNull(link.headers()).endTurn();
+        }
+    }
+
+    /**
+     * Finishes a request. Its reply starts at {@code start}, unless the request has to wait.
+     *
+     * @param request may be null if the request has succeeded at once
+     */
+    private void answered(
+            Client client, @Nullable RequestSlots request, ReplyWriter reply, int start, int firstCommit) {
+        reply.replaceIfCut(start, Errors.REPLY_TOO_LARGE);
+        KeyspacePass pass = client.keyspacePass();
+        if (pass != null) {
+            endAttempt(client, pass, reply, start, firstCommit);
+        }
+        if (reply.hasError()) { // from a gate: Execution has counted the errors of commands
+            execution.countError(reply);
+        }
+        if (client.replies() != Client.Replies.ON && !client.connection().isSuspended()) {
+            reply.truncate(start);
+            client.replyDropped();
+        }
+        String error = request == null ? null : reply.errorAt(start);
+        if (request != null && error != null) {
+            RequestOrder.failed(client, request, error);
+        }
+        if (held != null && held.ledger().size() > firstCommit) {
+            UnconfirmedReads.Read read =
+                    RequestOrder.committed(client, request, held.ledger(), firstCommit, reply.size() > start);
+            held.answered(start, reply.size(), firstCommit, read);
+        }
+        ClientCache cache = client.cache();
+        if (cache != null && !client.connection().isSuspended()) {
+            cache.answered(client, reply);
+        }
+    }
+
+    /** Called when a command on all keys has its reply, or waits for a slot. */
+    private void endAttempt(Client client, KeyspacePass pass, ReplyWriter reply, int start, int firstCommit) {
+        if (!client.connection().isSuspended()) {
+            client.keyspacePass(null);
+            String error = pass.hasChanges() ? reply.errorAt(start) : null;
+            if (error != null) { // a refusal would say that nothing was changed
+                reply.truncate(start);
+                reply.error(PartialErrors.ofFlush(error));
+            }
+        } else if (held != null) {
+            pass.keepCommits(held.ledger(), firstCommit);
+        }
+    }
+
+    /**
+     * Writes the reply of a request that had to wait.
+     *
+     * @param commits commits that another thread made for the request; null if there are none
+     */
+    void answerLate(
+            Client client, ReplyWriter reply, CommitLedger.@Nullable Parcel commits, Consumer<ReplyWriter> answer) {
+        int start = reply.size();
+        int firstCommit = held == null ? 0 : held.ledger().size();
+        if (held != null && commits != null) {
+            held.ledger().adopt(commits);
+        }
+        reply.resp3(client.protocol() == 3);
+        reply.clearError();
+        answer.accept(reply);
+        answered(client, client.swapSuspendedRequest(null), reply, start, firstCommit);
+    }
+
+    @Override
+    public void answerLate(DeferredCommand late, ReplyWriter reply, Consumer<ReplyWriter> answer) {
+        answerLate(late, reply, null, answer);
+    }
+
+    /** As {@link #answerLate(DeferredCommand, ReplyWriter, Consumer)}, with the commits of another thread. */
+    void answerLate(
+            DeferredCommand late,
+            ReplyWriter reply,
+            CommitLedger.@Nullable Parcel commits,
+            Consumer<ReplyWriter> answer) {
+        answerLate(Client.of(late.caller()), reply, commits, writer -> {
+            int start = writer.size();
+            answer.accept(writer);
+            execution.finished(late, writer, start);
+        });
+    }
+
+    private void dispatch(Client client, byte[][] arguments, ReplyWriter reply) {
+        CommandSpec spec = commands.find(arguments[0]);
+        if (spec != null && spec.isContainer() && arguments.length > 1) {
+            CommandSpec container = spec;
+            spec = container.subcommand(arguments[1]);
+            if (spec == null) {
+                execution.reject(client, container, reply, Errors.unknownSubcommand(container, arguments[1]));
+                return;
+            }
+        }
+        if (spec == null) {
+            if (client.isGateway() && LinkHeaders.isHeader(arguments)) {
+                LinkHeaders.apply(client, arguments);
+            } else {
+                execution.rejectUnknown(client, arguments, reply);
+            }
+            return;
+        }
+        if (!spec.acceptsArity(arguments.length)) {
+            execution.reject(client, spec, reply, Errors.wrongArity(spec.fullName()));
+            return;
+        }
+        if (!client.isAuthenticated() && access.users().isLoginNeeded() && !spec.is(Flag.NO_AUTH)) {
+            execution.reject(client, spec, reply, "NOAUTH Authentication required.");
+            return;
+        }
+        if (!client.user().isUnrestricted()) {
+            String refusal = access.refusal(client, spec, arguments, execution.nowMs());
+            if (refusal != null) {
+                execution.reject(client, spec, reply, refusal);
+                return;
+            }
+        }
+        if (client.isSubscribed() && client.protocol() == 2 && !spec.is(Flag.ALLOW_SUBSCRIBED)) {
+            execution.reject(client, spec, reply, Errors.notWhileSubscribed(spec));
+            return;
+        }
+        if (client.isMonitor() && (spec.is(Flag.READONLY) || spec.is(Flag.WRITE) || spec.is(Flag.MAY_REPLICATE))) {
+            execution.reject(client, spec, reply, "ERR Replica can't interact with the keyspace");
+            return;
+        }
+        if (client.isAtReplicaPort() && spec.is(Flag.WRITE) && !spec.hasKeys()) {
+            execution.reject(client, spec, reply, Errors.READ_ONLY_REPLICA);
+            return;
+        }
+        String unable = admission.refusalOfStorage(client, spec);
+        if (unable != null) {
+            execution.reject(client, spec, reply, unable);
+            return;
+        }
+        if (admission.isHeldBack(client, spec, arguments)) {
+            return;
+        }
+        if (admitToMemory(client, spec, arguments, reply) != Verdict.RUNS) {
+            return;
+        }
+        if (client.isInTransaction() && !spec.isNotQueued()) {
+            transactions.enqueue(client, spec, arguments, reply);
+            return;
+        }
+        boolean executes = client.isInTransaction() && execution.isExec(spec);
+        CommandSpec.RunsOn runsOn = executes ? client.transaction().runsOn() : spec.runsOn();
+        if (client.fence().isUp() && staysBehindFence(client, spec, arguments, reply)) {
+            return;
+        }
+        if (executes && crossSlots.beginExec(client, spec, arguments, reply)) {
+            return;
+        }
+        if (runsOn != CommandSpec.RunsOn.EVENT_LOOP) {
+            if (!crossSlots.beginScript(client, spec, arguments, reply)) {
+                scripts.start(new ScriptRequest(client, spec, arguments, runsOn), reply);
+            }
+        } else if (executes) {
+            transactions.run(client, spec, arguments, reply);
+        } else {
+            runCommand(client, spec, arguments, reply);
+        }
+    }
+
+    /** Refuses a request that can use any slot while one is fenced, and returns whether it has. */
+    private boolean staysBehindFence(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        Transaction transaction = client.transaction();
+        boolean isExec = execution.isExec(spec);
+        RequestSlots slots = new RequestSlots(spec, arguments, isExec ? transaction.queue() : List.of());
+        boolean isRefused = slots.mayUseAll() && admission.isAnyFenced(client, reply);
+        if (isRefused && isExec) {
+            transaction.close();
+        }
+        return isRefused;
+    }
+
+    /** Makes room for a request, or lets it wait for room. A small write without room is refused by a later gate. */
+    private Verdict admitToMemory(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        if (admission.needsRoom()) {
+            admission.makeRoom(spec, arguments);
+        }
+        String tooLarge = admission.refusalOfSize(client, spec, arguments);
+        if (admission.isOutOfMemory() || Errors.OUT_OF_MEMORY.equals(tooLarge)) {
+            if (admission.awaitsAllowance(client, spec, arguments)) {
+                return Verdict.SUSPENDED;
+            }
+        } else if (client.lacksAllowanceSinceNs() != 0 && AllowanceGate.needsMemory(client, spec)) {
+            client.lacksAllowanceSinceNs(0);
+        }
+        if (tooLarge == null) {
+            return Verdict.RUNS;
+        }
+        execution.reject(client, spec, reply, tooLarge);
+        return Verdict.ANSWERED;
+    }
+
+    // ---- scripts ----
+
+    /**
+     * Called by any thread when a lane has finished with a request.
+     *
+     * @param pieces the reply; null if the lane has not answered the request
+     * @param commits commits made for the request; null if there are none
+     */
+    void leftLane(ScriptRequest request, @Nullable List<byte[]> pieces, CommitLedger.@Nullable Parcel commits) {
+        Client client = request.client();
+        waits.schedule(client, () -> {
+            client.leavesLane(request);
+            if (client.isGone()) {
+                client.release();
+            }
+        });
+        if (pieces == null) {
+            return;
+        }
+        try {
+            client.connection()
+                    .resumeAnswered(late -> answerLate(client, late, commits, writer -> pieces.forEach(writer::raw)));
+        } catch (RejectedExecutionException e) {
+            log.debug("The node stops, and its clients are gone", e);
+        }
+    }
+
+    // ---- single commands ----
+
+    private void runCommand(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        client.requested(spec, execution.nowMs());
+        call.begin(client, databases.get(client.database()), reply, execution.nowMs());
+        if (spec.hasSingleKey(arguments)) {
+            runInSlot(client, spec, arguments, reply);
+            return;
+        }
+        byte[][] keys = spec.hasKeys() ? spec.keys(arguments) : null;
+        if (keys == null || keys.length == 0) {
+            runWithoutKeys(client, spec, arguments, reply);
+        } else {
+            runOnKeys(client, spec, arguments, keys, reply);
+        }
+    }
+
+    private void runInSlot(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        byte[] key = arguments[1];
+        int place = prefetcher.placeOf(key);
+        boolean isKnown = place != Prefetcher.NOWHERE;
+        Slot slot = call.keyspace().slot(isKnown ? prefetcher.slotAt(place) : KeySlot.of(key));
+        call.hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
+        slot.lock();
+        try {
+            long beginNs = System.nanoTime();
+            if (admission.admit(client, spec, slot, arguments, reply, beginNs) == Verdict.RUNS) {
+                call.locked(slot, slot);
+                execution.runAndCommit(spec, arguments, beginNs);
+                if (slot.listeners().hasTouchedQueues()) {
+                    waits.serve(slot, execution.nowMs());
+                }
+            }
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    private void runOnKeys(Client client, CommandSpec spec, byte[][] arguments, byte[][] keys, ReplyWriter reply) {
+        locks.clear();
+        transactions.addSlots(locks, call.keyspace(), keys, spec, arguments);
+        if (ownership.isCluster() && locks.count() > 1) {
+            if (!crossSlots.begin(client, spec, arguments, keys, reply)) {
+                execution.reject(client, spec, reply, Errors.CROSS_SLOT);
+            }
+            return;
+        }
+        locks.lock();
+        try {
+            Verdict verdict =
+                    admission.admit(client, spec, spec.slotUse(), locks.all(), locks.first(), arguments, reply);
+            if (verdict == Verdict.RUNS) {
+                call.locked(locks.only(), locks.first());
+                execution.runAndCommit(spec, arguments, admission.admittedAtNs());
+                waits.serve(locks.all(), execution.nowMs());
+            }
+        } finally {
+            locks.unlock();
+        }
+    }
+
+    /** Runs a command without keys. It starts again if it needs a slot that is parked or occupied by a script. */
+    private void runWithoutKeys(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        if (spec.isWholeKeyspace() && client.keyspacePass() == null) {
+            client.keyspacePass(new KeyspacePass());
+        }
+        boolean needsLease = spec.is(Flag.WRITE) || spec.isWholeKeyspace() && client.headers() != null;
+        int start = reply.size();
+        while (true) {
+            if (admission.admitUnslotted(client, needsLease, arguments) != Verdict.RUNS
+                    || spec.isWholeKeyspace() && admission.awaitsSlot(client, arguments)) {
+                return;
+            }
+            try {
+                call.servedSlots().checkComplete();
+                execution.runAndCommit(spec, arguments, admission.admittedAtNs());
+                return;
+            } catch (SlotParkedException e) {
+                reply.truncate(start);
+                if (admission.admitVacant(client, spec, e.slot(), arguments, reply) != Verdict.RUNS
+                        || admission.park(client, e.slot(), arguments)) {
+                    return;
+                }
+            }
+        }
+    }
+}

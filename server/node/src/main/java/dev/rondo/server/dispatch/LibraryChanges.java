@@ -1,0 +1,100 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.scripting.FunctionLibraries;
+import dev.rondo.server.scripting.LibraryAnnouncement;
+import dev.rondo.server.scripting.ScriptException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/**
+ * Applies changes of the function libraries that do not come from clients, but from other nodes or from the disk. They
+ * run on the first script lane, like the functions. Thread-safe.
+ */
+public final class LibraryChanges {
+    private static final int MAX_ATTEMPTS = 5;
+
+    private final FunctionLibraries libraries;
+    private final Consumer<LaneTask> firstLane;
+
+    /** @param firstLane queues a task for the first lane */
+    LibraryChanges(FunctionLibraries libraries, Consumer<LaneTask> firstLane) {
+        this.libraries = libraries;
+        this.firstLane = firstLane;
+    }
+
+    /** Called when another node has loaded, replaced or deleted a library. */
+    public void follow(LibraryAnnouncement news) {
+        firstLane.accept(new ChangeElsewhere(news));
+    }
+
+    /**
+     * Applies a change from another node. That node sends each change only once, so an attempt that fails, for example
+     * for lack of memory, is repeated.
+     */
+    private final class ChangeElsewhere implements LaneTask {
+        private final LibraryAnnouncement news;
+        private int attempts;
+
+        ChangeElsewhere(LibraryAnnouncement news) {
+            this.news = news;
+        }
+
+        @Override
+        public void runOn(ScriptRunner runner) {
+            attempts++;
+            libraries.take(news);
+        }
+
+        @Override
+        public void failed() {
+            if (attempts < MAX_ATTEMPTS) {
+                firstLane.accept(this);
+            }
+        }
+    }
+
+    /** Applies a change that this node has kept on disk. Returns when that is done. */
+    public void restore(LibraryAnnouncement news) {
+        try {
+            run(all -> all.take(news));
+        } catch (ScriptException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** A change of the function libraries. */
+    @FunctionalInterface
+    public interface Work {
+        void run(FunctionLibraries libraries) throws ScriptException;
+    }
+
+    /** Changes the libraries when the node starts. Returns when that is done. */
+    public void run(Work work) throws ScriptException {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        firstLane.accept(new LaneTask() {
+            @Override
+            public void runOn(ScriptRunner runner) {
+                try {
+                    work.run(libraries);
+                    done.complete(null);
+                } catch (ScriptException e) {
+                    done.completeExceptionally(e);
+                }
+            }
+
+            @Override
+            public void failed() {
+                done.completeExceptionally(new IllegalStateException("the libraries can't be changed"));
+            }
+        });
+        try {
+            done.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof ScriptException refused) {
+                throw refused;
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.client.Clients;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.ErrorStats;
+import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.eviction.Evictor;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.persistence.Storage;
+import java.util.SplittableRandom;
+
+/**
+ * The parts of a node that its dispatchers share. Immutable; the parts are thread-safe.
+ *
+ * @param commands the command table
+ * @param databases the keys
+ * @param ownership which node serves which slot
+ * @param commitMode receives the effects of writes, and decides when they are committed
+ * @param access users and their permissions
+ * @param clients connected clients
+ * @param events keyspace events
+ * @param observers MONITOR, the slow log and the latency monitor
+ * @param pauseGate CLIENT PAUSE
+ * @param commandStats counters of commands
+ * @param errorStats counters of errors
+ * @param clock wall-clock time
+ * @param scripts runs scripts
+ * @param network counters of network traffic
+ * @param storage what is kept on disk
+ */
+public record Node(
+        CommandTable commands,
+        Databases databases,
+        Ownership ownership,
+        CommitMode commitMode,
+        AccessControl access,
+        Clients clients,
+        KeyspaceEvents events,
+        Observers observers,
+        PauseGate pauseGate,
+        CommandStats commandStats,
+        ErrorStats errorStats,
+        Clock clock,
+        ScriptLanes scripts,
+        NetworkStats network,
+        Storage storage) {
+    /** Whether {@code cross-slot-transactions yes} is in effect. */
+    public boolean allowsSeveralSlots() {
+        return commitMode.transactions() != null;
+    }
+
+    /**
+     * Whether this node may remove keys that no client deletes, by expiry or eviction. It may not while writes are
+     * paused, or while another node may have replaced it without its knowledge.
+     */
+    boolean mayRemoveKeys() {
+        return pauseGate.isOpen() && !ownership.lease().isOver(System.nanoTime(), clock.nowMs());
+    }
+
+    /** Creates an evictor for one thread. */
+    public Evictor newEvictor() {
+        Call call =
+                new Call(databases(), commitMode().path(), commandStats().newShard(), new SplittableRandom(), events());
+        return new Evictor(call, clock(), this::mayRemoveKeys);
+    }
+}

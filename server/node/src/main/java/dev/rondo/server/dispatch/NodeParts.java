@@ -1,0 +1,42 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.client.SlowReplyExecutor;
+import dev.rondo.server.command.Timer;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.metrics.Info;
+import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.net.tls.ClientTls;
+import dev.rondo.server.pubsub.Broker;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts that commands about the node itself use, besides the keys. Immutable; the parts are thread-safe.
+ *
+ * @param node the node that the commands belong to; available after the command table is created
+ * @param config the configuration
+ * @param info the sections of INFO
+ * @param network counters of network traffic
+ * @param outgoingTls how this node connects to other servers; returns null if it does so without TLS
+ * @param broker pub/sub
+ * @param timer runs delayed tasks
+ * @param slowReplies writes long descriptions of the node
+ * @param activeExpiry whether expired keys are removed in the background
+ * @param scripts runs scripts
+ * @param stop makes the node hand over its slots and stop, soon and on another thread
+ * @param stopNow makes the node stop without a handover, soon and on another thread
+ */
+public record NodeParts(
+        Supplier<Node> node,
+        Config config,
+        Info info,
+        NetworkStats network,
+        Supplier<@Nullable ClientTls> outgoingTls,
+        Broker broker,
+        Timer timer,
+        SlowReplyExecutor slowReplies,
+        AtomicBoolean activeExpiry,
+        ScriptLanes scripts,
+        Runnable stop,
+        Runnable stopNow) {}

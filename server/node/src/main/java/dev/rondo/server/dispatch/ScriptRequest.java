@@ -1,0 +1,141 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandSpec.ScriptArgument;
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.Script;
+import dev.rondo.server.scripting.ScriptCache;
+import dev.rondo.server.scripting.ScriptException;
+import dev.rondo.server.scripting.ScriptFlag;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A request that runs a script. The client is suspended while a lane has the request. Immutable. */
+public final class ScriptRequest implements LaneTask {
+    private final Client client;
+    private final CommandSpec spec;
+    private final byte[][] arguments;
+    private final CommandSpec.RunsOn runsOn;
+    private final @Nullable Copies copies;
+
+    /**
+     * Copies of the keys of a request whose keys are in several slots.
+     *
+     * @param keys all keys that were copied. Others look as if they did not exist, even in the same slots
+     * @param isFull whether a node with some of the keys has no memory for more
+     * @param ended gets the reply; null if the request has not run, so that the copies don't count
+     */
+    record Copies(Keyspace keyspace, Set<Key> keys, boolean isFull, Consumer<@Nullable List<byte[]>> ended) {}
+
+    /** {@code runsOn} is the kind of lane that the request needs. */
+    ScriptRequest(Client client, CommandSpec spec, byte[][] arguments, CommandSpec.RunsOn runsOn) {
+        this(client, spec, arguments, runsOn, null);
+    }
+
+    /** As the other constructor, for a request that runs on copies of its keys. */
+    ScriptRequest(
+            Client client, CommandSpec spec, byte[][] arguments, CommandSpec.RunsOn runsOn, @Nullable Copies copies) {
+        this.copies = copies;
+        this.client = client;
+        this.spec = spec;
+        this.arguments = arguments;
+        this.runsOn = runsOn;
+    }
+
+    @Override
+    public void runOn(ScriptRunner runner) {
+        runner.serve(this);
+    }
+
+    /** Disconnects the client, because there may be no memory for an error reply. */
+    @Override
+    public void failed() {
+        leftLane(null, null);
+        client.connection().close();
+    }
+
+    /** Sends the request through all gates again, on the event loop of its client. */
+    void retryLater() {
+        leftLane(null, null);
+        client.connection().retry(arguments);
+    }
+
+    /**
+     * Called when a lane has finished with the request.
+     *
+     * @param pieces the reply; null if the lane has not answered the request
+     */
+    void leftLane(@Nullable List<byte[]> pieces, CommitLedger.@Nullable Parcel commits) {
+        if (copies == null) {
+            Dispatcher.of(client).leftLane(this, pieces, commits);
+        } else {
+            Dispatcher.of(client).leftLane(this, null, null);
+            copies.ended.accept(pieces);
+        }
+    }
+
+    boolean isOnCopies() {
+        return copies != null;
+    }
+
+    /** Whether another node with keys of the request has no memory for more. */
+    boolean isElsewhereFull() {
+        return copies != null && copies.isFull;
+    }
+
+    /** The keys that the request uses. */
+    Keyspace keyspace(Databases databases) {
+        return copies == null ? databases.get(client.database()) : copies.keyspace;
+    }
+
+    /** Whether the request may use these keys. If it runs on copies, it has only the keys that it has named. */
+    boolean mayUse(byte[][] keys) {
+        return copies == null || Arrays.stream(keys).allMatch(key -> copies.keys.contains(new Key(key)));
+    }
+
+    /** Returns the script that the request names by digest or text; null if the cache does not have it. */
+    @Nullable Script script(ScriptCache cache) {
+        return namesDigest() ? cache.find(Ascii.string(arguments[1])) : cache.find(arguments[1]);
+    }
+
+    private boolean namesDigest() {
+        return spec.scriptArgument() == ScriptArgument.DIGEST;
+    }
+
+    /** Returns the flags of the script that the request names by digest or text; null if it has none. */
+    @Nullable Set<ScriptFlag> flags(ScriptCache cache) {
+        if (namesDigest()) {
+            Script script = script(cache);
+            return script == null ? null : script.flags();
+        }
+        try {
+            return spec.scriptArgument() == ScriptArgument.SOURCE ? Script.flags(arguments[1]) : null;
+        } catch (ScriptException e) {
+            return null; // the command will return the error
+        }
+    }
+
+    Client client() {
+        return client;
+    }
+
+    CommandSpec spec() {
+        return spec;
+    }
+
+    public byte[][] arguments() {
+        return arguments;
+    }
+
+    CommandSpec.RunsOn runsOn() {
+        return runsOn;
+    }
+}

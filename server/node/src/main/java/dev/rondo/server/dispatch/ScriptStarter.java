@@ -1,0 +1,94 @@
+package dev.rondo.server.dispatch;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.client.Client;
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.jvm.Guard;
+import dev.rondo.server.resp.ReplyWriter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides where a script runs: a short one on the event loop of its client, any other one on a lane of
+ * {@link ScriptLanes}. One instance serves one event loop.
+ */
+final class ScriptStarter {
+    private static final Logger log = LoggerFactory.getLogger(ScriptStarter.class);
+
+    private final Node node;
+    private final Execution execution;
+    private final @Nullable HeldReplies held;
+    private @Nullable ScriptRunner runner; // for short scripts; null at first, and after it has left with a script
+
+    ScriptStarter(Node node, Execution execution, @Nullable HeldReplies held) {
+        this.node = node;
+        this.execution = execution;
+        this.held = held;
+    }
+
+    /** Runs a short script on this event loop. All other scripts, and those that can't run here now, go to a lane. */
+    void start(ScriptRequest request, ReplyWriter reply) {
+        int start = reply.size();
+        runner = runner == null ? node.scripts().takeRunner() : runner;
+        if (runner == null) {
+            sendToLane(request, reply);
+            return;
+        }
+        switch (runner.serveInline(request, reply, execution.nowMs())) {
+            case NOT_BEGUN -> sendToLane(request, reply);
+            case DONE -> {
+                request.client().requested(request.spec(), execution.nowMs());
+                if (held != null && !Guard.run(log, "The commits of a script are not known", this::adoptCommits)) {
+                    reply.truncate(start);
+                    request.client().connection().close(); // its replies could be wrong
+                }
+            }
+            case NOT_NOW -> {}
+            case NO_PERMIT -> {
+                if (trySuspend(request, reply)) {
+                    node.scripts().sendBackLater(request);
+                }
+            }
+            case MOVES -> {
+                suspend(request);
+                node.scripts().proceed(runner, request);
+                runner = null;
+            }
+        }
+    }
+
+    private void adoptCommits() {
+        CommitLedger.Parcel commits = requireNonNull(runner).takeCommits();
+        if (held != null && commits != null) {
+            held.ledger().adopt(commits);
+        }
+    }
+
+    private void sendToLane(ScriptRequest request, ReplyWriter reply) {
+        if (trySuspend(request, reply)) {
+            node.scripts().submit(request); // the answer comes as a later task of this event loop
+        }
+    }
+
+    /** Suspends the client for a lane. Returns false if other scripts take too long; the client then gets an error. */
+    private boolean trySuspend(ScriptRequest request, ReplyWriter reply) {
+        String refusal = node.scripts().refusal(request);
+        if (refusal != null) {
+            execution.reject(request.client(), request.spec(), reply, refusal);
+            return false;
+        }
+        suspend(request);
+        return true;
+    }
+
+    /** Suspends the client until another thread answers the request. */
+    private void suspend(ScriptRequest request) {
+        Client client = request.client();
+        client.requested(request.spec(), execution.nowMs());
+        client.connection().suspend();
+        client.connection().keepPushes(); // messages that the script publishes follow its reply
+        client.entersLane(request);
+    }
+}

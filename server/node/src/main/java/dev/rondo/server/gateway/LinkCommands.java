@@ -1,0 +1,94 @@
+package dev.rondo.server.gateway;
+
+import static dev.rondo.server.command.CommandSpec.subcommand;
+
+import dev.rondo.server.acl.Account;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.pubsub.Kind;
+import dev.rondo.server.pubsub.Subscriber;
+import dev.rondo.server.resp.Ascii;
+import java.util.List;
+
+/**
+ * The subcommands of RONDO that the gateways of other nodes use. They need no permission, but work only on a
+ * connection that the transport between nodes has authenticated.
+ */
+final class LinkCommands {
+
+    private static final String NO_GATEWAY = "ERR Only the gateway of a node may use this command";
+
+    private final NodeParts parts;
+
+    LinkCommands(NodeParts parts) {
+        this.parts = parts;
+    }
+
+    List<CommandSpec> subcommands() {
+        return List.of(
+                sub("link", 3, this::link),
+                sub("act", 4, this::act),
+                sub("again", 3, this::again),
+                sub("events", 2, this::events));
+    }
+
+    private static CommandSpec sub(String name, int arity, CommandSpec.Body body) {
+        return subcommand("rondo", name, arity)
+                .flags(Flag.NO_AUTH, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.LOADING, Flag.STALE, Flag.FAST)
+                .routing(Routing.LOCAL)
+                .runs(body);
+    }
+
+    /** RONDO LINK SHARED|EXCLUSIVE: the connection carries the requests of many clients, or of one at a time. */
+    private void link(Call call) {
+        Client client = Client.of(call);
+        if (!client.connection().isFromNode()) {
+            throw new CommandException(NO_GATEWAY);
+        }
+        client.becomesGateway(Arguments.is(call.argument(2), "shared"));
+        call.reply().ok();
+    }
+
+    private static Client gateway(Call call) {
+        if (!Client.of(call).isGateway()) {
+            throw new CommandException(NO_GATEWAY);
+        }
+        return Client.of(call);
+    }
+
+    /** RONDO ACT user protocol: the next requests are those of this user, in this protocol. */
+    private void act(Call call) {
+        Client client = gateway(call);
+        String name = Ascii.string(call.argument(2));
+        Account account = parts.node().get().access().users().find(name);
+        client.protocol(Arguments.is(call.argument(3), "3") ? 3 : 2);
+        if (account == null) { // users belong to one node, and can be missing on another
+            client.account(Account.ofNobody(name));
+            throw new CommandException("ERR No such user. The next requests have no permissions.");
+        }
+        client.account(account);
+        call.reply().ok();
+    }
+
+    /** RONDO AGAIN slot: the gateway knows that a request for the slot was sent back, so new ones may run. */
+    private void again(Call call) {
+        gateway(call).fence().lift((int) call.longArgument(2) & KeySlot.SLOTS - 1);
+        call.reply().ok();
+    }
+
+    /** RONDO EVENTS: subscribes to the keyspace events of this node. */
+    private void events(Call call) {
+        Subscriber subscriber = gateway(call).subscriber(parts.broker());
+        for (String pattern : KeyspaceEventRelay.PATTERNS) {
+            subscriber.subscribe(Kind.PATTERN, Ascii.bytes(pattern));
+        }
+        call.reply().ok();
+    }
+}

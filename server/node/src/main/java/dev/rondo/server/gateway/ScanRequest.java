@@ -1,0 +1,53 @@
+package dev.rondo.server.gateway;
+
+import dev.rondo.server.command.ScanCursor;
+import dev.rondo.server.resp.Ascii;
+import java.util.function.Consumer;
+
+/**
+ * One call of SCAN through the keys of all nodes. The node that serves the cursor's slot scans from there to the first
+ * slot that it does not serve: see {@link ScanCursor}. So no slot is left out, also while slots move. Confined to one
+ * event loop.
+ */
+final class ScanRequest {
+    /** Maximum number of requests of one call, as long as they find no key. */
+    private static final int MAX_STEPS = 32;
+
+    private final ProxySession session;
+    private final byte[][] arguments;
+    private final Consumer<byte[]> onReply;
+    private int steps;
+
+    ScanRequest(ProxySession session, byte[][] arguments, Consumer<byte[]> onReply) {
+        this.session = session;
+        this.arguments = arguments;
+        this.onReply = onReply;
+    }
+
+    /** Asks the node that serves the cursor's slot. */
+    void start(long cursor) {
+        steps++;
+        byte[][] next = arguments.clone();
+        next[1] = Ascii.decimal(ScanCursor.guided(cursor));
+        session.submit(new ForwardedRequest(session, next, ScanCursor.slotOf(cursor), true, this::take).exclusive());
+    }
+
+    private void take(byte[] reply) {
+        if (reply == ForwardedRequest.GONE || EncodedReplies.isError(reply)) {
+            onReply.accept(reply);
+            return;
+        }
+        int cursorAt =
+                EncodedReplies.lineEnd(reply, EncodedReplies.headerEnd(reply)); // its digits, behind their length
+        int keysAt = EncodedReplies.lineEnd(reply, cursorAt);
+        long next = ScanCursor.unguided(EncodedReplies.number(reply, cursorAt));
+        boolean hasKeys = EncodedReplies.number(reply, keysAt + 1) > 0;
+        if (!hasKeys && next != 0 && steps < MAX_STEPS) {
+            start(next);
+        } else {
+            String digits = Long.toString(next);
+            onReply.accept(
+                    EncodedReplies.withHead("*2\r\n$" + digits.length() + "\r\n" + digits + "\r\n", reply, keysAt));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package dev.rondo.server.metrics;
+
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+
+/** The latest commands that cost too much in one respect, with shortened arguments. Thread-safe. */
+public final class CommandLog {
+    /** What a log records, with the name that COMMANDLOG has for it. */
+    public enum Kind {
+        /** Commands that took long, with their microseconds. */
+        SLOW("slow"),
+        /** Commands with a large request, with its bytes. */
+        LARGE_REQUEST("large-request"),
+        /** Commands with a large reply, with its bytes. */
+        LARGE_REPLY("large-reply");
+
+        private final String label;
+
+        Kind(String label) {
+            this.label = label;
+        }
+
+        public String label() {
+            return label;
+        }
+    }
+
+    private static final int MAX_ARGUMENTS = 32;
+    private static final int MAX_BYTES = 128;
+
+    /**
+     * One command, with its name, its shortened arguments, and the client that sent it.
+     *
+     * @param cost microseconds or bytes; see {@link Kind}
+     */
+    public record Entry(long id, long second, long cost, List<byte[]> arguments, String address, String clientName) {}
+
+    private final Deque<Entry> entries = new ArrayDeque<>(); // newest first
+    private long nextId;
+    private volatile long maxLength;
+
+    /** Sets the maximum number of entries. It takes effect with the next new entry. */
+    public void maxLength(long newLength) {
+        maxLength = newLength;
+    }
+
+    public synchronized void add(long second, long cost, byte[][] arguments, String address, String name) {
+        entries.addFirst(new Entry(nextId++, second, cost, cut(arguments), address, name));
+        while (entries.size() > maxLength) {
+            entries.removeLast();
+        }
+    }
+
+    private static List<byte[]> cut(byte[][] arguments) {
+        List<byte[]> kept = new ArrayList<>();
+        int most = arguments.length > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : arguments.length;
+        for (int i = 0; i < most; i++) {
+            kept.add(cut(arguments[i]));
+        }
+        if (most < arguments.length) {
+            kept.add(Ascii.bytes("... (" + (arguments.length - most) + " more arguments)"));
+        }
+        return kept;
+    }
+
+    private static byte[] cut(byte[] argument) {
+        if (argument.length <= MAX_BYTES) {
+            return argument;
+        }
+        byte[] rest = Ascii.bytes("... (" + (argument.length - MAX_BYTES) + " more bytes)");
+        byte[] kept = Arrays.copyOf(argument, MAX_BYTES + rest.length);
+        System.arraycopy(rest, 0, kept, MAX_BYTES, rest.length);
+        return kept;
+    }
+
+    /** The latest entries, newest first. */
+    public synchronized List<Entry> latest(long count) {
+        return entries.stream().limit(count).toList();
+    }
+
+    public synchronized int size() {
+        return entries.size();
+    }
+
+    public synchronized void reset() {
+        entries.clear();
+    }
+}

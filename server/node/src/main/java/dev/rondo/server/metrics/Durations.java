@@ -1,0 +1,20 @@
+package dev.rondo.server.metrics;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts events and the time that they took. Thread-safe. */
+public final class Durations {
+    private final LongAdder count = new LongAdder();
+    private final LongAdder totalNs = new LongAdder();
+
+    /** Counts an event that began at {@code startNs} of {@link System#nanoTime} and ends now. */
+    public void since(long startNs) {
+        totalNs.add(System.nanoTime() - startNs);
+        count.increment();
+    }
+
+    /** Adds these numbers to a metric. */
+    public void addTo(Metrics.Times times, String... labels) {
+        times.add(count.sum(), totalNs.sum() / 1e9, labels);
+    }
+}

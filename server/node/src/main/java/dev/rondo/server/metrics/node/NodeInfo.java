@@ -1,0 +1,452 @@
+package dev.rondo.server.metrics.node;
+
+import dev.rondo.server.acl.AccessLog;
+import dev.rondo.server.acl.Denial;
+import dev.rondo.server.client.Clients;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Percentiles;
+import dev.rondo.server.dispatch.ClientStats;
+import dev.rondo.server.dispatch.MemoryStats;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.keyspace.EvictionRules;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.TrackingTable;
+import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.InfoSection;
+import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.metrics.ProcessFacts;
+import dev.rondo.server.metrics.Rate;
+import dev.rondo.server.metrics.Version;
+import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.net.Systemd;
+import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.persistence.aof.Aof;
+import dev.rondo.server.persistence.aof.AofRewrites;
+import dev.rondo.server.persistence.snapshot.Snapshots;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Kind;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The sections of INFO about the node as a whole. Fields and their order match Redis 7.2, as far as they mean something
+ * here. Thread-safe, apart from {@link #sample}.
+ */
+public final class NodeInfo {
+    private static final double BYTES_PER_KILOBYTE = 1024;
+
+    private final Supplier<Node> node;
+    private final Config config;
+    private final NetworkStats network;
+    private final String runId = randomHex();
+    private final Broker broker;
+    private final Watchdog watchdog;
+    private final IntSupplier port;
+    private final long startedAtNs = System.nanoTime();
+    private static final long MS_PER_S = 1000;
+
+    private final LongAdder expiryNs = new LongAdder();
+    private final LongAdder expiryCutShort = new LongAdder();
+    private final Rate commands;
+    private final Rate bytesIn;
+    private final Rate bytesOut;
+    private final Rate loopRounds;
+    private final Rate roundNs;
+
+    /**
+     * Prepares the sections.
+     *
+     * @param node the node, available before the first INFO
+     * @param port the port that clients connect to
+     */
+    public NodeInfo(
+            Supplier<Node> node,
+            Config config,
+            NetworkStats network,
+            Broker broker,
+            Watchdog watchdog,
+            IntSupplier port) {
+        this.node = node;
+        this.config = config;
+        this.network = network;
+        this.broker = broker;
+        this.watchdog = watchdog;
+        this.port = port;
+        this.commands = Rate.perSecond(() -> commandStats().sum(shard -> shard.processed));
+        this.bytesIn = Rate.perSecond(network.bytesReceived::sum);
+        this.bytesOut = Rate.perSecond(network.bytesSent::sum);
+        this.loopRounds = Rate.perSecond(network::loopRounds);
+        this.roundNs = Rate.per(network::loopRounds, network::loopBusyNs);
+    }
+
+    /** 40 hexadecimal digits, new at each start. */
+    private static String randomHex() {
+        byte[] bytes = new byte[20];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    /** Adds all sections. */
+    public void addTo(Info info) {
+        info.add(InfoSection.of("Server", this::server))
+                .add(InfoSection.of("Clients", this::clients))
+                .add(InfoSection.of("Memory", this::memory))
+                .add(InfoSection.of("Persistence", this::persistence))
+                .add(InfoSection.of("Stats", this::stats))
+                .add(InfoSection.of("Replication", this::replication))
+                .add(InfoSection.of("CPU", NodeInfo::cpu))
+                .add(InfoSection.of("Modules", text -> {}))
+                .addOnRequest(InfoSection.of("Commandstats", this::commandStats))
+                .add(InfoSection.of("Errorstats", this::errorStats))
+                .addOnRequest(InfoSection.of("Latencystats", this::latencyStats))
+                .add(InfoSection.of("Cluster", text -> text.field("cluster_enabled", isCluster())))
+                .add(InfoSection.of("Keyspace", this::keyspace));
+    }
+
+    /**
+     * Notes a round of active expiry.
+     *
+     * @param tookNs how long it took
+     * @param budgetNs how long it was allowed to take
+     */
+    public void expired(long tookNs, long budgetNs) {
+        expiryNs.add(tookNs);
+        expiryCutShort.add(tookNs >= budgetNs ? 1 : 0);
+    }
+
+    /** Called every tenth of a second by one thread. */
+    public void sample() {
+        commands.sample();
+        bytesIn.sample();
+        bytesOut.sample();
+        loopRounds.sample();
+        roundNs.sample();
+    }
+
+    private CommandStats commandStats() {
+        return node.get().commandStats();
+    }
+
+    private boolean isCluster() {
+        return node.get().ownership().isCluster();
+    }
+
+    private void server(InfoText text) {
+        long uptimeSeconds = (System.nanoTime() - startedAtNs) / 1_000_000_000L;
+        Path file = config.file();
+        int tlsPort = config.get(Config.TLS_PORT);
+        boolean isTlsOnly = config.get(Config.PORT) == 0;
+        text.field("redis_version", Version.REDIS)
+                .field("rondo_version", Version.rondo())
+                .field("redis_mode", isCluster() ? "cluster" : "standalone")
+                .field(
+                        "os",
+                        System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
+                                + System.getProperty("os.arch"))
+                .field("arch_bits", 64)
+                .field("monotonic_clock", "System.nanoTime")
+                .field("multiplexing_api", Listener.multiplexer())
+                .field("java_version", System.getProperty("java.version"))
+                .field("java_vm", System.getProperty("java.vm.name"))
+                .field("process_id", ProcessHandle.current().pid())
+                .field("process_supervised", Systemd.of(config.get(Config.SUPERVISED)) == null ? "no" : "systemd")
+                .field("run_id", runId)
+                .field("tcp_port", port.getAsInt())
+                .field("server_time_usec", node.get().clock().nowMicros())
+                .field("uptime_in_seconds", uptimeSeconds)
+                .field("uptime_in_days", uptimeSeconds / 86_400)
+                .field("hz", config.get(Config.HZ))
+                .field("configured_hz", config.get(Config.HZ))
+                .field("lru_clock", node.get().clock().nowMs() / 1000 & 0xffffff)
+                .field("executable", ProcessFacts.executable())
+                .field("config_file", file == null ? "" : file.toString())
+                .field("io_threads_active", 0)
+                .field("availability_zone", config.get(Config.ZONE))
+                .field("listener0", listener(isTlsOnly ? "tls" : "tcp", port.getAsInt()));
+        if (tlsPort != 0 && !isTlsOnly) {
+            text.field("listener1", listener("tls", tlsPort));
+        }
+        text.field(
+                "working_directory",
+                Path.of(config.get(Config.DIR)).toAbsolutePath().normalize().toString());
+    }
+
+    private String listener(String name, int onPort) {
+        String bound = config.get(Config.BIND).stream()
+                .map(address -> ",bind=" + address)
+                .collect(Collectors.joining());
+        return "name=" + name + bound + ",port=" + onPort;
+    }
+
+    private void clients(InfoText text) {
+        Clients clients = node.get().clients();
+        ClientStats figures = ClientStats.of(node.get());
+        text.field("connected_clients", figures.connected())
+                .field("maxclients", config.get(Config.MAX_CLIENTS))
+                .field("client_recent_max_input_buffer", clients.memory().recentMostInputBytes())
+                .field("client_recent_max_output_buffer", clients.memory().recentMostOutputBytes())
+                .field("blocked_clients", figures.blocked())
+                .field("tracking_clients", node.get().databases().tracking().trackers())
+                .field("pubsub_clients", figures.subscribed())
+                .field("watching_clients", figures.watching())
+                .field("clients_in_timeout_table", figures.withTimeout())
+                .field("total_blocking_keys", figures.blockingKeys())
+                .field("total_blocking_keys_on_nokey", figures.blockingKeysOnDeletion())
+                .field("paused_requests", node.get().pauseGate().waiting());
+    }
+
+    private static long heapBytes() {
+        Runtime runtime = Runtime.getRuntime();
+        return runtime.totalMemory() - runtime.freeMemory();
+    }
+
+    private void memory(InfoText text) {
+        MemoryStats figures = MemoryStats.of(node.get());
+        MemoryUse memory = node.get().databases().memory();
+        EvictionRules rules = memory.rules();
+        long used = figures.used();
+        long peak = Math.max(memory.peakBytes(), used);
+        long resident = ProcessFacts.residentBytes();
+        long heap = heapBytes();
+        ScriptLanes scripts = node.get().scripts();
+        text.bytes("used_memory", used)
+                .bytes("used_memory_rss", resident)
+                .bytes("used_memory_peak", peak)
+                .field("used_memory_peak_perc", percent(used, peak))
+                .field("used_memory_overhead", figures.overhead())
+                .field("used_memory_startup", 0)
+                .field("used_memory_dataset", figures.dataset())
+                .field("used_memory_dataset_perc", percent(figures.dataset(), used))
+                .bytes("total_system_memory", ProcessFacts.systemMemoryBytes())
+                .bytes("jvm_heap_used", heap)
+                .bytes("jvm_heap_max", Runtime.getRuntime().maxMemory())
+                .bytes("jvm_heap_committed", Runtime.getRuntime().totalMemory())
+                .bytes("maxmemory", rules.maxBytes())
+                .field("maxmemory_policy", rules.policy().redisName())
+                .bytes("used_memory_lua", scripts.memoryBytes())
+                .field("used_memory_vm_eval", scripts.memoryBytes())
+                .field("used_memory_vm_functions", scripts.functions().memoryBytes())
+                .bytes(
+                        "used_memory_vm_total",
+                        scripts.memoryBytes() + scripts.functions().memoryBytes())
+                .field("used_memory_scripts_eval", scripts.cache().bytes())
+                .field("used_memory_functions", scripts.functions().codeBytes())
+                .bytes(
+                        "used_memory_scripts",
+                        scripts.cache().bytes() + scripts.functions().codeBytes())
+                .field("number_of_cached_scripts", scripts.cache().size())
+                .field("evicted_scripts", scripts.cache().evicted())
+                .field("number_of_functions", scripts.functions().functionCount())
+                .field("number_of_libraries", scripts.functions().all().size())
+                .field("mem_fragmentation_ratio", (double) resident / heap, 2)
+                .field("mem_fragmentation_bytes", resident - heap)
+                .field("mem_not_counted_for_evict", memory.uncountedBytes())
+                .field("mem_clients_normal", figures.clients())
+                .field("mem_replication_backlog", 0)
+                .field("mem_aof_buffer", node.get().storage().aof().unwrittenBytes())
+                .field("mem_allocator", "jvm")
+                .field("active_defrag_running", 0)
+                .field("lazyfree_pending_objects", 0)
+                .field("lazyfreed_objects", commandStats().sum(shard -> shard.lazilyFreed));
+    }
+
+    private static String percent(long part, long whole) {
+        return String.format(Locale.ROOT, "%.2f%%", whole == 0 ? 0 : 100.0 * part / whole);
+    }
+
+    /** Snapshots, the append-only log, and the last load. */
+    private void persistence(InfoText text) {
+        Storage storage = node.get().storage();
+        Snapshots snapshots = storage.snapshots();
+        Aof aof = storage.aof();
+        AofRewrites rewrites = aof.rewrites();
+        // The order matters. A file that is scheduled or counted, and then not in progress, must be finished.
+        int saveStarts = snapshots.starts();
+        int rewriteStarts = rewrites.starts();
+        boolean isRewriteScheduled = rewrites.isScheduled();
+        boolean isRewriting = rewrites.isRunning();
+        boolean isRetryScheduled = !isRewriting && aof.hasFailedToBegin();
+        Storage.Load load = storage.lastLoad();
+        text.field("loading", storage.isLoading() ? 1 : 0)
+                .field("async_loading", 0)
+                .field("current_cow_peak", 0)
+                .field("current_cow_size", 0)
+                .field("current_cow_size_age", 0)
+                .field("current_fork_perc", 0.0, 2)
+                .field("current_save_keys_processed", snapshots.keysWritten())
+                .field("current_save_keys_total", snapshots.keysToWrite())
+                .field("rdb_changes_since_last_save", snapshots.changesSinceSave())
+                .field("rdb_bgsave_in_progress", snapshots.isSaving() ? 1 : 0)
+                .field("rdb_last_save_time", snapshots.savedAtMs() / MS_PER_S)
+                .field("rdb_last_bgsave_status", snapshots.hasFailed() ? "err" : "ok")
+                .field("rdb_last_bgsave_time_sec", snapshots.lastSeconds())
+                .field("rdb_current_bgsave_time_sec", snapshots.presentSeconds())
+                .field("rdb_saves", saveStarts)
+                .field("rdb_last_cow_size", 0)
+                .field("rdb_last_load_keys_expired", load == null ? 0 : load.expired())
+                .field("rdb_last_load_keys_loaded", load == null ? 0 : load.keys())
+                .field("aof_enabled", aof.isEnabled() ? 1 : 0)
+                .field("aof_rewrite_in_progress", isRewriting ? 1 : 0)
+                .field("aof_rewrite_scheduled", isRewriteScheduled || isRetryScheduled ? 1 : 0)
+                .field("aof_last_rewrite_time_sec", rewrites.lastSeconds())
+                .field("aof_current_rewrite_time_sec", rewrites.presentSeconds())
+                .field("aof_last_bgrewrite_status", rewrites.failedInARow() > 0 ? "err" : "ok")
+                .field("aof_rewrites", rewriteStarts)
+                .field("aof_rewrites_consecutive_failures", rewrites.failedInARow())
+                .field("aof_last_write_status", aof.hasFailed() ? "err" : "ok")
+                .field("aof_last_cow_size", 0)
+                .field("module_fork_in_progress", 0)
+                .field("module_fork_last_cow_size", 0);
+        if (aof.isEnabled()) {
+            text.field("aof_current_size", aof.bytes())
+                    .field("aof_base_size", aof.baseBytes())
+                    .field("aof_pending_rewrite", 0)
+                    .field("aof_buffer_length", aof.unwrittenBytes())
+                    .field("aof_pending_bio_fsync", 0)
+                    .field("aof_delayed_fsync", 0);
+        }
+        if (load != null && storage.isLoading()) {
+            text.field("loading_start_time", load.startedAtMs() / MS_PER_S)
+                    .field("loading_total_bytes", load.totalBytes())
+                    .field("loading_rdb_used_mem", 0)
+                    .field("loading_loaded_bytes", load.loadedBytes())
+                    .field("loading_loaded_perc", 100.0 * load.loadedBytes() / Math.max(1, load.totalBytes()), 2)
+                    .field("loading_eta_seconds", load.secondsLeft());
+        }
+    }
+
+    private void stats(InfoText text) {
+        CommandStats stats = commandStats();
+        TrackingTable tracking = node.get().databases().tracking();
+        MemoryUse memory = node.get().databases().memory();
+        text.field("total_connections_received", network.connectionsReceived.sum())
+                .field("total_commands_processed", stats.sum(shard -> shard.processed))
+                .field("instantaneous_ops_per_sec", Math.round(commands.mean()))
+                .field("total_net_input_bytes", network.bytesReceived.sum())
+                .field("total_net_output_bytes", network.bytesSent.sum())
+                .field("instantaneous_input_kbps", bytesIn.mean() / BYTES_PER_KILOBYTE, 2)
+                .field("instantaneous_output_kbps", bytesOut.mean() / BYTES_PER_KILOBYTE, 2)
+                .field("rejected_connections", network.connectionsRejected.sum())
+                .field("tls_handshakes_failed", network.tlsHandshakesFailed.sum())
+                .field("expired_keys", stats.sum(shard -> shard.expired))
+                .field("expired_time_cap_reached_count", expiryCutShort.sum())
+                .field("expire_cycle_cpu_milliseconds", TimeUnit.NANOSECONDS.toMillis(expiryNs.sum()))
+                .field("evicted_keys", stats.sum(shard -> shard.evicted))
+                .field("evicted_clients", network.clientsEvicted.sum())
+                .field("total_eviction_exceeded_time", memory.exceededInAllMs())
+                .field("current_eviction_exceeded_time", memory.exceededForMs())
+                .field("keyspace_hits", stats.sum(shard -> shard.hits))
+                .field("keyspace_misses", stats.sum(shard -> shard.misses))
+                .field("pubsub_channels", broker.count(Kind.CHANNEL))
+                .field("pubsub_patterns", broker.count(Kind.PATTERN))
+                .field("pubsubshard_channels", broker.count(Kind.SHARD_CHANNEL))
+                .field("latest_fork_usec", 0)
+                .field("total_forks", 0)
+                .field("migrate_cached_sockets", network.idleMigrateConnections.sum())
+                .field("slave_expires_tracked_keys", 0)
+                .field("active_defrag_hits", 0)
+                .field("active_defrag_misses", 0)
+                .field("active_defrag_key_hits", 0)
+                .field("active_defrag_key_misses", 0)
+                .field("tracking_total_keys", tracking.keys())
+                .field("tracking_total_items", tracking.items())
+                .field("tracking_total_prefixes", tracking.prefixes())
+                .field("total_error_replies", stats.sum(shard -> shard.errorReplies))
+                .field("total_reads_processed", network.reads.sum())
+                .field("total_writes_processed", network.writes.sum())
+                .field("protocol_errors", network.protocolErrors.sum())
+                .field("client_query_buffer_limit_disconnections", network.queryLimitDisconnections.sum())
+                .field("client_output_buffer_limit_disconnections", network.outputLimitDisconnections.sum())
+                .field("eventloop_cycles", network.loopRounds())
+                .field("eventloop_duration_sum", TimeUnit.NANOSECONDS.toMicros(network.loopBusyNs()))
+                .field("eventloop_duration_cmd_sum", TimeUnit.NANOSECONDS.toMicros(stats.eventLoopNs()))
+                .field("instantaneous_eventloop_cycles_per_sec", Math.round(loopRounds.mean()))
+                .field("instantaneous_eventloop_duration_usec", Math.round(roundNs.mean() / 1000))
+                .field("stalled_threads", watchdog.stalled().size())
+                .field("total_thread_stalls", watchdog.stalls())
+                .field("stuck_threads", watchdog.stuck().size())
+                .field("total_times_stuck", watchdog.timesStuck());
+        AccessLog refusals = node.get().access().log();
+        text.field("acl_access_denied_auth", refusals.count(Denial.Reason.AUTH))
+                .field("acl_access_denied_cmd", refusals.count(Denial.Reason.COMMAND))
+                .field("acl_access_denied_key", refusals.count(Denial.Reason.KEY))
+                .field("acl_access_denied_channel", refusals.count(Denial.Reason.CHANNEL));
+    }
+
+    private void replication(InfoText text) {
+        text.field("role", "master")
+                .field("connected_slaves", 0)
+                .field("master_failover_state", "no-failover")
+                .field("master_replid", runId)
+                .field("master_repl_offset", 0)
+                .field("second_repl_offset", -1)
+                .field("repl_backlog_active", 0)
+                .field("repl_backlog_size", 0)
+                .field("repl_backlog_first_byte_offset", 0)
+                .field("repl_backlog_histlen", 0);
+    }
+
+    private static void cpu(InfoText text) {
+        ProcessFacts.CpuSeconds cpu = ProcessFacts.cpu();
+        text.field("used_cpu_sys", cpu.system(), 6)
+                .field("used_cpu_user", cpu.user(), 6)
+                .field("used_cpu_sys_children", cpu.childSystem(), 6)
+                .field("used_cpu_user_children", cpu.childUser(), 6);
+    }
+
+    private void commandStats(InfoText text) {
+        node.get()
+                .commands()
+                .forEachUsed(
+                        commandStats(),
+                        (name, calls, usec, rejected, failed) -> text.field(
+                                "cmdstat_" + name,
+                                "calls=" + calls + ",usec=" + usec + ",usec_per_call="
+                                        + String.format(Locale.ROOT, "%.2f", calls == 0 ? 0 : (double) usec / calls)
+                                        + ",rejected_calls=" + rejected + ",failed_calls=" + failed));
+    }
+
+    private void latencyStats(InfoText text) {
+        List<Double> percentiles = config.get(Config.LATENCY_PERCENTILES);
+        node.get().commands().forEachTimed(commandStats(), (name, histogram) -> {
+            StringBuilder line = new StringBuilder();
+            for (double percentile : percentiles) {
+                line.append(line.isEmpty() ? "" : ",")
+                        .append('p')
+                        .append(Percentiles.text(percentile))
+                        .append(String.format(Locale.ROOT, "=%.3f", histogram.percentileNs(percentile) / 1000.0));
+            }
+            text.field("latency_percentiles_usec_" + name, line.toString());
+        });
+    }
+
+    private void errorStats(InfoText text) {
+        node.get().errorStats().counts().forEach((code, count) -> text.field("errorstat_" + code, "count=" + count));
+    }
+
+    private void keyspace(InfoText text) {
+        for (Keyspace keyspace : node.get().databases().existing()) {
+            long keys = keyspace.primaryKeys();
+            if (keys > 0) {
+                KeyspaceStats figures =
+                        KeyspaceStats.of(keyspace, node.get().clock().nowMs());
+                text.field(
+                        "db" + keyspace.database(),
+                        "keys=" + keys + ",expires=" + figures.expires() + ",avg_ttl=" + figures.meanTtlMs());
+            }
+        }
+    }
+}

@@ -1,0 +1,291 @@
+package dev.rondo.server.net;
+
+import dev.rondo.server.resp.ProtocolException;
+import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.resp.RequestDecoder;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.Arrays;
+
+/**
+ * Turns the bytes of one client into requests, and passes them to the {@link RequestHandler} one after the other. It
+ * passes none while a request is suspended, or while the client does not take its replies. So the memory for replies
+ * stays bounded.
+ *
+ * <p>Many clients write a whole pipeline before they read. Both sides would wait for ever if nothing were read then. So
+ * it reads ahead while the socket is full or a command blocks, up to {@code client-query-buffer-limit}.
+ *
+ * <p>Confined to the connection's event loop, unless a method says otherwise.
+ */
+final class ClientInput {
+    private static final byte[] NOTHING = {};
+
+    private final Connection connection;
+    private final ClientOutput output;
+    private final ChannelHandlerContext context;
+    private final Channel channel;
+    private final Listener listener;
+    private final RequestDecoder decoder = new RequestDecoder();
+    private final EventLoopContext worker;
+    private byte[] leftover = NOTHING; // the rest of the input that was processed last
+    private final WaitingInput waiting = new WaitingInput(); // what comes after that
+    private volatile long waitingGrewAtNs = System.nanoTime();
+    private boolean isContinuationDue; // whether a task will go on with the waiting input
+    private int processedBytes; // size of the input that is being processed
+    private boolean hasEnded; // whether the client has closed its side
+    private boolean isCutOff; // whether further input is dropped, because the node stops
+
+    ClientInput(
+            Connection connection,
+            ClientOutput output,
+            ChannelHandlerContext context,
+            Listener listener,
+            EventLoopContext worker) {
+        this.connection = connection;
+        this.output = output;
+        this.context = context;
+        this.channel = context.channel();
+        this.listener = listener;
+        this.worker = worker;
+        decoder.budget(worker.handler.budget());
+    }
+
+    /** Until the client has authenticated, only small requests are accepted, and nothing is read ahead. */
+    void authenticated(boolean yes) {
+        decoder.authenticated(yes);
+    }
+
+    // ---- reading ----
+
+    /** Takes what was read from the socket, and releases the buffer. */
+    void read(ByteBuf bytes) {
+        int received = bytes.readableBytes();
+        listener.stats().received(received);
+        byte[] input;
+        try {
+            input = worker.input(received);
+            bytes.readBytes(input, 0, received);
+        } finally {
+            bytes.release();
+        }
+        take(input, received);
+    }
+
+    /** Called when the socket has nothing more to read for now. */
+    void readComplete() {
+        worker.flushes.add(this::finishRead, context.executor());
+    }
+
+    /** Sends the replies to what was read, and reads on if the client takes them. */
+    private void finishRead() {
+        try {
+            if (connection.isOpen()) {
+                connection.flush();
+                updateReading();
+            }
+        } catch (RuntimeException | Error e) { // the caller goes on with other connections
+            connection.exceptionCaught(context, e);
+        }
+    }
+
+    /** Called when the client has closed its side of the connection. */
+    void end() {
+        hasEnded = true;
+    }
+
+    /** Drops the input that is read from now on. Earlier input is still processed. */
+    void cutOff() {
+        isCutOff = true;
+    }
+
+    /** Starts or stops reading from the socket, as the present state requires. */
+    void updateReading() {
+        boolean read;
+        if (connection.isClosing()) {
+            read = !hasEnded; // the input is dropped, but the client may take its last replies only after writing it
+        } else {
+            read = mustWait() ? (readsAhead() || collectsPipeline()) && !isFull() : waiting.isEmpty();
+        }
+        if (channel.config().isAutoRead() != read) {
+            channel.config().setAutoRead(read);
+        }
+    }
+
+    /** Whether no request may be processed now. */
+    boolean mustWait() {
+        return connection.isSuspended() || !channel.isWritable();
+    }
+
+    /**
+     * Whether requests wait for something that may need the client to finish writing first. Waits for replicas, the
+     * disk or a moving slot end by themselves, so they don't count.
+     */
+    boolean readsAhead() {
+        return (output.isSocketFull() || connection.isBlocked()) && decoder.isAuthenticated();
+    }
+
+    /**
+     * Whether the connection reads a little further behind a suspended request. If that request is refused, the ones
+     * that were sent meanwhile are then a part of {@linkplain Connection#atEndOfPipeline its pipeline}. After a refusal
+     * it does not, or the pipeline of a busy client would never end.
+     */
+    private boolean collectsPipeline() {
+        return connection.isSuspended()
+                && !connection.awaitsEndOfPipeline()
+                && !hasEnded
+                && waiting.bytes() < WaitingInput.SLICE_BYTES
+                && decoder.isAuthenticated();
+    }
+
+    // ---- processing ----
+
+    /** Processes new input, or keeps it for later. */
+    private void take(byte[] input, int length) {
+        if (connection.isClosing() || isCutOff) {
+            return;
+        }
+        if (mustWait() || !waiting.isEmpty()) {
+            waiting.add(input, length);
+            waitingGrewAtNs = System.nanoTime();
+            updateReading();
+        } else if (leftover.length == 0) {
+            process(input, length);
+        } else {
+            int kept = leftover.length;
+            leftover = Arrays.copyOf(leftover, kept + length);
+            System.arraycopy(input, 0, leftover, kept, length);
+            processLeftover();
+        }
+    }
+
+    /** Processes a part of the input that had to wait, if possible. The next part comes after other clients. */
+    void processWaiting() {
+        if (leftover.length > 0 && !mustWait()) {
+            processLeftover();
+        }
+        if (waiting.isEmpty() || mustWait() || connection.isClosing() || isContinuationDue) {
+            return;
+        }
+        leftover = waiting.takeBehind(leftover);
+        processLeftover();
+        if (!waiting.isEmpty()) {
+            isContinuationDue = true;
+            connection.executeAfterOthers(() -> {
+                isContinuationDue = false;
+                connection.continueReading();
+            });
+        }
+    }
+
+    private void processLeftover() {
+        byte[] input = leftover;
+        leftover = NOTHING;
+        process(input, input.length);
+    }
+
+    private void process(byte[] input, int limit) {
+        ReplyWriter reply = connection.beginBatch();
+        processedBytes = limit;
+        ListenerSettings settings = listener.settings();
+        decoder.limits(settings.maxBulkBytes(), settings.maxQueryBytes());
+        decoder.position(0);
+        try {
+            RequestBatch batch = worker.batch;
+            boolean goesOn = !connection.isClosing();
+            while (goesOn && batch.fill(decoder, input, limit)) {
+                worker.handler.upcoming(connection, batch.requests());
+                worker.flushes.willAnswer(batch.size());
+                goesOn = answer(batch, reply);
+            }
+        } catch (ProtocolException e) {
+            refuse(e, reply);
+        } finally {
+            worker.batch.clear();
+            connection.endBatch();
+            processedBytes = 0;
+        }
+        if (!connection.isClosing()) {
+            int rest = decoder.position();
+            leftover = rest == limit ? NOTHING : Arrays.copyOfRange(input, rest, limit);
+        }
+        connection.send(reply);
+        if (connection.isClosing()) {
+            connection.closeWhenSent();
+        }
+    }
+
+    /** Answers requests one after the other. Returns false if no further request can be answered now. */
+    private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
+        for (int i = 0; i < batch.size(); i++) {
+            byte[][] request = batch.requests().get(i);
+            worker.handler.request(connection, request, reply);
+            if (reply.size() >= ClientOutput.SPILL_BYTES) {
+                connection.send(reply);
+                output.flush();
+            }
+            if (mustWait() || connection.isClosing()) {
+                connection.countIfSuspended(request);
+                batch.stopBehind(i, decoder);
+                return false;
+            }
+        }
+        batch.rethrow();
+        return true;
+    }
+
+    /** As in Redis, a malformed request gets an error reply, but one above the query buffer limit does not. */
+    private void refuse(ProtocolException e, ReplyWriter reply) {
+        if (e.isTooLarge()) {
+            listener.stats().queryLimitDisconnections.increment();
+        } else {
+            listener.stats().protocolErrors.increment();
+            reply.error("ERR " + e.getMessage());
+        }
+        listener.warnings.badRequest.happened(connection.remoteAddress() + ", " + e.getMessage());
+        connection.closeAfterReply();
+    }
+
+    /** Drops all input. Must be called when the connection has ended. */
+    void clear() {
+        leftover = NOTHING;
+        waiting.clear();
+    }
+
+    // ---- what is left to process ----
+
+    /** Whether the client has closed its side of the connection. */
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Whether {@link #cutOff} was called. */
+    boolean isCutOff() {
+        return isCutOff;
+    }
+
+    /** Whether everything that was read has gone to the handler. Only valid between two batches. */
+    boolean isDrained() {
+        return leftover.length == 0 && waiting.isEmpty() && !decoder.isWithinRequest();
+    }
+
+    /** Bytes that were read ahead. Any thread may call it. */
+    long waitingBytes() {
+        return waiting.bytes();
+    }
+
+    /** When input was last read ahead, by {@link System#nanoTime}. Any thread may call it. */
+    long waitingGrewAtNs() {
+        return waitingGrewAtNs;
+    }
+
+    /** Whether nothing more may be read ahead. Any thread may call it. */
+    boolean isFull() {
+        return waiting.bytes() > listener.settings().maxQueryBytes();
+    }
+
+    /** Bytes of received requests that have no reply yet. Any thread may call it. */
+    long pendingBytes() {
+        return processedBytes + leftover.length + waiting.bytes() + decoder.pendingBytes();
+    }
+}

@@ -1,0 +1,416 @@
+package dev.rondo.server.net;
+
+import dev.rondo.server.net.tls.ServerTls;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accepts connections on a port, and on a second one with TLS, and serves them on a fixed set of event loops: epoll
+ * where the platform has it, NIO elsewhere. Thread-safe.
+ */
+public final class Listener implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Listener.class);
+    private static final byte[] TOO_MANY = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NOT_SERVING =
+            "-ERR the node is starting or stopping\r\n".getBytes(StandardCharsets.US_ASCII);
+    /** The text of Redis, which clients and operators know. */
+    private static final byte[] DENIED = ("-DENIED Redis is running in protected mode because protected mode is enabled"
+                    + " and no password is set for the default user. In this mode connections are only accepted from the"
+                    + " loopback interface. If you want to connect from external computers to Redis you may adopt one"
+                    + " of the following solutions: 1) Just disable protected mode sending the command 'CONFIG SET"
+                    + " protected-mode no' from the loopback interface by connecting to Redis from the same host the"
+                    + " server is running, however MAKE SURE Redis is not publicly accessible from internet if you do"
+                    + " so. Use CONFIG REWRITE to make this change permanent. 2) Alternatively you can just disable the"
+                    + " protected mode by editing the Redis configuration file, and setting the protected mode option to"
+                    + " 'no', and then restarting the server. 3) If you started the server manually just for testing,"
+                    + " restart it with the '--protected-mode no' option. 4) Set up an authentication password for the"
+                    + " default user. NOTE: You only need to do one of the above things in order for the server to start"
+                    + " accepting connections from the outside.\r\n")
+            .getBytes(StandardCharsets.US_ASCII);
+
+    private static final int MIN_READ_BYTES = 16 * 1024;
+    /** A client gets one read in each round of its loop, so that a long pipeline does not hold up the others. */
+    private static final int MAX_READ_BYTES = 64 * 1024;
+
+    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
+
+    /** A port, and the objects that the connections to it share on each event loop. */
+    private static final class Service {
+        final int port;
+        private final Supplier<RequestHandler> handlers;
+        private final Map<EventLoop, EventLoopContext> workers = new ConcurrentHashMap<>();
+
+        Service(int port, Supplier<RequestHandler> handlers) {
+            this.port = port;
+            this.handlers = handlers;
+        }
+
+        /** Must be called on {@code loop}. */
+        EventLoopContext workerOf(EventLoop loop) {
+            return workers.computeIfAbsent(loop, unused -> new EventLoopContext(handlers));
+        }
+    }
+
+    final ClientWarnings warnings = new ClientWarnings();
+
+    private final NetworkStats stats;
+    private final EventLoopGroup loops;
+    private final List<Channel> channels = new ArrayList<>();
+    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final List<Service> services = new ArrayList<>();
+    /** Number of admitted channels. It is separate since a channel joins {@link #connections} only a moment later. */
+    private final AtomicInteger admitted = new AtomicInteger();
+
+    private @Nullable TlsAcceptor tlsEntrance; // set before the first connection
+    private volatile ListenerSettings settings;
+    private volatile BooleanSupplier isProtected = () -> false;
+    private volatile boolean isServing;
+    private volatile boolean isFinishing;
+
+    /** Prepares the event loops; {@link #open} starts to accept. Each loop takes one handler from {@code handlers}. */
+    public Listener(ListenerSettings settings, Supplier<RequestHandler> handlers, NetworkStats stats) {
+        this.settings = settings;
+        this.services.add(new Service(settings.port(), handlers));
+        this.stats = stats;
+        this.loops =
+                new MultiThreadIoEventLoopGroup(settings.eventLoops(), new DefaultThreadFactory("client"), loop -> {
+                    MeteredIoHandler meter = new MeteredIoHandler(newIo().newHandler(loop));
+                    stats.loops.add(meter);
+                    return meter;
+                });
+    }
+
+    /**
+     * Adds a port whose requests are answered by other handlers. It uses TLS if there is no {@linkplain #listenWithTls
+     * port without TLS}. All other settings and limits are common. Must be called before {@link #bind}.
+     */
+    public void alsoOn(int port, Supplier<RequestHandler> handlers) {
+        services.add(new Service(port, handlers));
+    }
+
+    /**
+     * Also listens on a port with TLS. Must be called before {@link #bind}. If the settings have the port 0, there is
+     * no port for the same clients without TLS.
+     */
+    public void listenWithTls(int port, ServerTls tls) {
+        tlsEntrance = new TlsAcceptor(port, tls, settings.eventLoops(), stats);
+    }
+
+    /** Uses other keys, certificates and settings for new connections. */
+    public void tls(ServerTls newTls) {
+        Objects.requireNonNull(tlsEntrance, "no port with TLS").tls(newTls);
+    }
+
+    /** The name of the event mechanism in use, for INFO. */
+    public static String multiplexer() {
+        return Epoll.isAvailable() ? "epoll" : "nio";
+    }
+
+    /** The event mechanism of this platform, for new event loops. */
+    public static IoHandlerFactory newIo() {
+        return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    }
+
+    /** Prepares to listen, with event loops made with {@link #newIo}. */
+    public static ServerBootstrap bootstrap(EventLoopGroup loops) {
+        return new ServerBootstrap()
+                .group(loops)
+                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+    }
+
+    /** Listens on an address. */
+    public static Channel bind(ServerBootstrap bootstrap, String address, int port) throws IOException {
+        try {
+            return bootstrap
+                    .bind(new InetSocketAddress(address, port))
+                    .syncUninterruptibly()
+                    .channel();
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) { // syncUninterruptibly throws the checked cause of a failed bind
+            throw new IOException("cannot listen on " + address + ":" + port + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Starts to accept connections on every address. */
+    public void open() throws IOException {
+        bind();
+        serve();
+    }
+
+    /** Listens on every address. Clients that connect have to wait until {@link #serve}. */
+    public void bind() throws IOException {
+        TlsAcceptor withTls = tlsEntrance;
+        Service main = services.get(0);
+        if (withTls == null || main.port != 0) {
+            bind(main.port, channel -> accept(channel, main));
+        }
+        if (withTls != null) {
+            bind(withTls.port(), channel -> acceptWithTls(channel, main, withTls));
+        }
+        for (Service service : services.subList(1, services.size())) {
+            bind(
+                    service.port,
+                    withTls != null && main.port == 0
+                            ? channel -> acceptWithTls(channel, service, withTls)
+                            : channel -> accept(channel, service));
+        }
+    }
+
+    private void bind(int port, Consumer<Channel> accept) throws IOException {
+        ServerBootstrap bootstrap = bootstrap(loops)
+                .option(ChannelOption.SO_BACKLOG, settings.backlog())
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.AUTO_READ, false)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        configure(channel.config());
+                        accept.accept(channel);
+                    }
+                });
+        for (String address : settings.bindAddresses()) {
+            channels.add(bind(bootstrap, address, port));
+        }
+    }
+
+    private static void configure(ChannelConfig config) {
+        config.setOption(ChannelOption.TCP_NODELAY, true);
+        config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        config.setOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT);
+        config.setOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES).maxMessagesPerRead(1));
+        config.setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
+    }
+
+    /** Accepts the connections that wait, and all later ones. */
+    public void serve() {
+        isServing = true;
+        channels.forEach(channel -> channel.config().setAutoRead(true));
+    }
+
+    /** The event loops of the clients. */
+    public EventLoopGroup loops() {
+        return loops;
+    }
+
+    /**
+     * Serves an active channel on one of the {@link #loops}, like a client of the main port. The caller has proven that
+     * the other end is a node of this cluster: see {@link Connection#isFromNode}.
+     */
+    public void acceptFromNode(Channel channel) {
+        configure(channel.config());
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false); // until a Connection handles it
+        channel.attr(Connection.FROM_NODE).set(true);
+        // The node speaks first. An earlier refusal could get lost in the end of its handshake.
+        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object firstRequest) {
+                if (isServing) {
+                    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+                    accept(channel);
+                } else {
+                    reject(channel, NOT_SERVING);
+                }
+                context.fireChannelActive()
+                        .fireChannelRead(firstRequest)
+                        .pipeline()
+                        .remove(this);
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                context.close(); // the other node reports its failed link
+            }
+        });
+    }
+
+    /** Whether all ports for clients use TLS. */
+    boolean isTlsOnly() {
+        return tlsEntrance != null && services.get(0).port == 0;
+    }
+
+    void accept(Channel channel) {
+        accept(channel, services.get(0));
+    }
+
+    private void accept(Channel channel, Service service) {
+        if (admit(channel)) {
+            letIn(channel, service);
+        } else {
+            reject(channel, TOO_MANY);
+        }
+    }
+
+    /** The client of a rejected connection does not learn the reason, because it expects a handshake first. */
+    private void acceptWithTls(Channel channel, Service service, TlsAcceptor entrance) {
+        if (admit(channel)) {
+            entrance.shakeHands(channel, secured -> letIn(secured, service));
+        } else {
+            stats.connectionsRejected.increment();
+            channel.close();
+        }
+    }
+
+    /** Counts the connection until it is closed. Returns false if there are too many. */
+    private boolean admit(Channel channel) {
+        stats.connectionsReceived.increment();
+        if (admitted.incrementAndGet() > settings.maxClients()) {
+            admitted.decrementAndGet();
+            return false;
+        }
+        channel.closeFuture().addListener(closed -> admitted.decrementAndGet());
+        keepAlive(channel.config(), settings.keepAliveSeconds());
+        return true;
+    }
+
+    private void letIn(Channel channel, Service service) {
+        if (!Addresses.isFromThisHost(channel) && isProtected.getAsBoolean()) {
+            reject(channel, DENIED);
+        } else {
+            channel.pipeline().addLast(new Connection(service.workerOf(channel.eventLoop()), this));
+        }
+    }
+
+    /**
+     * After a silence, sends three probes, a third of it apart, as Redis does. Ignores options that the platform lacks.
+     */
+    private static void keepAlive(ChannelConfig channel, int seconds) {
+        if (seconds > 0) {
+            channel.setOption(ChannelOption.SO_KEEPALIVE, true);
+            channel.setOption(EpollChannelOption.TCP_KEEPIDLE, seconds);
+            channel.setOption(EpollChannelOption.TCP_KEEPINTVL, Math.max(1, seconds / 3));
+            channel.setOption(EpollChannelOption.TCP_KEEPCNT, 3);
+        }
+    }
+
+    private void reject(Channel channel, byte[] error) {
+        stats.connectionsRejected.increment();
+        channel.writeAndFlush(Unpooled.wrappedBuffer(error)).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /** Rejects clients from other machines whenever {@code condition} is true. */
+    public void protectWhile(BooleanSupplier condition) {
+        isProtected = condition;
+    }
+
+    /** The port without TLS. If there is none, the port with TLS. */
+    public int port() {
+        return ((InetSocketAddress) channels.get(0).localAddress()).getPort();
+    }
+
+    /**
+     * Applies new settings. Limits of requests apply at once, limits of connections to new connections. Addresses,
+     * port, backlog and event loops do not change.
+     */
+    public void follow(ListenerSettings newSettings) {
+        settings = newSettings;
+    }
+
+    /** The open connections, as a live view. */
+    public Set<Connection> connections() {
+        return connections;
+    }
+
+    /** The event loops as executors. */
+    public List<Executor> executors() {
+        List<Executor> executors = new ArrayList<>();
+        loops.forEach(executors::add);
+        return executors;
+    }
+
+    void opened(Connection connection) {
+        connections.add(connection);
+        if (isFinishing) { // it was accepted before, and finish may not have seen it
+            connection.close();
+        }
+    }
+
+    void closed(Connection connection) {
+        connections.remove(connection);
+    }
+
+    ListenerSettings settings() {
+        return settings;
+    }
+
+    NetworkStats stats() {
+        return stats;
+    }
+
+    private void stopAccepting() {
+        isServing = false;
+        channels.forEach(channel -> channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS));
+    }
+
+    /**
+     * Stops accepting connections, and closes each open one after the replies to the requests that were read. Returns
+     * when all are closed, or after the timeout. {@link #close} must follow.
+     */
+    public void finish(long timeoutMs) {
+        stopAccepting();
+        isFinishing = true;
+        List<Connection> open = List.copyOf(connections);
+        CountDownLatch closed = new CountDownLatch(open.size());
+        open.forEach(connection -> connection.finish(closed::countDown));
+        try {
+            if (!closed.await(timeoutMs, TimeUnit.MILLISECONDS)) {
+                log.warn("{} clients are cut off and may lack replies to requests that have run", closed.getCount());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Closes every connection and stops the event loops. */
+    @Override
+    public void close() {
+        stopAccepting();
+        connections.forEach(Connection::close);
+        loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+        if (tlsEntrance != null) {
+            tlsEntrance.close();
+        }
+    }
+}

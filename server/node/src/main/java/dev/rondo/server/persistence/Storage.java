@@ -1,0 +1,383 @@
+package dev.rondo.server.persistence;
+
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.Journal;
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.persistence.aof.Aof;
+import dev.rondo.server.persistence.aof.AofCommits;
+import dev.rondo.server.persistence.aof.AofJournal;
+import dev.rondo.server.persistence.aof.AofSlotLoader;
+import dev.rondo.server.persistence.aof.SlotReplay;
+import dev.rondo.server.persistence.aof.file.AofCommand;
+import dev.rondo.server.persistence.aof.file.AofEnd;
+import dev.rondo.server.persistence.aof.file.AofFailure;
+import dev.rondo.server.persistence.aof.file.AofReader;
+import dev.rondo.server.persistence.snapshot.LoadException;
+import dev.rondo.server.persistence.snapshot.LoadedContent;
+import dev.rondo.server.persistence.snapshot.SnapshotLoader;
+import dev.rondo.server.persistence.snapshot.SnapshotSource;
+import dev.rondo.server.persistence.snapshot.SnapshotWriter;
+import dev.rondo.server.persistence.snapshot.Snapshots;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.resp.Ascii;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a node keeps on disk: loads it at the start, and saves it. Thread-safe. */
+public final class Storage {
+    /** Applies what is not a key of a snapshot. Used by one thread. */
+    public interface Replay {
+        /** Loads the function libraries of a snapshot. */
+        void load(List<byte[]> libraries) throws LoadException;
+
+        /** Runs a command of the append-only log. */
+        void run(int database, byte[][] command, long nowMs) throws LoadException;
+    }
+
+    /** A load of all keys, which may be in progress. Any thread may ask. */
+    public static final class Load {
+        private final SnapshotLoader loader;
+        private final CountedInput input;
+        private final long totalBytes;
+        private final long startedAtMs;
+        private final long startNs = System.nanoTime();
+
+        Load(SnapshotLoader loader, CountedInput input, long totalBytes, long startedAtMs) {
+            this.loader = loader;
+            this.input = input;
+            this.totalBytes = totalBytes;
+            this.startedAtMs = startedAtMs;
+        }
+
+        /** Size of the file. */
+        public long totalBytes() {
+            return totalBytes;
+        }
+
+        public long loadedBytes() {
+            return input.count;
+        }
+
+        /** Unix time in milliseconds. */
+        public long startedAtMs() {
+            return startedAtMs;
+        }
+
+        /** Seconds that the rest will probably take. */
+        public long secondsLeft() {
+            double perByte = (System.nanoTime() - startNs) / 1e9 / Math.max(1, loadedBytes());
+            return Math.round(perByte * (totalBytes - loadedBytes()));
+        }
+
+        public long keys() {
+            return loader.keys();
+        }
+
+        /** The number of keys that were left out, because they had expired. */
+        public long expired() {
+            return loader.expired();
+        }
+    }
+
+    /** Counts the bytes that were read. Read by one thread. */
+    private static final class CountedInput extends FilterInputStream {
+        private long total;
+        private volatile long count; // the total, for other threads
+
+        CountedInput(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] into, int from, int length) throws IOException {
+            int read = super.read(into, from, length);
+            total += Math.max(0, read);
+            count = total;
+            return read;
+        }
+    }
+
+    private static final Logger log = LoggerFactory.getLogger(Storage.class);
+
+    private final Config config;
+    private final Path folder;
+    private final Databases databases;
+    private final SnapshotWriter writer;
+    private final Snapshots snapshots;
+    private final Aof aof;
+    private volatile boolean isLoading = true;
+    private volatile boolean savesAtEnd = true;
+    private volatile @Nullable Load load;
+
+    /**
+     * Creates an object that does nothing until {@link #load}.
+     *
+     * @param folder the data folder of the node
+     * @param backpressure called with true when writes must wait for the disk, and later with false
+     */
+    public Storage(
+            Config config, Path folder, Databases databases, SnapshotSource source, Consumer<Boolean> backpressure) {
+        this.config = config;
+        this.folder = folder;
+        this.databases = databases;
+        this.writer = new SnapshotWriter(config, databases, source);
+        this.snapshots = new Snapshots(config, folder, databases, source, writer);
+        this.aof = new Aof(config, folder, writer, backpressure);
+    }
+
+    public Snapshots snapshots() {
+        return snapshots;
+    }
+
+    public Aof aof() {
+        return aof;
+    }
+
+    /** The commit mode of a server without a cluster. */
+    public CommitMode commits(CommitRules rules) {
+        return commits(CommitMode.async((effects, nowMs) -> aof.append(effects), slot -> 0, rules));
+    }
+
+    /** The commit mode of a cluster node. All changes must also go to {@link #slotLog}. */
+    public CommitMode commits(CommitMode ofCluster) {
+        return new AofCommits(aof, ofCluster);
+    }
+
+    /**
+     * Creates the journal that keeps the slots of a cluster node on disk.
+     *
+     * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
+     */
+    public Journal slotLog(UnaryOperator<byte[][]> keysOf, SlotHistory history) {
+        return new AofJournal(aof, databases.get(0), keysOf, history);
+    }
+
+    /** Whether all requests may run, as far as the disk is concerned. Costs little. */
+    public boolean isHealthy() {
+        return !isLoading && !snapshots.hasFailed() && aof.failure() == null;
+    }
+
+    /** The error for writes if they can't be kept on disk; null if they can. */
+    public @Nullable String refusal() {
+        AofFailure failure = aof.failure();
+        return failure == null ? snapshots.refusal() : "MISCONF Errors writing to the AOF file: " + failure.reason();
+    }
+
+    /** Applies a changed configuration. */
+    public void follow() {
+        aof.follow();
+    }
+
+    /** Called ten times a second. */
+    public void tick() {
+        snapshots.tick();
+        aof.tick();
+    }
+
+    // ---- the start ----
+
+    /** Whether there may be something to load. */
+    public boolean hasFiles() {
+        return Files.exists(snapshotFile())
+                || config.get(Config.APPEND_ONLY)
+                        && (Files.exists(folder.resolve(config.get(Config.APPEND_DIR_NAME)))
+                                || Files.exists(folder.resolve(config.get(Config.APPEND_FILENAME))));
+    }
+
+    private Path snapshotFile() {
+        return folder.resolve(config.get(Config.DB_FILENAME));
+    }
+
+    /**
+     * Loads the append-only log if the configuration asks for one, and otherwise the snapshot. Then starts the log. The
+     * databases must be empty.
+     *
+     * @throws StartException if a file is damaged, or contains something unknown
+     */
+    public void load(Replay replay, long nowMs) throws StartException {
+        load(new PlainContent(replay, nowMs), nowMs);
+    }
+
+    /** As the other method, for a cluster node. Loads nothing if {@code appendonly} is {@code no}. */
+    public void load(SlotReplay replay, SlotHistory history, long nowMs) throws StartException {
+        if (config.get(Config.APPEND_ONLY)) {
+            load(new AofSlotLoader(databases.get(0), history, replay), nowMs);
+        }
+    }
+
+    private void load(LoadedContent content, long nowMs) throws StartException {
+        try {
+            if (!config.get(Config.APPEND_ONLY)) {
+                loadSnapshotFile(content, nowMs);
+            } else if (aof.open()) {
+                loadLog(content, nowMs);
+            } else {
+                loadSnapshotFile(content, nowMs); // Redis would start without keys, and replace the file later
+                content.end();
+                aof.rewrites().run();
+            }
+        } catch (FileFormat.UnknownVersionException e) {
+            throw new StartException(e);
+        } catch (IOException e) {
+            throw new StartException("the data can't be loaded: " + e.getMessage(), e);
+        } catch (OutOfMemoryError e) {
+            long megabytes = Runtime.getRuntime().maxMemory() >> 20;
+            throw new StartException(
+                    "the data does not fit into the " + megabytes + " MB of the JVM; allow more with -Xmx", e);
+        }
+    }
+
+    private void loadSnapshotFile(LoadedContent content, long nowMs) throws StartException, IOException {
+        if (Files.exists(snapshotFile())) {
+            loadSnapshot(snapshotFile(), content, nowMs);
+        }
+    }
+
+    /** Returns the offset at which the snapshot ends. Only the file of an old log goes on after it. */
+    private long loadSnapshot(Path path, LoadedContent content, long nowMs) throws StartException, IOException {
+        long startNs = System.nanoTime();
+        FileFormat.SNAPSHOT.checkVersion(path);
+        SnapshotLoader loader = new SnapshotLoader(databases, !path.equals(snapshotFile()), nowMs);
+        long end;
+        try (loader;
+                InputStream stream = Files.newInputStream(path)) {
+            long bytes = Files.size(path);
+            CountedInput counted = new CountedInput(stream);
+            load = new Load(loader, counted, bytes, nowMs);
+            end = RdbFileReader.readBeginning(counted, bytes, databases.types(), loader);
+            if (end < bytes) {
+                checkBeginning(path, end);
+            }
+            loader.finish();
+            content.snapshot(loader);
+        } catch (RdbFormatException e) {
+            throw new StartException(path + " can't be loaded: " + e.getMessage(), e);
+        } catch (LoadException e) {
+            throw new StartException(path + " contains " + e.getMessage(), e);
+        }
+        log.info(
+                "Loaded {} keys from {} in {} s; {} others had expired",
+                loader.keys(),
+                path,
+                seconds(startNs),
+                loader.expired());
+        return end;
+    }
+
+    private static void checkBeginning(Path path, long end) throws IOException, RdbFormatException {
+        try (InputStream stream = Files.newInputStream(path)) {
+            RdbFileReader.checkBeginning(stream, end);
+        }
+    }
+
+    private static String seconds(long startNs) {
+        return String.format(Locale.ROOT, "%.2f", (System.nanoTime() - startNs) / 1e9);
+    }
+
+    private void loadLog(LoadedContent content, long nowMs) throws StartException, IOException {
+        long startNs = System.nanoTime();
+        Path base = aof.base();
+        if (base != null) {
+            long begin = AofReader.beginsWithSnapshot(base) ? loadSnapshot(base, content, nowMs) : 0;
+            AofEnd end = AofReader.read(base, begin, content); // before Redis 7, commands followed in the same file
+            if (end.isTorn()) {
+                aof.cutBase(end);
+            }
+        }
+        aof.replay(content);
+        content.end();
+        log.info("Replayed the append-only log in {} s", seconds(startNs));
+        if (!aof.isOn()) {
+            aof.rewrites().run();
+        }
+    }
+
+    /** What a server without a cluster has kept. */
+    private record PlainContent(Replay replay, long nowMs) implements LoadedContent {
+        @Override
+        public void snapshot(SnapshotLoader loaded) throws LoadException {
+            replay.load(loaded.libraries());
+        }
+
+        @Override
+        public void unit(List<AofCommand> commands) throws IOException {
+            for (AofCommand each : commands) {
+                try {
+                    replay.run(each.database(), each.arguments(), nowMs);
+                } catch (LoadException e) {
+                    throw new IOException("at offset " + each.offset() + " the log contains " + e.getMessage(), e);
+                } catch (RuntimeException e) { // for example, since arguments are missing
+                    String name = Ascii.string(each.arguments()[0]);
+                    throw new IOException("at offset " + each.offset() + " the log contains an invalid " + name, e);
+                }
+            }
+        }
+    }
+
+    /** Called when everything is loaded. Ends the error LOADING for clients, and lets the node save its keys. */
+    public void isReady() {
+        isLoading = false;
+    }
+
+    /** Whether the keys are still being loaded. */
+    public boolean isLoading() {
+        return isLoading;
+    }
+
+    /** The last load; null if nothing was loaded. */
+    public @Nullable Load lastLoad() {
+        return load;
+    }
+
+    // ---- the end ----
+
+    /** Saves the keys when no client can change them any more, if the node saves its keys at all. Ends the log. */
+    public void close() throws IOException {
+        snapshots.end();
+        writer.cancel();
+        try {
+            if (savesAtEnd() && config.savesKeys()) {
+                snapshots.saveLast();
+            }
+        } finally {
+            endLog();
+        }
+    }
+
+    /** Completes a log that was just switched on, since the next start would load an older one, or none. */
+    private void endLog() throws IOException {
+        try {
+            while (savesAtEnd() && aof.isBeginning() && !aof.rewrites().run()) {
+                writer.cancel(); // another file was begun in between
+            }
+        } finally {
+            aof.end();
+        }
+    }
+
+    /** Whether {@link #close} saves the keys: to a snapshot, or to the first base file of a log. */
+    public boolean savesAtEnd() {
+        return !isLoading && savesAtEnd && (config.savesKeys() || aof.isBeginning());
+    }
+
+    /** Decides that {@link #close} does not save the keys. */
+    public void endWithoutSaving() {
+        savesAtEnd = false;
+    }
+}

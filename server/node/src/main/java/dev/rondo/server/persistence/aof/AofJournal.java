@@ -1,0 +1,431 @@
+package dev.rondo.server.persistence.aof;
+
+import dev.rondo.server.commit.Effects;
+import dev.rondo.server.commit.Journal;
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.aof.file.AofUnit;
+import dev.rondo.server.persistence.aof.file.SlotAnnotation;
+import dev.rondo.server.persistence.snapshot.BaseListener;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes every change of a cluster node's slots to its append-only log, whatever made it: clients, a primary, a copy
+ * from another node, or a slot table. Before the effects of each change, a {@link SlotAnnotation} gives the position
+ * that the slot has after it, so that the node can compare its copy with those of other nodes after a restart.
+ *
+ * <p>The log has only commands of Redis. Redis has none that removes all keys of a slot, so the log names these keys.
+ */
+public final class AofJournal implements Journal, BaseListener {
+    /** The log. All methods are called under the lock of a slot, and neither block nor fail. */
+    public interface Target {
+        /** Whether the log is on. If not, nothing is appended. */
+        boolean isOn();
+
+        /** Appends a unit, and returns the position that replies must wait for; 0 if they need not wait. */
+        long append(AofUnit unit);
+
+        /**
+         * Called when nobody knows what a fault has changed. The log gets a new base file soon.
+         *
+         * @return the number of the base file that will have the change
+         */
+        int requireNewBase();
+
+        /** Whether the base file with this number, or a later one, is in use. */
+        boolean hasBase(int number);
+
+        /** The number of the last base file that was begun. */
+        int beginnings();
+
+        /** Sets who is told when the log gets a new base file. */
+        void onNewBase(BaseListener listener);
+    }
+
+    private static final byte[] DEL = Ascii.bytes("DEL");
+    private static final byte[] SET = Ascii.bytes("SET");
+    private static final byte[] EXPIRE_AT = Ascii.bytes("PXAT");
+    private static final byte[] RESTORE = Ascii.bytes("RESTORE");
+    private static final byte[] REPLACE = Ascii.bytes("REPLACE");
+    private static final byte[] ABSOLUTE = Ascii.bytes("ABSTTL");
+
+    /**
+     * The version of a DEL for a key that no client has deleted, for example because another copy replaces this one. It
+     * is older than every write, so that the deletion does not count when copies are merged.
+     */
+    private static final long NOBODY_DELETED = 1;
+
+    /** A larger collection is compressed, because it must fit into one argument of a command. */
+    private static final long MAX_UNCOMPRESSED_BYTES = 64L << 20;
+
+    private final Target log;
+    private final Keyspace keyspace;
+    private final UnaryOperator<byte[][]> keysOf;
+    private final SlotHistory history;
+    private final ThreadLocal<Written> written = ThreadLocal.withInitial(Written::new);
+    private final @Nullable String[] noted = new String[KeySlot.SLOTS]; // the terms in the log; guarded by slot locks
+    private final int[] notedAfter = new int[KeySlot.SLOTS]; // the number of the base file before each note
+    /**
+     * For each slot that a script was changing at the moment of the last base file: the keys that the file has. The
+     * effects of the script do not fit that state. So after the script, the log gets all keys of the slot instead. Null
+     * for all other slots.
+     */
+    private final @Nullable List<byte[]>[] halfDone;
+
+    private final AtomicInteger halfDoneSlots = new AtomicInteger(); // those that their scripts have not left yet
+
+    /** For each slot, the number of the first base file that is complete after a fault; 0 if there was none. */
+    private final int[] neededBase = new int[KeySlot.SLOTS];
+
+    /**
+     * Writes to a log.
+     *
+     * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
+     */
+    public AofJournal(Target log, Keyspace keyspace, UnaryOperator<byte[][]> keysOf, SlotHistory history) {
+        this.log = log;
+        this.keyspace = keyspace;
+        this.halfDone = noLists();
+        this.keysOf = keysOf;
+        this.history = history;
+        keyspace.keepRemoved(log::isOn); // when the log is switched on, its base file lacks the keys removed before
+        log.onNewBase(this);
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static @Nullable List<byte[]>[] noLists() {
+        return new List[KeySlot.SLOTS];
+    }
+
+    @Override
+    public void baseBegins() {
+        for (int i = 0; i < KeySlot.SLOTS; i++) {
+            Slot slot = keyspace.slot(i);
+            if (slot.isHalfDone()) {
+                boolean isKnown = halfDone[i] != null;
+                halfDone[i] = allKeys(slot);
+                if (!isKnown) {
+                    halfDoneSlots.incrementAndGet();
+                    slot.whenReleased(() -> scriptEnded(slot));
+                }
+            }
+        }
+    }
+
+    @Override
+    public boolean isBaseHalfDone() {
+        return halfDoneSlots.get() > 0;
+    }
+
+    /** Called when a script has left the slot. If it had effects, {@link #applied} has written them. */
+    private void scriptEnded(Slot slot) {
+        try {
+            if (halfDone[slot.index()] != null) {
+                List<byte[]> removed = slot.deletions().takeRemoved();
+                writeHalfDone(slot, removed == null ? List.of() : removed);
+            }
+        } finally {
+            halfDoneSlots.decrementAndGet();
+        }
+    }
+
+    private static List<byte[]> allKeys(Slot slot) {
+        List<byte[]> keys = new ArrayList<>(slot.size());
+        slot.forEach(entry -> keys.add(entry.key()));
+        return keys;
+    }
+
+    /**
+     * Writes all keys of a slot of which the log has only a part of a script's changes.
+     *
+     * @param changed keys that the script has perhaps deleted. Until the new base file is complete, a restart loads an
+     *     older one, which may have them
+     */
+    private void writeHalfDone(Slot slot, List<byte[]> changed) {
+        List<byte[]> inBase = Objects.requireNonNull(halfDone[slot.index()]);
+        halfDone[slot.index()] = null;
+        Changed unit = new Changed(note(slot, 0));
+        if (!inBase.isEmpty()) {
+            unit.delete(NOBODY_DELETED, inBase);
+        }
+        addStates(
+                unit,
+                slot,
+                changed.stream().filter(key -> slot.find(key) == null).toList());
+        addStates(unit, slot, allKeys(slot));
+        log.append(unit);
+    }
+
+    /** Notes that the contents of slots are certain again, which a fault had made uncertain. */
+    @Override
+    public void baseIsInUse() {
+        for (int i = 0; i < KeySlot.SLOTS; i++) {
+            if (neededBase[i] != 0) { // read without the lock; a fault at this moment needs another base
+                Slot slot = keyspace.slot(i);
+                slot.lock();
+                try {
+                    completed(slot);
+                } finally {
+                    slot.unlock();
+                }
+            }
+        }
+    }
+
+    @Override
+    public void applied(Effects effects, long nowMs) {
+        Slot slot = effects.slot();
+        List<byte[]> removed = slot.deletions().takeRemoved();
+        if (!log.isOn()) {
+            return;
+        }
+        if (effects.isIncomplete()) {
+            becameUncertain(slot);
+        } else if (halfDone[slot.index()] != null) {
+            writeHalfDone(slot, keysOf(effects, removed));
+        } else if (removed != null) {
+            log.append(withKeys(effects, removed, note(slot, nowMs)));
+        } else {
+            written.get().appendTo(log, effects, termToNote(slot), nowMs);
+        }
+    }
+
+    private List<byte[]> keysOf(Effects effects, @Nullable List<byte[]> removed) {
+        List<byte[]> keys = removed == null ? new ArrayList<>() : new ArrayList<>(removed);
+        for (int i = 0; i < effects.size(); i++) {
+            keys.addAll(List.of(keysOf.apply(effects.command(i))));
+        }
+        return keys;
+    }
+
+    /** Replaces the commands that remove all keys of the slot. */
+    private AofUnit withKeys(Effects effects, List<byte[]> removed, SlotAnnotation note) {
+        Changed unit = new Changed(note);
+        for (int i = 0; i < effects.size(); i++) {
+            byte[][] command = effects.command(i);
+            if (keysOf.apply(command).length > 0) {
+                unit.add(effects.version(i), command);
+            } else if (!removed.isEmpty()) {
+                unit.delete(effects.version(i), removed);
+            }
+        }
+        return unit;
+    }
+
+    @Override
+    public void replaced(Slot slot, long flushedUpTo, List<byte[]> keys) {
+        List<byte[]> removed = slot.deletions().takeRemoved();
+        if (!log.isOn()) {
+            return;
+        }
+        Changed unit = new Changed(note(slot, 0)); // at time 0, so that no key expires in a replay
+        if (removed != null && !removed.isEmpty()) {
+            unit.delete(Math.max(NOBODY_DELETED, flushedUpTo), removed);
+        }
+        addStates(unit, slot, keys);
+        log.append(unit);
+    }
+
+    /** Adds the present state of some keys. */
+    private static void addStates(Changed unit, Slot slot, List<byte[]> keys) {
+        for (byte[] key : keys) {
+            Entry entry = slot.find(key);
+            if (entry == null) {
+                unit.delete(Math.max(NOBODY_DELETED, slot.deletions().deletedAt(key)), List.of(key));
+            } else {
+                unit.add(entry.version(), commandFor(key, entry));
+            }
+        }
+    }
+
+    /** The command that gives a key its present value. A node that is being filled runs this for every key. */
+    private static byte[][] commandFor(byte[] key, Entry entry) {
+        Object value = entry.value();
+        if (!StringValue.isString(value)) {
+            byte[] expiry = Ascii.decimal(entry.hasExpiry() ? entry.expireAtMs() : 0);
+            boolean isHuge = Footprint.of(entry) > MAX_UNCOMPRESSED_BYTES;
+            byte[] payload = isHuge ? DumpPayload.of(value) : DumpPayload.uncompressed(value);
+            return new byte[][] {RESTORE, key, expiry, payload, REPLACE, ABSOLUTE};
+        }
+        byte[] string = StringValue.bytes(value);
+        return entry.hasExpiry()
+                ? new byte[][] {SET, key, string, EXPIRE_AT, Ascii.decimal(entry.expireAtMs())}
+                : new byte[][] {SET, key, string};
+    }
+
+    @Override
+    public void cleared(Slot slot) {
+        replaced(slot, 0, List.of());
+    }
+
+    @Override
+    public void completed(Slot slot) {
+        if (log.isOn()) {
+            SlotAnnotation note = note(slot, 0);
+            if (note.term() != null) {
+                log.append(new Changed(note));
+            }
+        }
+    }
+
+    @Override
+    public void becameUncertain(Slot slot) {
+        slot.deletions().takeRemoved();
+        if (log.isOn()) {
+            neededBase[slot.index()] = log.requireNewBase();
+            log.append(new Changed(note(slot, 0)));
+        }
+    }
+
+    private SlotAnnotation note(Slot slot, long nowMs) {
+        return new SlotAnnotation(
+                slot.index(),
+                termToNote(slot),
+                slot.position().sequence(),
+                slot.position().lastVersion(),
+                nowMs);
+    }
+
+    /** Returns the term for the slot's next note, which must be appended; null if its last note has that term. */
+    private @Nullable String termToNote(Slot slot) {
+        int index = slot.index();
+        String term = log.hasBase(neededBase[index]) ? history.termOf(slot) : null;
+        String text = term == null ? SlotAnnotation.UNKNOWN : term;
+        int base = log.beginnings();
+        boolean isNews = notedAfter[index] != base || !text.equals(noted[index]);
+        if (isNews) { // written only on change, against false sharing
+            noted[index] = text;
+            notedAfter[index] = base;
+        }
+        return isNews ? text : null;
+    }
+
+    /** The effects of a write, and the note on its locked slot. Reused; confined to one thread. */
+    private static final class Written implements AofUnit, AofUnit.Note {
+        private static final Effects NONE = new Effects();
+
+        private Effects effects = NONE;
+        private @Nullable String term;
+        private long nowMs;
+
+        void appendTo(Target log, Effects newEffects, @Nullable String newTerm, long newNowMs) {
+            effects = newEffects;
+            term = newTerm;
+            nowMs = newNowMs;
+            log.append(this);
+            effects = NONE; // their arguments may be large
+        }
+
+        @Override
+        public Note note() {
+            return this;
+        }
+
+        @Override
+        public int slot() {
+            return effects.slot().index();
+        }
+
+        @Override
+        public @Nullable String term() {
+            return term;
+        }
+
+        @Override
+        public long sequence() {
+            return effects.slot().position().sequence();
+        }
+
+        @Override
+        public long version() {
+            return effects.slot().position().lastVersion();
+        }
+
+        @Override
+        public long nowMs() {
+            return nowMs;
+        }
+
+        @Override
+        public int size() {
+            return effects.size();
+        }
+
+        @Override
+        public int database(int index) {
+            return 0;
+        }
+
+        @Override
+        public byte[][] command(int index) {
+            return effects.command(index);
+        }
+
+        @Override
+        public long version(int index) {
+            long version = effects.version(index);
+            return version == version() ? 0 : version;
+        }
+    }
+
+    /** Commands that the log needs instead of those of a client. */
+    private static final class Changed implements AofUnit {
+        private final SlotAnnotation note;
+        private final List<byte[][]> commands = new ArrayList<>();
+        private final List<Long> versions = new ArrayList<>();
+
+        Changed(SlotAnnotation note) {
+            this.note = note;
+        }
+
+        void add(long version, byte[]... command) {
+            commands.add(command);
+            versions.add(version);
+        }
+
+        void delete(long version, List<byte[]> keys) {
+            List<byte[]> command = new ArrayList<>(keys.size() + 1);
+            command.add(DEL);
+            command.addAll(keys);
+            add(version, command.toArray(byte[][]::new));
+        }
+
+        @Override
+        public SlotAnnotation note() {
+            return note;
+        }
+
+        @Override
+        public int size() {
+            return commands.size();
+        }
+
+        @Override
+        public int database(int index) {
+            return 0;
+        }
+
+        @Override
+        public byte[][] command(int index) {
+            return commands.get(index);
+        }
+
+        @Override
+        public long version(int index) {
+            long version = versions.get(index);
+            return version == note.version() ? 0 : version;
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.rondo.server.persistence.aof;
+
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.aof.file.AofCommand;
+import dev.rondo.server.persistence.aof.file.SlotAnnotation;
+import dev.rondo.server.persistence.snapshot.LoadException;
+import dev.rondo.server.persistence.snapshot.LoadedContent;
+import dev.rondo.server.persistence.snapshot.SlotPositions;
+import dev.rondo.server.persistence.snapshot.SnapshotLoader;
+import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads what a cluster node has written with {@link AofJournal}: its slots, with the versions of all keys and the
+ * positions in the histories.
+ */
+public final class AofSlotLoader implements LoadedContent {
+    private static final Logger log = LoggerFactory.getLogger(AofSlotLoader.class);
+
+    private final Keyspace keyspace;
+    private final SlotHistory history;
+    private final SlotReplay replay;
+    private final @Nullable String[] terms = new String[KeySlot.SLOTS]; // null if the contents are incomplete
+    private @Nullable SlotAnnotation note; // on the next unit
+
+    /** Loads into empty slots. */
+    public AofSlotLoader(Keyspace keyspace, SlotHistory history, SlotReplay replay) {
+        this.keyspace = keyspace;
+        this.history = history;
+        this.replay = replay;
+    }
+
+    @Override
+    public void snapshot(SnapshotLoader loaded) throws LoadException {
+        String positions = loaded.fact(SnapshotLoader.POSITIONS);
+        if (positions == null) {
+            throw new LoadException(
+                    "the keys of a server without a cluster. Start it with --cluster-enabled no, or copy"
+                            + " its keys into a running cluster with ./rondo import");
+        }
+        SlotPositions.parse(positions).forEach(this::take);
+        takeLibraries(loaded);
+    }
+
+    private void takeLibraries(SnapshotLoader loaded) throws LoadException {
+        Map<String, byte[]> codes = new HashMap<>();
+        for (byte[] code : loaded.libraries()) {
+            codes.put(replay.libraryName(code), code);
+        }
+        Map<String, Long> versionOf = new HashMap<>();
+        codes.keySet().forEach(name -> versionOf.put(name, 0L));
+        String versions = loaded.fact(SnapshotLoader.LIBRARIES);
+        for (String line :
+                versions == null ? List.<String>of() : versions.lines().toList()) {
+            int space = line.indexOf(' ');
+            versionOf.put(line.substring(space + 1), Long.parseLong(line.substring(0, space)));
+        }
+        versionOf.forEach((name, version) -> replay.library(name, version, codes.getOrDefault(name, new byte[0])));
+    }
+
+    @Override
+    public void note(SlotAnnotation next) throws IOException {
+        if (next.slot() < 0 || next.slot() >= KeySlot.SLOTS) {
+            throw new IOException("the log contains a note on slot " + next.slot());
+        }
+        take(next);
+        note = next;
+    }
+
+    private void take(SlotAnnotation next) {
+        if (next.term() != null) {
+            terms[next.slot()] = next.term().equals(SlotAnnotation.UNKNOWN) ? null : next.term();
+        }
+        Slot slot = keyspace.slot(next.slot());
+        slot.lock();
+        slot.reset(next.sequence(), next.version());
+        slot.unlock();
+    }
+
+    @Override
+    public void unit(List<AofCommand> commands) throws IOException {
+        AofCommand first = commands.get(0);
+        if (Ascii.equalsIgnoreCase(first.arguments()[0], "function")) {
+            library(first);
+            return;
+        }
+        SlotAnnotation present = note;
+        if (present == null) {
+            throw new IOException("at offset " + first.offset() + " the log contains "
+                    + Ascii.string(first.arguments()[0])
+                    + " without its slot: a server without a cluster has written to it");
+        }
+        note = null;
+        Slot slot = keyspace.slot(present.slot());
+        slot.lock();
+        try {
+            for (AofCommand each : commands) {
+                long version = each.version() == 0 ? present.version() : each.version();
+                if (!replay.apply(slot, version, present.nowMs(), each.arguments())) {
+                    log.error(
+                            "{} at offset {} of the log fails; slot {} will be compared with other copies",
+                            Ascii.string(each.arguments()[0]),
+                            each.offset(),
+                            slot.index());
+                    terms[slot.index()] = null;
+                }
+            }
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    /** Takes {@code FUNCTION LOAD REPLACE code} or {@code FUNCTION DELETE name}. */
+    private void library(AofCommand command) throws IOException {
+        byte[] last = command.arguments()[command.arguments().length - 1];
+        if (!Ascii.equalsIgnoreCase(command.arguments()[1], "load")) {
+            replay.library(Ascii.string(last), command.version(), new byte[0]);
+            return;
+        }
+        try {
+            replay.library(replay.libraryName(last), command.version(), last);
+        } catch (LoadException e) {
+            throw new IOException("at offset " + command.offset() + " the log contains " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void end() {
+        for (int i = 0; i < KeySlot.SLOTS; i++) {
+            String term = terms[i];
+            if (term != null) {
+                Slot slot = keyspace.slot(i);
+                slot.lock();
+                try {
+                    history.restore(slot, term);
+                } finally {
+                    slot.unlock();
+                }
+            }
+        }
+    }
+}

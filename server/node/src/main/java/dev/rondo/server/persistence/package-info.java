@@ -1,0 +1,5 @@
+/** What a node keeps on disk in the commit modes async and replica: snapshots and the AOF. */
+@NullMarked
+package dev.rondo.server.persistence;
+
+import org.jspecify.annotations.NullMarked;

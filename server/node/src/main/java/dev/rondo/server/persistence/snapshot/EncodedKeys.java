@@ -1,0 +1,155 @@
+package dev.rondo.server.persistence.snapshot;
+
+import dev.rondo.server.datatype.FrozenMembers;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.rdb.RdbWriter;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keys of one database that are encoded for a file, and not written yet. One object serves a whole file. Used by one
+ * thread.
+ */
+final class EncodedKeys {
+    /** Size of the encoded keys that are written together. A single value can be larger. */
+    private static final int WRITTEN_BYTES = 1 << 16;
+
+    /** A collection that takes more memory is encoded without the lock. Up to this size, it takes about 0.5 ms. */
+    private static final int MAX_LOCKED_COLLECTION_BYTES = 1 << 18;
+
+    /** A key before its first change. Later changes do not affect it. */
+    interface Copy {
+        /** Copies a key of a locked slot while a client waits. */
+        static Copy of(Slot slot, Entry entry) {
+            Object value = entry.value();
+            if (StringValue.isString(value)) {
+                return new ValueCopy(entry.key(), entry.expireAtMs(), StringValue.copy(value), entry.version());
+            }
+            if (value instanceof Value collection && isLarge(collection)) {
+                FrozenMembers<?> members = FrozenMembers.of(entry.key(), entry.expireAtMs(), collection);
+                return members == null // the copy of a list or stream shares its nodes
+                        ? new ValueCopy(entry.key(), entry.expireAtMs(), collection.copy(), entry.version())
+                        : new LargeCopy(slot, collection, members, entry.version());
+            }
+            RdbWriter bytes = RdbWriter.uncompressed();
+            int rdbVersion = bytes.writeKey(entry.key(), entry.expireAtMs(), value);
+            return new EncodedCopy(bytes.toByteArray(), rdbVersion, entry.version());
+        }
+
+        /** The version of the last write of the key. */
+        long version();
+
+        /** Writes the key or its start, and returns the RDB version that a reader must support. */
+        int writeTo(RdbWriter keys);
+
+        /** Writes a little more of the key. Returns false if nothing was left. */
+        default boolean writeMore(RdbWriter keys) {
+            return false;
+        }
+
+        /** Must be called once, when the copy is written or given up. */
+        default void release() {}
+    }
+
+    /** A value that nobody changes. It is encoded later, without the lock. */
+    private record ValueCopy(byte[] key, long expireAtMs, Object value, long version) implements Copy {
+        @Override
+        public int writeTo(RdbWriter keys) {
+            return keys.writeKey(key, expireAtMs, value);
+        }
+    }
+
+    private record EncodedCopy(byte[] bytes, int rdbVersion, long version) implements Copy {
+        @Override
+        public int writeTo(RdbWriter keys) {
+            keys.writeBytes(bytes, 0, bytes.length);
+            return rdbVersion;
+        }
+    }
+
+    private final RdbWriter keys;
+    private final @Nullable RdbWriter versions; // 8 bytes for each key; null without a cluster
+    private int rdbVersion; // the highest one that a reader must support so far
+    private long movedBytes; // total size of what was moved to the file
+
+    /**
+     * Creates an empty object.
+     *
+     * @param compresses whether to compress strings
+     * @param hasVersions whether the file needs the versions of the keys
+     */
+    EncodedKeys(boolean compresses, boolean hasVersions) {
+        keys = compresses ? new RdbWriter() : RdbWriter.uncompressed();
+        versions = hasVersions ? RdbWriter.uncompressed() : null;
+    }
+
+    /** Whether a collection of a slot is too large to be encoded under the lock. */
+    static boolean isLarge(Value collection) {
+        return collection.accountedBytes() > MAX_LOCKED_COLLECTION_BYTES;
+    }
+
+    /** Size of the keys in bytes. */
+    int size() {
+        return keys.size();
+    }
+
+    /** Adds an entry. The caller passes its value, because {@link Entry#value} may make a copy each time. */
+    void add(Entry entry, Object value) {
+        add(keys.writeKey(entry.key(), entry.expireAtMs(), value), entry.version());
+    }
+
+    /** Adds an entry with a {@linkplain Entry#isPackedString packed string}, and copies neither key nor value first. */
+    void addPackedString(Entry entry) {
+        add(keys.writeStringKey(entry.array(), Entry.KEY_START, entry.keyEnd(), entry.expireAtMs()), entry.version());
+    }
+
+    /** Adds a copy and releases it. Moves a long one to the file in parts. Returns its size in bytes. */
+    long add(Copy copy, RdbFileWriter file) throws IOException {
+        long before = movedBytes + keys.size();
+        try {
+            add(copy.writeTo(keys), copy.version());
+            while (copy.writeMore(keys)) {
+                writeIfEnough(file);
+            }
+        } finally {
+            copy.release();
+        }
+        // The file gets versions before their keys. If it has the start of this key, it needs the rest first.
+        if (movedBytes > before) {
+            writeTo(file);
+        }
+        return movedBytes + keys.size() - before;
+    }
+
+    private void add(int ofKey, long version) {
+        rdbVersion = Math.max(rdbVersion, ofKey);
+        if (versions != null) {
+            versions.writeLittleEndian(version, Long.BYTES);
+        }
+    }
+
+    /** Moves the keys to the file, unless they are few. */
+    void writeIfEnough(RdbFileWriter file) throws IOException {
+        if (keys.size() >= WRITTEN_BYTES) {
+            writeTo(file);
+        }
+    }
+
+    /** Moves the keys to the file. */
+    void writeTo(RdbFileWriter file) throws IOException {
+        if (keys.size() == 0) {
+            return;
+        }
+        if (versions != null && versions.size() > 0) { // there are none in the middle of a key
+            file.aux(SnapshotLoader.VERSIONS, versions.toByteArray());
+            versions.reset();
+        }
+        file.keys(keys.array(), keys.size(), rdbVersion);
+        movedBytes += keys.size();
+        keys.reset();
+    }
+}

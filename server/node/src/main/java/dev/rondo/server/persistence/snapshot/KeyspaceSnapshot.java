@@ -1,0 +1,173 @@
+package dev.rondo.server.persistence.snapshot;
+
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.rdb.RdbFileWriter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All keys of a node, or those of some slots, as they were at one moment, while clients go on changing them. Redis gets
+ * the same from fork(). Here, each slot copies a key before the first change of it, until the file has the slot.
+ *
+ * <p>The file gets the copies first, after each part of a slot. So only those of the last milliseconds need memory.
+ */
+final class KeyspaceSnapshot {
+
+    /**
+     * The keys of one database.
+     *
+     * @param slots those that are not written yet; null for each of the others
+     * @param copies keys that have changed since the start, and are not written yet
+     */
+    private record DatabaseImage(
+            int number, long keys, long expiring, List<@Nullable SlotSnapshot> slots, Queue<EncodedKeys.Copy> copies) {}
+
+    private final boolean hasVersions;
+    private final List<DatabaseImage> databases = new ArrayList<>();
+    private final AtomicLong keysWritten = new AtomicLong();
+
+    private KeyspaceSnapshot(boolean hasVersions) {
+        this.hasVersions = hasVersions;
+    }
+
+    /**
+     * Takes the image. Locks every slot, which takes a millisecond or more for each database.
+     *
+     * @param hasVersions whether the file needs the versions of the keys
+     * @param then runs at the same moment, with every slot locked; must not block
+     */
+    static KeyspaceSnapshot take(Databases databases, boolean hasVersions, Runnable then) {
+        KeyspaceSnapshot image = new KeyspaceSnapshot(hasVersions);
+        databases.withAll(all -> {
+            SlotLocks locks = new SlotLocks();
+            all.forEach(locks::addAll);
+            locks.lock();
+            try {
+                all.forEach(each -> image.add(each.database(), each.slots()));
+                then.run();
+            } catch (RuntimeException | Error e) {
+                image.drop();
+                throw e;
+            } finally {
+                locks.unlock();
+            }
+        });
+        return image;
+    }
+
+    /** Takes the image of some locked slots of a database, with the versions of the keys. */
+    static KeyspaceSnapshot ofLocked(int database, List<Slot> locked) {
+        KeyspaceSnapshot image = new KeyspaceSnapshot(true);
+        image.add(database, locked);
+        return image;
+    }
+
+    private void add(int database, List<Slot> all) {
+        long keys = 0;
+        long expiring = 0;
+        List<@Nullable SlotSnapshot> slots = new ArrayList<>();
+        Queue<EncodedKeys.Copy> copies = new ConcurrentLinkedQueue<>();
+        for (Slot slot : all) {
+            if (slot.size() > 0) { // an empty slot had nothing, whatever it gets later
+                slots.add(new SlotSnapshot(slot, copies::add));
+                keys += slot.size();
+                expiring += slot.expiring();
+            }
+        }
+        databases.add(new DatabaseImage(database, keys, expiring, slots, copies));
+    }
+
+    /** The number of keys. */
+    long keys() {
+        return databases.stream().mapToLong(DatabaseImage::keys).sum();
+    }
+
+    /** The number of keys that were written so far. Any thread may ask. */
+    long keysWritten() {
+        return keysWritten.get();
+    }
+
+    /**
+     * Writes all keys.
+     *
+     * @param delayMicros time to wait after each key
+     */
+    void write(RdbFileWriter file, boolean compresses, int delayMicros) throws IOException {
+        Output output = new Output(file, new EncodedKeys(compresses, hasVersions));
+        for (DatabaseImage database : databases) {
+            for (int i = 0; i < database.slots.size(); i++) {
+                SlotSnapshot slot = database.slots.get(i);
+                if (slot != null) {
+                    output.select(database);
+                    slot.write(output.encoded, output);
+                    output.pass();
+                    database.slots.set(i, null); // it may have large values that were removed meanwhile
+                    keysWritten.addAndGet(slot.keys());
+                    LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos((long) delayMicros * slot.keys()));
+                }
+            }
+        }
+        output.pass();
+        output.encoded.writeTo(file);
+    }
+
+    /** Writes keys to the file, and those first that need memory until they are written. */
+    private final class Output implements SlotSnapshot.Output {
+        private final RdbFileWriter file;
+        private final EncodedKeys encoded; // keys of the selected database
+        private @Nullable DatabaseImage selected;
+
+        Output(RdbFileWriter file, EncodedKeys encoded) {
+            this.file = file;
+            this.encoded = encoded;
+        }
+
+        /** Begins or continues the keys of a database. */
+        void select(DatabaseImage next) throws IOException {
+            if (selected == null || next.number != selected.number) {
+                encoded.writeTo(file);
+                file.database(next.number, next.keys, next.expiring);
+                selected = next;
+            }
+        }
+
+        @Override
+        public void pass() throws IOException {
+            DatabaseImage present = selected;
+            encoded.writeIfEnough(file);
+            for (DatabaseImage each : databases) {
+                while (!each.copies.isEmpty()) {
+                    select(each); // if this fails, drop() must still find the copy
+                    encoded.add(each.copies.remove(), file);
+                    encoded.writeIfEnough(file);
+                }
+            }
+            if (present != null) {
+                select(present);
+            }
+        }
+    }
+
+    /** Frees the slots and copies that are not written yet, after a failure. */
+    void drop() {
+        for (DatabaseImage database : databases) {
+            for (SlotSnapshot slot : database.slots) {
+                if (slot != null) {
+                    slot.drop();
+                }
+            }
+            for (EncodedKeys.Copy copy = database.copies.poll(); copy != null; copy = database.copies.poll()) {
+                copy.release();
+            }
+        }
+    }
+}

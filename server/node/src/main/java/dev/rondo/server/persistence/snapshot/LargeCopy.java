@@ -1,0 +1,83 @@
+package dev.rondo.server.persistence.snapshot;
+
+import dev.rondo.server.datatype.FrozenMembers;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.keyspace.CopyOnWriteView;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.RdbWriter;
+
+/**
+ * A large hash, set or sorted set as it was at the start of a snapshot. Its unchanged members are still read from the
+ * value itself, under the lock of the slot that has it now. RENAME, MOVE and SWAPDB change which slot that is.
+ *
+ * <p>Created under the slot's lock, by any thread. Then used by the thread that writes the snapshot.
+ */
+final class LargeCopy implements EncodedKeys.Copy, CopyOnWriteView.OfValue {
+    private final Value value;
+    private final FrozenMembers<?> members;
+    private final long version;
+    private volatile Slot home;
+    private boolean hasMoreParts = true;
+
+    LargeCopy(Slot home, Value value, FrozenMembers<?> members, long version) {
+        this.home = home;
+        this.value = value;
+        this.members = members;
+        this.version = version;
+        home.attach(this);
+        value.observe(this);
+    }
+
+    @Override
+    public long version() {
+        return version;
+    }
+
+    @Override
+    public int writeTo(RdbWriter keys) {
+        return members.writeStart(keys);
+    }
+
+    @Override
+    public boolean writeMore(RdbWriter keys) {
+        while (!members.writeNext(keys)) {
+            if (!hasMoreParts) {
+                return false;
+            }
+            Slot slot = SlotSnapshot.lock(() -> home);
+            try {
+                hasMoreParts = members.takePart();
+            } finally {
+                slot.unlock();
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void release() {
+        Slot slot = SlotSnapshot.lock(() -> home);
+        try {
+            value.unobserve(this);
+            slot.detach(this);
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    @Override
+    public void movedTo(Slot newHome) {
+        home = newHome;
+    }
+
+    @Override
+    public void follow(Slot newHome) {
+        home.detach(this);
+        newHome.attach(this);
+    }
+
+    @Override
+    public void changing(byte[] member) {
+        members.changing(member);
+    }
+}

@@ -1,0 +1,245 @@
+package dev.rondo.server.persistence.snapshot;
+
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.encoding.StringValue.RawString;
+import dev.rondo.server.keyspace.CopyOnWriteView;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Slot;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of one slot at the start of a snapshot. A key that changes is copied before the change. All other keys are
+ * read from the slot when the snapshot gets there.
+ *
+ * <p>The methods of {@link CopyOnWriteView} are called under the slot's lock, by any thread. {@link #write} is called
+ * once, by the thread that writes the snapshot. All fields except {@code home} are guarded by the slot's lock, until
+ * the slot no longer shows this image.
+ */
+final class SlotSnapshot implements CopyOnWriteView {
+    /** Moves encoded keys to the file, without any lock. */
+    interface Output {
+        void pass() throws IOException;
+    }
+
+    /** Bytes that are encoded under one hold of the lock. A single value can be larger. */
+    static final int PART_BYTES = 1 << 14;
+
+    /** Memory that the entries of a small slot take, which is more than their encoded bytes. */
+    private static final int SMALL_SLOT_BYTES = 2 * PART_BYTES;
+
+    /** Steps under one hold of the lock. Keys that are copied already add no bytes, but they take time. */
+    private static final int PART_STEPS = 1024;
+
+    /** A longer string is compressed without the lock, since 100 MB take about a second. */
+    private static final int MAX_LOCKED_STRING_BYTES = 1 << 16;
+
+    private final int keys;
+    private final Consumer<EncodedKeys.Copy> copies;
+    private volatile Slot home;
+    private @Nullable KeySet settled; // the keys that are copied, and those that were added later; null if none
+    private long cursor; // of the scan that writes a large slot
+    private Entry @Nullable [] cleared; // the last entries of a slot that was emptied; null if it was not
+    private int next; // index in cleared
+    private boolean hasDeferred; // whether the present part has passed a value to the copies
+    private boolean isDetached; // the slot does not show this image any more
+    private boolean isOutOfMemory; // a key has changed that could not be copied
+
+    /**
+     * Keeps the present state of a locked slot.
+     *
+     * @param copies receives keys before they change. Called under the slot's lock, so it must not block
+     */
+    SlotSnapshot(Slot home, Consumer<EncodedKeys.Copy> copies) {
+        this.copies = copies;
+        this.keys = home.size();
+        this.home = home;
+        home.attach(this);
+    }
+
+    /** The number of keys at the start. */
+    int keys() {
+        return keys;
+    }
+
+    // ---- for those who change the slot ----
+
+    @Override
+    public void movedTo(Slot newHome) {
+        home = newHome;
+    }
+
+    @Override
+    public void changing(Entry entry) {
+        try {
+            if (!has(entry)) {
+                settle(entry.key(), entry.hash());
+                copies.accept(EncodedKeys.Copy.of(home, entry));
+            }
+        } catch (OutOfMemoryError e) { // the snapshot fails, and not the client's command
+            isOutOfMemory = true;
+        }
+    }
+
+    @Override
+    public void adding(byte[] key) {
+        int hash = HashTable.hash(key);
+        if (!isWritten(hash)) {
+            settle(key, hash);
+        }
+    }
+
+    /** Notes that the file needs no more of this key from the slot. */
+    private void settle(byte[] key, int hash) {
+        if (settled == null) {
+            settled = new KeySet();
+        }
+        settled.add(key, hash);
+    }
+
+    @Override
+    public void clearing(Entry[] all) {
+        cleared = all;
+        detach();
+    }
+
+    @Override
+    public boolean has(Entry entry) {
+        return isOutOfMemory || isWritten(entry.hash()) || settled != null && settled.contains(entry);
+    }
+
+    /** Whether the scan has passed the keys with this hash. So no entry needs a mark. */
+    private boolean isWritten(int hash) {
+        return HashTable.hasPassed(cursor, hash);
+    }
+
+    private void detach() {
+        isDetached = true;
+        home.detach(this);
+    }
+
+    // ---- for the snapshot ----
+
+    /**
+     * Encodes all keys that are not copied, except for large values, which join the copies. Locks the slot only for
+     * short times.
+     *
+     * @param output called after each part of a large slot
+     * @throws IllegalStateException if there was not enough memory to copy a key
+     */
+    void write(EncodedKeys to, Output output) throws IOException {
+        if (!encodeSmall(to)) {
+            while (encodePart(to)) {
+                output.pass();
+            }
+        }
+        if (isOutOfMemory) {
+            throw new IllegalStateException("there is not enough memory to keep the old value of a key");
+        }
+    }
+
+    /** Encodes the whole slot if it is small. Returns false if it is not. */
+    private boolean encodeSmall(EncodedKeys to) {
+        Slot slot = lock();
+        try {
+            if (isDetached || slot.bytes() > SMALL_SLOT_BYTES) {
+                return false;
+            }
+            slot.forEach(entry -> encode(entry, to));
+            detach();
+            return true;
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    /** Encodes the next keys. Returns whether there may be more. */
+    private boolean encodePart(EncodedKeys to) {
+        int end = to.size() + PART_BYTES;
+        Consumer<Entry> encoder = entry -> encode(entry, to);
+        Slot slot = lock();
+        try {
+            Entry[] all = cleared;
+            boolean hasMore = true;
+            hasDeferred = false;
+            for (int i = 0; i < PART_STEPS && hasMore && to.size() < end && !hasDeferred; i++) {
+                hasMore = all == null ? scanNext(slot, encoder) : takeNext(all, encoder);
+            }
+            return hasMore;
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    /** Visits the next bucket of the slot. Returns whether there are more. */
+    private boolean scanNext(Slot slot, Consumer<Entry> visitor) {
+        cursor = slot.scan(cursor, visitor);
+        if (cursor == 0) {
+            detach();
+        }
+        return cursor != 0;
+    }
+
+    /** Visits the next entry of a slot that was emptied. Returns whether there was one. */
+    private boolean takeNext(Entry[] all, Consumer<Entry> visitor) {
+        if (next == all.length) {
+            return false;
+        }
+        visitor.accept(all[next++]);
+        return true;
+    }
+
+    private void encode(Entry entry, EncodedKeys to) {
+        if (has(entry)) { // this includes written keys, which a scan meets again after the table has shrunk
+            return;
+        }
+        if (entry.isPackedString()) {
+            to.addPackedString(entry);
+            return;
+        }
+        Object value = entry.value();
+        if (value instanceof Value collection
+                ? EncodedKeys.isLarge(collection)
+                : StringValue.length(value) > MAX_LOCKED_STRING_BYTES) {
+            copies.accept(
+                    value instanceof RawString string
+                            ? new SharedString(home, entry, string)
+                            : EncodedKeys.Copy.of(home, entry));
+            hasDeferred = true; // ends the part, so that the output writes this value before the next one
+        } else {
+            to.add(entry, value);
+        }
+    }
+
+    /** Gives the image up, if the snapshot has failed. */
+    void drop() {
+        Slot slot = lock();
+        try {
+            if (!isDetached) {
+                detach();
+            }
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    private Slot lock() {
+        return lock(() -> home);
+    }
+
+    /** Locks and returns the slot that shows an image. Until then, a client can move the image to another slot. */
+    static Slot lock(Supplier<Slot> home) {
+        while (true) {
+            Slot slot = home.get();
+            slot.lock();
+            if (slot == home.get()) {
+                return slot;
+            }
+            slot.unlock();
+        }
+    }
+}

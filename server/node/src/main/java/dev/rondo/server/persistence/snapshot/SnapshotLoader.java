@@ -1,0 +1,198 @@
+package dev.rondo.server.persistence.snapshot;
+
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.resp.Ascii;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fills the empty databases of a node from an RDB file. Can leave out keys that have expired.
+ * One thread reads the file, and others add the keys to their slots.
+ */
+public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseable {
+    private static final int BATCH_KEYS = 500;
+    private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    private static final int MAX_WAITING = 4 * THREADS;
+
+    /** The names of fields that only the files of cluster nodes have. */
+    public static final String POSITIONS = "rondo-slots";
+
+    static final String VERSIONS = "rondo-versions";
+    public static final String LIBRARIES = "rondo-libraries";
+
+    private record Item(Keyspace keyspace, byte[] key, Object value, long expireAtMs, long version) {}
+
+    private final Databases databases;
+    private final boolean keepsExpired;
+    private final long nowMs;
+    private final Map<String, String> facts = new HashMap<>();
+    private ByteBuffer versions = ByteBuffer.allocate(0); // of the next keys
+    private final List<byte[]> libraries = new ArrayList<>();
+    private final AtomicLong keys = new AtomicLong();
+    private final AtomicLong expired = new AtomicLong();
+    private final ExecutorService adders = Executors.newFixedThreadPool(THREADS, work -> {
+        Thread thread = new Thread(work, "loader");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final Semaphore free = new Semaphore(MAX_WAITING);
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private Keyspace keyspace;
+    private List<Item> batch = new ArrayList<>(BATCH_KEYS);
+
+    /**
+     * Loads into empty databases.
+     *
+     * @param keepsExpired whether to load keys that have expired. This is necessary if a log follows, which may extend
+     *     their expiry
+     */
+    public SnapshotLoader(Databases databases, boolean keepsExpired, long nowMs) {
+        this.keepsExpired = keepsExpired;
+        this.databases = databases;
+        this.nowMs = nowMs;
+        this.keyspace = databases.get(0);
+    }
+
+    /** The code of the function libraries. */
+    public List<byte[]> libraries() {
+        return libraries;
+    }
+
+    /** The value of a field; null if the file does not have it. */
+    public @Nullable String fact(String name) {
+        return facts.get(name);
+    }
+
+    /** The number of keys that were loaded so far. */
+    public long keys() {
+        return keys.get();
+    }
+
+    /** The number of keys that had expired. */
+    public long expired() {
+        return expired.get();
+    }
+
+    // ---- the thread that reads ----
+
+    @Override
+    public void aux(String name, byte[] value) {
+        if (name.equals(VERSIONS)) {
+            versions = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
+        } else {
+            facts.put(name, Ascii.string(value));
+        }
+    }
+
+    @Override
+    public void function(byte[] code) {
+        libraries.add(code);
+    }
+
+    @Override
+    public void database(int number) throws RdbFormatException {
+        if (number >= databases.count()) {
+            throw new RdbFormatException("keys of database " + number + ", but the directive databases allows only "
+                    + databases.count() + " databases");
+        }
+        keyspace = databases.get(number);
+    }
+
+    @Override
+    public void key(byte[] key, Object value, long expireAtMs) throws RdbFormatException {
+        long version = versions.remaining() < Long.BYTES ? 0 : versions.getLong();
+        if (!keepsExpired && expireAtMs >= 0 && expireAtMs < nowMs) {
+            expired.incrementAndGet();
+            return;
+        }
+        batch.add(new Item(keyspace, key, value, expireAtMs, version));
+        if (batch.size() == BATCH_KEYS) {
+            submit();
+        }
+    }
+
+    private void submit() throws RdbFormatException {
+        List<Item> full = batch;
+        batch = new ArrayList<>(BATCH_KEYS);
+        free.acquireUninterruptibly();
+        adders.execute(() -> {
+            try {
+                addAll(full);
+            } catch (RdbFormatException | RuntimeException | Error e) {
+                failure.compareAndSet(null, e);
+            } finally {
+                free.release();
+            }
+        });
+        checkFailure();
+    }
+
+    private void checkFailure() throws RdbFormatException {
+        Throwable first = failure.get();
+        if (first instanceof OutOfMemoryError error) {
+            throw error;
+        }
+        if (first != null) {
+            throw new RdbFormatException(String.valueOf(first.getMessage()), first);
+        }
+    }
+
+    /** Waits until all keys are in their slots. */
+    public void finish() throws RdbFormatException {
+        submit();
+        free.acquireUninterruptibly(MAX_WAITING);
+        free.release(MAX_WAITING);
+        checkFailure();
+    }
+
+    @Override
+    public void close() {
+        adders.shutdownNow();
+    }
+
+    // ---- the threads that add ----
+
+    private void addAll(List<Item> items) throws RdbFormatException {
+        for (Item item : items) {
+            add(item);
+        }
+        keys.addAndGet(items.size());
+    }
+
+    private void add(Item item) throws RdbFormatException {
+        if (item.value instanceof Value collection) {
+            collection.fit(databases.limits());
+        }
+        Slot slot = item.keyspace.slotOf(item.key);
+        slot.lock();
+        try {
+            if (slot.find(item.key) != null) {
+                throw new RdbFormatException("a key that occurs twice");
+            }
+            Entry entry = slot.add(item.key, item.value);
+            databases.memory().isNew(entry, nowMs);
+            if (item.expireAtMs >= 0) {
+                slot.setExpiry(entry, item.expireAtMs);
+            }
+            slot.setVersion(entry, item.version == 0 ? slot.position().nextVersion(nowMs) : item.version);
+        } finally {
+            slot.unlock();
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package dev.rondo.server.persistence.snapshot;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.metrics.Version;
+import dev.rondo.server.rdb.RdbFileWriter;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes all keys and function libraries to RDB files. Each file shows one moment, while clients go on changing the
+ * keys. Writes one file at a time. Thread-safe.
+ */
+public final class SnapshotWriter {
+    /** What a file is for. */
+    public enum Purpose {
+        /** To be loaded alone. */
+        SNAPSHOT,
+        /** To be loaded before the commands of an append-only log. */
+        LOG_BASE
+    }
+
+    /**
+     * A complete file.
+     *
+     * @param changes the number of changes before the moment that the file shows
+     * @param atMs that moment as Unix time in milliseconds
+     */
+    public record Result(long keys, long bytes, long changes, long atMs) {}
+
+    /** The steps around a file. They run while no other file can be written. */
+    public interface Steps {
+        /** Returns the file to write, which is replaced if it exists. */
+        Path begin() throws IOException;
+
+        /** Called at the moment that the file shows, with every slot locked. Must not block. */
+        default void moment() {}
+
+        /** Called when the file is complete and on disk. If this fails, or is not reached, the file is deleted. */
+        void end(Path file, Result result) throws IOException, InterruptedException;
+
+        /** Called if the file could not be completed, or {@link #end} has failed. */
+        default void failed() {}
+    }
+
+    private static final class Work {
+        final Purpose purpose;
+        final Thread thread;
+        final long startedNs = System.nanoTime();
+        volatile @Nullable KeyspaceSnapshot image;
+
+        Work(Purpose purpose, Thread thread) {
+            this.purpose = purpose;
+            this.thread = thread;
+        }
+    }
+
+    private final Config config;
+    private final Databases databases;
+    private final SnapshotSource source;
+    private volatile @Nullable Work present; // changed under the monitor of this
+
+    public SnapshotWriter(Config config, Databases databases, SnapshotSource source) {
+        this.config = config;
+        this.databases = databases;
+        this.source = source;
+    }
+
+    /**
+     * Starts a thread for a task that calls {@link #write}. The file counts as being written from now until the task
+     * has ended. So a client that sees no file in progress also sees the result that the task has recorded.
+     *
+     * @return false if another file is being written
+     */
+    public synchronized boolean start(Purpose purpose, String threadName, Runnable task) {
+        if (present != null) {
+            return false;
+        }
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        task.run();
+                    } finally {
+                        finish();
+                    }
+                },
+                threadName);
+        thread.setDaemon(true);
+        Work work = new Work(purpose, thread);
+        thread.start(); // if this fails, nothing is in progress
+        present = work;
+        return true;
+    }
+
+    /**
+     * Writes a file. Returns false if another thread is writing one.
+     *
+     * @throws SnapshotCancelledException after {@link #cancel}
+     */
+    public boolean write(Purpose purpose, Steps steps) throws IOException {
+        Work work;
+        boolean isStarted; // by start(), which then finishes the work too
+        synchronized (this) {
+            Work running = present;
+            if (running != null && !running.thread.equals(Thread.currentThread())) {
+                return false;
+            }
+            isStarted = running != null;
+            work = running != null ? running : new Work(purpose, Thread.currentThread());
+            present = work;
+        }
+        boolean isDone = false;
+        try {
+            write(work, steps);
+            isDone = true;
+            return true;
+        } catch (ClosedByInterruptException | InterruptedException e) {
+            throw new SnapshotCancelledException(e);
+        } finally {
+            if (!isDone) {
+                Thread.interrupted(); // the steps may have to wait for the disk
+                steps.failed();
+            }
+            if (!isStarted) {
+                finish();
+            }
+        }
+    }
+
+    private synchronized void finish() {
+        present = null;
+        Thread.interrupted(); // a late interrupt() must not affect what the thread does next
+        notifyAll();
+    }
+
+    private void write(Work work, Steps steps) throws IOException, InterruptedException {
+        Path file = steps.begin();
+        List<byte[]> libraries = new ArrayList<>();
+        long[] facts = new long[2];
+        SlotHistory history = source.history();
+        SlotPositions[] positions = new SlotPositions[1];
+        source.betweenScripts(() -> work.image = KeyspaceSnapshot.take(databases, history != null, () -> {
+            libraries.addAll(source.libraries());
+            positions[0] = history == null ? null : new SlotPositions(databases.get(0), history);
+            facts[0] = source.changes();
+            facts[1] = source.nowMs();
+            steps.moment();
+        }));
+        KeyspaceSnapshot image = requireNonNull(work.image);
+        try {
+            long bytes = write(work.purpose, image, libraries, positions[0], facts[1], file);
+            steps.end(file, new Result(image.keys(), bytes, facts[0], facts[1]));
+        } finally {
+            image.drop();
+            Files.deleteIfExists(file); // it has another name now, if all went well
+        }
+    }
+
+    private long write(
+            Purpose purpose,
+            KeyspaceSnapshot image,
+            List<byte[]> libraries,
+            @Nullable SlotPositions positions,
+            long atMs,
+            Path to)
+            throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                to, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            RdbFileWriter file = new RdbFileWriter(channel);
+            FileFormat.SNAPSHOT.writeLabel(file::aux);
+            file.aux("redis-ver", Version.REDIS);
+            file.aux("redis-bits", "64");
+            file.aux("ctime", Long.toString(TimeUnit.MILLISECONDS.toSeconds(atMs)));
+            file.aux("aof-base", purpose == Purpose.LOG_BASE ? "1" : "0");
+            if (positions != null) {
+                file.aux(SnapshotLoader.POSITIONS, positions.text());
+                file.aux(SnapshotLoader.LIBRARIES, source.libraryVersions(libraries));
+            }
+            libraries.forEach(file::function);
+            image.write(file, config.get(Config.RDB_COMPRESSION), config.get(Config.RDB_KEY_SAVE_DELAY));
+            return file.finish();
+        }
+    }
+
+    /** Waits while a file is being written for this purpose. */
+    synchronized void awaitEnd(Purpose purpose) throws SnapshotCancelledException {
+        try {
+            while (present() == purpose) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            throw new SnapshotCancelledException(e);
+        }
+    }
+
+    /** Gives up the file that is being written. Does not wait. */
+    synchronized void interrupt() {
+        if (present != null) {
+            present.thread.interrupt();
+        }
+    }
+
+    /** Gives up the file that is being written, and waits until it is deleted. */
+    public synchronized void cancel() {
+        boolean interrupted = false;
+        while (present != null) {
+            present.thread.interrupt();
+            try {
+                wait(TimeUnit.SECONDS.toMillis(1));
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    // ---- progress ----
+
+    /** What the file that is being written is for; null if there is none. */
+    public @Nullable Purpose present() {
+        Work work = present;
+        return work == null ? null : work.purpose;
+    }
+
+    /** Seconds since the present file was begun; -1 if no file is being written for this purpose. */
+    public long seconds(Purpose purpose) {
+        Work work = present;
+        return work == null || work.purpose != purpose
+                ? -1
+                : TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - work.startedNs);
+    }
+
+    /** The number of keys that are in the present file so far; 0 if there is none. */
+    long keysWritten() {
+        KeyspaceSnapshot image = image();
+        return image == null ? 0 : image.keysWritten();
+    }
+
+    /** The number of keys that the present file will have; 0 if there is none. */
+    long keysToWrite() {
+        KeyspaceSnapshot image = image();
+        return image == null ? 0 : image.keys();
+    }
+
+    private @Nullable KeyspaceSnapshot image() {
+        Work work = present;
+        return work == null ? null : work.image;
+    }
+}

@@ -1,0 +1,178 @@
+package dev.rondo.server.pubsub;
+
+import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers published messages to the subscribers of their channel, and to those with a matching pattern. Messages of
+ * one thread keep their order. Thread-safe. Publishing takes no lock and never blocks: each receiver's connection has a
+ * queue, and the output limit bounds it.
+ */
+public final class Broker implements KeyspaceEvents.Channels {
+    private final Topics channels = new Topics();
+    private final Topics patterns = new Topics();
+    private final AtomicReferenceArray<@Nullable Topics> shards = new AtomicReferenceArray<>(KeySlot.SLOTS);
+    private final Relay relay;
+
+    public Broker(Relay relay) {
+        this.relay = relay;
+    }
+
+    /** Creates the subscription state of a client. */
+    public Subscriber newSubscriber(Receiver receiver) {
+        return new Subscriber(this, receiver);
+    }
+
+    Topics topics(Kind kind, byte[] name) {
+        return switch (kind) {
+            case CHANNEL -> channels;
+            case PATTERN -> patterns;
+            case SHARD_CHANNEL -> shard(KeySlot.of(name));
+        };
+    }
+
+    private Topics shard(int slot) {
+        Topics present = shards.get(slot);
+        if (present == null) {
+            shards.compareAndSet(slot, null, new Topics());
+            present = shards.get(slot);
+        }
+        return present;
+    }
+
+    // ---- messages ----
+
+    /** Publishes a message of a client of this node. Returns the number of receivers on this node. */
+    public int publish(byte[] channel, byte[] message) {
+        int receivers = deliver(channel, message);
+        relay.publish(channel, message);
+        return receivers;
+    }
+
+    /** Like {@link #publish}, for a shard channel, which belongs to the nodes with its slot. */
+    public int publishShard(byte[] channel, byte[] message) {
+        int receivers = deliverShard(channel, message);
+        relay.publishShard(KeySlot.of(channel), channel, message);
+        return receivers;
+    }
+
+    @Override
+    public boolean isUnheard() {
+        return channels.isEmpty() && patterns.isEmpty();
+    }
+
+    /** Delivers a message from this or another node to the receivers on this node. */
+    @Override
+    public int deliver(byte[] channel, byte[] message) {
+        return deliver(channel, message, receiver -> true);
+    }
+
+    /** Delivers a keyspace event of another node to the receivers that hear all nodes. */
+    public void deliverEventOfOtherNode(byte[] channel, byte[] event) {
+        deliver(channel, event, Receiver::hearsAllNodes);
+    }
+
+    private int deliver(byte[] channel, byte[] message, Predicate<Receiver> to) {
+        int receivers = send(channels.of(new Key(channel)), new Message("message", channel, message), to);
+        if (patterns.isEmpty()) {
+            return receivers;
+        }
+        for (PatternSearch.Match match : PatternSearch.matches(patterns, channel)) {
+            receivers += send(
+                    match.subscriptions(), new Message("pmessage", match.name().bytes(), channel, message), to);
+        }
+        return receivers;
+    }
+
+    /** Like {@link #deliver}, for a shard channel. */
+    public int deliverShard(byte[] channel, byte[] message) {
+        Topics shard = shards.get(KeySlot.of(channel));
+        return shard == null
+                ? 0
+                : send(shard.of(new Key(channel)), new Message("smessage", channel, message), to -> true);
+    }
+
+    private static int send(Set<Subscription> subscriptions, Message message, Predicate<Receiver> to) {
+        int receivers = 0;
+        for (Subscription subscription : subscriptions) {
+            if (to.test(subscription.receiver())) {
+                subscription.send(message);
+                receivers++;
+            }
+        }
+        return receivers;
+    }
+
+    /** Called when a slot has left this node. Ends the subscriptions to its shard channels and notifies the clients. */
+    public void dropShardSubscribers(int slot) {
+        Topics shard = shards.get(slot);
+        if (shard == null) {
+            return;
+        }
+        shard.forEach((name, subscriptions) ->
+                subscriptions.forEach(subscription -> subscription.receiver().execute(() -> drop(subscription, name))));
+    }
+
+    /** Called on the receiver's event loop. */
+    private static void drop(Subscription subscription, Key name) {
+        Subscriber subscriber = subscription.subscriber();
+        if (subscriber.unsubscribe(Kind.SHARD_CHANNEL, name.bytes())) {
+            subscription.receiver().push(unsubscribed(subscriber, name), () -> true);
+        }
+    }
+
+    private static byte[] unsubscribed(Subscriber subscriber, Key name) {
+        ReplyWriter writer = new ReplyWriter(name.bytes().length + 64);
+        writer.resp3(subscriber.receiver().isResp3());
+        writer.push(3);
+        writer.bulk(Kind.SHARD_CHANNEL.unsubscribed());
+        writer.bulk(name.bytes());
+        writer.integer(subscriber.count(Kind.SHARD_CHANNEL));
+        return writer.toByteArray();
+    }
+
+    // ---- subscribers ----
+
+    /** The number of subscribers of a channel or shard channel on this node. */
+    public int subscribers(Kind kind, byte[] channel) {
+        return topics(kind, channel).of(new Key(channel)).size();
+    }
+
+    /** The channels, patterns or shard channels that have subscribers on this node. */
+    public List<byte[]> names(Kind kind) {
+        List<byte[]> names = new ArrayList<>();
+        forEach(kind, topics -> topics.forEach((name, subscriptions) -> names.add(name.bytes())));
+        return names;
+    }
+
+    /** The number of {@link #names}. */
+    public int count(Kind kind) {
+        int[] count = {0};
+        forEach(kind, topics -> count[0] += topics.size());
+        return count[0];
+    }
+
+    private void forEach(Kind kind, Consumer<Topics> action) {
+        switch (kind) {
+            case CHANNEL -> action.accept(channels);
+            case PATTERN -> action.accept(patterns);
+            case SHARD_CHANNEL -> {
+                for (int slot = 0; slot < KeySlot.SLOTS; slot++) {
+                    Topics shard = shards.get(slot);
+                    if (shard != null) {
+                        action.accept(shard);
+                    }
+                }
+            }
+        }
+    }
+}

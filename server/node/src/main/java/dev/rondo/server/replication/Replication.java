@@ -1,0 +1,638 @@
+package dev.rondo.server.replication;
+
+import dev.rondo.membership.Identity;
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.Journal;
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.proto.ReplicationProtos.Acknowledgement;
+import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.replication.fullsync.SyncStats;
+import dev.rondo.server.replication.handover.HandoverReceiver;
+import dev.rondo.server.replication.merge.MergeReceiver;
+import dev.rondo.server.replication.primary.ConfirmedReplicas;
+import dev.rondo.server.replication.primary.EffectPublisher;
+import dev.rondo.server.replication.primary.InSyncReplicas;
+import dev.rondo.server.replication.primary.MinReplicas;
+import dev.rondo.server.replication.primary.ReplicaCommitMode;
+import dev.rondo.server.replication.primary.ReplicationProgress;
+import dev.rondo.server.replication.protocol.EffectApplier;
+import dev.rondo.server.replication.protocol.SyncRequest;
+import dev.rondo.server.replication.protocol.Term;
+import dev.rondo.server.replication.replica.ReplicaApplier;
+import dev.rondo.server.replication.replica.SyncRequester;
+import dev.rondo.server.replication.state.ReplicationListener;
+import dev.rondo.server.replication.state.ReplicationSettings;
+import dev.rondo.server.replication.state.SlotHistoryCodec;
+import dev.rondo.server.replication.state.SlotState;
+import dev.rondo.server.replication.state.SlotStates;
+import dev.rondo.server.replication.stream.PeerStream;
+import dev.rondo.server.replication.stream.RecordKind;
+import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.replication.stream.ReplicationMessages;
+import dev.rondo.server.replication.stream.ReplicationTransport;
+import dev.rondo.server.replication.stream.Streams;
+import dev.rondo.server.replication.verify.DigestScan;
+import dev.rondo.server.replication.verify.ReplicaDigest;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges effects, full syncs of slots, handovers and published messages with the other nodes, over streams.
+ * Thread-safe.
+ *
+ * <p>The class is long because it connects the parts of this package, and is the only one that other packages call.
+ */
+public final class Replication implements SlotHistory, AutoCloseable {
+    /** Receives published messages and function libraries from other nodes. */
+    public interface MessageSink {
+        void published(byte[] channel, byte[] message);
+
+        void publishedToShard(int slot, byte[] channel, byte[] message);
+
+        /** Called when another node has changed a function library, or reports one that it knows. */
+        default void libraryChanged(Library library) {}
+
+        /** The libraries that this node knows. Every new stream begins with them, because the peer may know less. */
+        default List<Library> libraries() {
+            return List.of();
+        }
+    }
+
+    /** A version of a function library. Empty code means that the library was deleted. */
+    public record Library(byte[] name, long version, byte[] code) {}
+
+    private final ReplicationSettings settings;
+    private final Identity self;
+    private final Keyspace keyspace;
+    private final SlotStates states;
+    private final InSyncReplicas inSyncReplicas;
+    private final ReplicationListener listener;
+    private final Streams streams;
+    private final SyncRequester requests;
+    private final ReplicaApplier replicaApplier;
+    private final ReplicationReceiver inbound;
+    private final SyncLoop sync;
+    private final Journal journal;
+    private final CommitPath commitPath;
+    private final MinReplicas replicasOfAll;
+    private final List<Runnable> acknowledged = new CopyOnWriteArrayList<>();
+    private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
+    private final Supplier<SlotTable> table;
+    private volatile @Nullable CommitRules commitRules; // null until there is a commit mode
+
+    /**
+     * Starts without peers.
+     *
+     * @param firstStreamId this node's incarnation, which is larger than all stream ids of its earlier incarnations
+     * @param limitBytes maximum number of bytes that may wait for one peer; above it, the peer's slots are synced again
+     * @param table supplies the newest slot table
+     * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
+     */
+    public Replication(
+            Keyspace keyspace,
+            NodeId self,
+            ReplicationTransport bus,
+            long firstStreamId,
+            LongSupplier limitBytes,
+            Supplier<SlotTable> table,
+            UnaryOperator<byte[][]> keysOf,
+            EffectApplier applier,
+            ReplicationListener listener,
+            MessageSink messages) {
+        this(
+                ReplicationSettings.DEFAULT,
+                keyspace,
+                self,
+                bus,
+                firstStreamId,
+                limitBytes,
+                table,
+                keysOf,
+                applier,
+                listener,
+                messages);
+    }
+
+    /** As the other constructor, with other settings. */
+    public Replication(
+            ReplicationSettings settings,
+            Keyspace keyspace,
+            NodeId self,
+            ReplicationTransport bus,
+            long firstStreamId,
+            LongSupplier limitBytes,
+            Supplier<SlotTable> table,
+            UnaryOperator<byte[][]> keysOf,
+            EffectApplier applier,
+            ReplicationListener listener,
+            MessageSink messages) {
+        this.settings = settings;
+        this.self = new Identity(self, firstStreamId);
+        this.keyspace = keyspace;
+        this.listener = listener;
+        this.table = table;
+        this.states = new SlotStates(keyspace);
+        this.inSyncReplicas = new InSyncReplicas(states, table, this::life, listener::holdingsChanged);
+        this.journal = Journal.both(new EffectPublisher(inSyncReplicas, keysOf), settings.journal());
+        this.commitPath = (effects, nowMs) -> {
+            effects.slot().position().nextSequence();
+            journal.applied(effects, nowMs);
+        };
+        this.streams = new Streams(
+                settings.streams(),
+                bus,
+                firstStreamId,
+                limitBytes,
+                stream -> {
+                    announceAway(stream);
+                    messages.libraries().forEach(library -> append(library, stream));
+                },
+                this::broken);
+        this.requests = new SyncRequester(settings, states, streams, firstStreamId);
+        HandoverReceiver takeovers = new HandoverReceiver(
+                settings.nanoTime(), this.self, states, bus, streams, inSyncReplicas, listener, table);
+        this.sync = new SyncLoop(
+                settings,
+                keyspace,
+                self,
+                inSyncReplicas,
+                streams,
+                states,
+                takeovers,
+                requests,
+                listener,
+                table,
+                this::requiresConfirmation);
+        this.replicaApplier = new ReplicaApplier(
+                states.keyspace().types(),
+                settings.nanoTime(),
+                keysOf,
+                applier,
+                streams,
+                journal,
+                requests,
+                listener,
+                takeovers,
+                this::requestSync);
+        this.inbound = new ReplicationReceiver(
+                settings,
+                states,
+                bus,
+                replicaApplier,
+                new MergeReceiver(states, bus, journal),
+                takeovers,
+                sync,
+                listener,
+                messages);
+        this.replicasOfAll = new MinReplicas(keyspace, inSyncReplicas, settings.nanoTime());
+        sync.start();
+    }
+
+    /** The commit path of mode {@code async}. */
+    public CommitPath commitPath() {
+        return commitPath;
+    }
+
+    /**
+     * The commit mode of a cluster. It commits like {@link #commitPath}, and reports when the replicas have applied the
+     * writes.
+     */
+    public CommitMode replicaMode(CommitRules rules) {
+        commitRules = rules;
+        ReplicaCommitMode mode = new ReplicaCommitMode(commitPath, inSyncReplicas, rules, sync::syncAwaited);
+        whenAcknowledged(mode::progress);
+        return mode;
+    }
+
+    /** See {@link CommitRules#requiresConfirmation}. */
+    public boolean requiresConfirmation() {
+        CommitRules rules = commitRules;
+        return rules != null && rules.requiresConfirmation();
+    }
+
+    /** Whether the newest table has no other member, so that nobody can confirm a write. */
+    public boolean isAlone() {
+        SlotTable now = table.get();
+        return now.members().size() == 1 && now.member(self.id()) != null;
+    }
+
+    // ---- bus ----
+
+    /**
+     * Handles the next message of another node's stream. Streams from an unknown or ended incarnation of a node are
+     * refused, because this node's state belongs to another incarnation.
+     */
+    public void receiveStream(Identity from, byte[] message, int length) {
+        if (streams.isIncarnation(from.id(), from.incarnation())) {
+            inbound.received(from.id(), message, length);
+        } else {
+            inbound.refuseStranger(from.id(), ReplicationMessages.streamId(message));
+        }
+    }
+
+    /** Handles a control message, unless it comes from an unknown or ended incarnation of a node. */
+    public void receiveControl(Identity from, ReplicationControl message) {
+        if (!streams.isIncarnation(from.id(), from.incarnation())) {
+            return;
+        }
+        PeerStream stream = streams.present(from.id());
+        switch (message.getKindCase()) {
+            case ACKNOWLEDGEMENT -> {
+                if (stream != null
+                        && stream.id() == message.getAcknowledgement().getStreamId()) {
+                    acknowledge(stream, message.getAcknowledgement());
+                }
+            }
+            case REFUSED_STREAM -> {
+                if (stream != null && stream.id() == message.getRefusedStream()) {
+                    stream.refuse();
+                }
+            }
+            case HANDOVER_ANSWERS ->
+                sync.answered(from.id(), message.getHandoverAnswers().getTakenMap());
+            case MERGE_ANSWER ->
+                sync.mergeAnswered(
+                        message.getMergeAnswer().getNumber(),
+                        message.getMergeAnswer().getTaken());
+            case SERVED -> message.getServed().getSlotsList().forEach(slot -> listener.served(from, slot));
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a control message of an unknown kind");
+        }
+    }
+
+    private void acknowledge(PeerStream stream, Acknowledgement message) {
+        message.getDroppedMap().forEach((slot, behind) -> endFeed(stream, slot, behind));
+        stream.acknowledge(message.getOffset()); // after endFeed, so that ended feeds don't count
+        acknowledged.forEach(Runnable::run);
+        if (stream.hasReachedAwaited()) {
+            listener.holdingsChanged();
+        }
+    }
+
+    /**
+     * Ends a feed, because the peer did not apply a record of the slot that ends at the stream offset {@code behind}.
+     */
+    private void endFeed(PeerStream stream, int index, long behind) {
+        Slot slot = keyspace.slot(index);
+        slot.lock();
+        try {
+            inSyncReplicas.refused(index, stream, behind);
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    /**
+     * Called when the reachable nodes change. After this returns, no more records from nodes that are gone are applied.
+     * So this node's reports about its replicas stay true.
+     *
+     * @param peers the incarnation of each other node that is reachable
+     */
+    public void reachable(Map<NodeId, Long> peers) {
+        inbound.reachable(peers);
+        streams.reachable(peers);
+    }
+
+    /** Stops the feeds over a broken stream, and forgets the requests that were sent over it. */
+    private void broken(PeerStream stream) {
+        states.forEachLocked(state -> {
+            inSyncReplicas.stop(state.slot().index(), stream);
+            replicaApplier.streamBroken(state, stream.peer());
+        });
+        listener.replicasLost();
+    }
+
+    // ---- slots ----
+
+    /**
+     * Asks {@code primary} for the effects of slots from now on, and for the differences between its contents and this
+     * node's. Skips slots with a request that the primary may still answer.
+     */
+    public void requestSync(NodeId primary, BitSet slots) {
+        PeerStream stream = streams.to(primary);
+        if (stream == null) {
+            return;
+        }
+        List<SyncRequest> empty = new ArrayList<>();
+        List<Slot> filled = new ArrayList<>();
+        for (int index = slots.nextSetBit(0); index >= 0; index = slots.nextSetBit(index + 1)) {
+            SlotState state = states.of(index);
+            Slot slot = state.slot();
+            slot.lock();
+            try {
+                if (state.phase().isReplica() && !requests.isPending(state, primary)) {
+                    SyncRequest request = replicaApplier.ask(state, primary);
+                    if (request == null) {
+                        filled.add(slot);
+                    } else {
+                        empty.add(request);
+                    }
+                }
+            } finally {
+                slot.unlock();
+            }
+        }
+        if (!empty.isEmpty()) {
+            SyncRequester.send(empty, writers.get(), stream);
+        }
+        if (!filled.isEmpty()) {
+            sync.compare(primary, filled);
+        }
+    }
+
+    /** Whether {@code primary} may still answer an earlier request for the (locked) slot. */
+    public boolean isRequested(SlotState state, NodeId primary) {
+        return requests.isPending(state, primary);
+    }
+
+    /** Hands over the slots that the new table gives to other nodes. */
+    public void tableChanged() {
+        sync.tableChanged();
+    }
+
+    /** Runs a task soon on the thread that moves slots. */
+    public void execute(Runnable task) {
+        sync.execute(task);
+    }
+
+    /**
+     * Computes the digests of all slots that this node holds, in ascending order, for a comparison with other replicas.
+     */
+    public CompletableFuture<List<ReplicaDigest>> takeInventory() {
+        return sync.takeInventory();
+    }
+
+    /** Computes the digest of each entry that this node has in a slot. The caller must not hold any slot's lock. */
+    public List<ReplicaDigest.OfEntry> digestEntries(int slot) {
+        return DigestScan.entries(keyspace.slot(slot), settings.chunkBytes());
+    }
+
+    /** Sends the entries of lost slots to the winner. See {@link SyncLoop#merge}. */
+    public void merge(List<Slot> slots, NodeId winner, Consumer<Boolean> after) {
+        sync.merge(slots, winner, after);
+    }
+
+    /** The state of each slot on this node. */
+    public SlotStates states() {
+        return states;
+    }
+
+    /** Begins to collect which owners have confirmed complete replicas of the slots that this node serves. */
+    public ConfirmedReplicas followers() {
+        return inSyncReplicas.followers();
+    }
+
+    /** The current incarnation of a node; null if the node is unreachable. */
+    public @Nullable Identity life(NodeId peer) {
+        return streams.life(peer);
+    }
+
+    /** Disconnects the (locked) slot from its source and its followers, and moves it to the phase {@code next}. */
+    public void detach(Slot slot, SlotState.Phase next) {
+        if (slot.isServed()) {
+            inSyncReplicas.endWriteGeneration(slot.index());
+        }
+        states.of(slot).become(next);
+        inSyncReplicas.end(slot.index(), peer -> true);
+    }
+
+    /** Removes all entries of the (locked) slot, which this node must not serve. */
+    public void clear(Slot slot) {
+        slot.displace();
+        slot.clear();
+        journal.cleared(slot);
+    }
+
+    /** Ends the feeds of the (locked) slot to all nodes except {@code owners}. */
+    public void retainFollowers(Slot slot, List<Member> owners) {
+        inSyncReplicas.retain(slot.index(), owners);
+        if (!isAlone()) {
+            states.of(slot).chosenAmongMembers();
+        }
+        if (requiresConfirmation() && !slot.isOccupied()) {
+            journal.completed(slot); // termOf changes when this node becomes alone, and when that ends
+        }
+    }
+
+    /**
+     * Makes this node the primary of the (locked) slot with its current contents, as the table of {@code epoch} says.
+     */
+    public void promote(Slot slot, long epoch) {
+        states.of(slot)
+                .serveNewBranch(
+                        new Term(epoch, self), isAlone(), settings.nanoTime().getAsLong());
+        journal.completed(slot);
+    }
+
+    /** Sets the source of {@code copy-rate}. See {@code FullSyncThrottle}. */
+    public void limitFullSyncs(LongSupplier bytesPerSecond) {
+        sync.fullSyncs.throttle.limit(bytesPerSecond);
+    }
+
+    /** Whether this node serves a slot with fewer in-sync replicas than the slot table plans. Takes no locks. */
+    public boolean lacksReplicas() {
+        SlotTable now = table.get();
+        return keyspace.slots().stream()
+                .anyMatch(slot -> slot.isPrimary()
+                        && 1 + inSyncReplicas.complete(slot.index())
+                                < now.target(slot.index()).size());
+    }
+
+    /** While no write can be confirmed here, the text also says where the acknowledged writes end. */
+    @Override
+    public @Nullable String termOf(Slot slot) {
+        String text = states.termText(slot);
+        boolean hasUnconfirmable = requiresConfirmation()
+                && slot.position().acknowledgedSequence() < slot.position().sequence()
+                && (!slot.isServed() || isAlone());
+        return text != null && hasUnconfirmable ? SlotHistoryCodec.withAcknowledged(text, slot) : text;
+    }
+
+    @Override
+    public void restore(Slot slot, String term) {
+        SlotHistoryCodec.restore(states.of(slot), term);
+    }
+
+    // ---- progress ----
+
+    /**
+     * Tracks how many replicas have all writes to these slots up to now. If {@code written} is empty, it returns the
+     * number of replicas that every slot of this node has.
+     */
+    public ReplicationProgress progress(BitSet written) {
+        List<Slot> slots = written.stream().mapToObj(keyspace::slot).toList();
+        return new ReplicationProgress(
+                inSyncReplicas, slot -> states.of(slot).phase().isUnmerged(), replicasOfAll, slots);
+    }
+
+    /** Runs {@code action} on a bus thread after each acknowledgement from a peer. */
+    public void whenAcknowledged(Runnable action) {
+        acknowledged.add(action);
+    }
+
+    // ---- figures ----
+
+    /** Bytes appended to all streams since the start. */
+    public long offset() {
+        return streams.appended();
+    }
+
+    /** Seconds since the peer last acknowledged anything; 0 if it has nothing to acknowledge. */
+    public long lagSeconds(NodeId peer) {
+        PeerStream stream = streams.present(peer);
+        return stream == null || stream.backlog() == 0 ? 0 : stream.secondsSinceAcknowledged();
+    }
+
+    /** Waits until every peer has applied everything appended so far, but at most {@code timeoutMs}. */
+    public void drain(long timeoutMs) {
+        long deadlineNs = System.nanoTime() + timeoutMs * 1_000_000L;
+        for (PeerStream stream : streams.open().values()) {
+            long end = stream.end();
+            stream.hurry();
+            while (stream.acknowledged() < end && !stream.isClosed() && System.nanoTime() < deadlineNs) {
+                LockSupport.parkNanos(1_000_000L);
+            }
+        }
+    }
+
+    /** Bytes that the peer has not applied yet, whether they were sent or not. */
+    public long backlog(NodeId peer) {
+        PeerStream stream = streams.present(peer);
+        return stream == null ? 0 : stream.backlog();
+    }
+
+    /** Number of streams that broke because a peer did not keep up or was unreachable. */
+    public long brokenStreams() {
+        return streams.broken();
+    }
+
+    /** Slots that are now being synced or handed over to other nodes. */
+    public int slotsMoving() {
+        return sync.slotsMoving();
+    }
+
+    /** Slots sent from this node to others since the start. */
+    public long slotsSynced() {
+        return sync.fullSyncs.slotsSynced.sum();
+    }
+
+    /** Bytes of full syncs sent since the start. */
+    public long bytesSynced() {
+        return sync.fullSyncs.bytesSynced.sum();
+    }
+
+    /** Statistics about the syncs that this node has sent to other nodes. */
+    public SyncStats syncFigures() {
+        return sync.fullSyncs.figures;
+    }
+
+    /** Slots handed over to other nodes since the start. */
+    public long slotsHandedOver() {
+        return sync.handovers.handedOver.sum();
+    }
+
+    /** Effects of other nodes applied since the start. */
+    public long effectsApplied() {
+        return replicaApplier.recordsApplied.sum();
+    }
+
+    /** Replicas that became invalid since the start because of a gap in the sequence numbers. */
+    public long gaps() {
+        return replicaApplier.gaps.sum();
+    }
+
+    /** Streams from other nodes that had to start again because a message was lost. */
+    public long streamGaps() {
+        return inbound.streamGaps.sum();
+    }
+
+    // ---- messages ----
+
+    /** Sends a changed function library to every other node. */
+    public void publish(Library library) {
+        toAll(stream -> append(library, stream));
+    }
+
+    private void toAll(Consumer<PeerStream> action) {
+        for (NodeId peer : streams.reachable()) {
+            PeerStream stream = streams.to(peer);
+            if (stream != null) {
+                action.accept(stream);
+            }
+        }
+    }
+
+    private static void append(Library library, PeerStream stream) {
+        RecordWriter record = new RecordWriter().begin(RecordKind.LIBRARY);
+        record.bytes(library.name()).number(library.version()).bytes(library.code());
+        record.end();
+        stream.append(record);
+    }
+
+    /**
+     * Tells every other node which members are away. New streams begin with the same information. So a node that has
+     * started since then knows it before it gets any slot from this node.
+     */
+    public void announceAway() {
+        toAll(this::announceAway);
+    }
+
+    private void announceAway(PeerStream stream) {
+        listener.missedForMs().forEach((node, forMs) -> {
+            RecordWriter record = new RecordWriter().begin(RecordKind.MISSED);
+            record.bytes(Ascii.bytes(node.id().hex()))
+                    .number(node.incarnation())
+                    .number(forMs);
+            record.end();
+            stream.append(record);
+        });
+    }
+
+    /** Sends a published message to every other node. */
+    public void publish(byte[] channel, byte[] message) {
+        RecordWriter record =
+                writers.get().begin(RecordKind.PUBLISH).bytes(channel).bytes(message);
+        record.end();
+        toAll(stream -> stream.append(record));
+    }
+
+    /** Sends a message that was published on a shard channel to the given nodes. */
+    public void publishToShard(List<NodeId> peers, int slot, byte[] channel, byte[] message) {
+        RecordWriter record = writers.get()
+                .begin(RecordKind.SHARD_PUBLISH)
+                .number(slot)
+                .bytes(channel)
+                .bytes(message);
+        record.end();
+        for (NodeId peer : peers) {
+            PeerStream stream = streams.to(peer);
+            if (stream != null) {
+                stream.append(record);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        sync.close();
+        inbound.close();
+        streams.close();
+    }
+}

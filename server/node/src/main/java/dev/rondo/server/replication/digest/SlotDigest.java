@@ -1,0 +1,205 @@
+package dev.rondo.server.replication.digest;
+
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.ValueDigest;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.replication.stream.RecordReader;
+import dev.rondo.server.replication.stream.RecordWriter;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.BitSet;
+import java.util.stream.LongStream;
+
+/**
+ * Summarizes the entries of a slot, so that two nodes can compare their replicas. The keys are divided into buckets by
+ * a hash that is the same on every node. Each bucket has the sum of the hashes of its entries.
+ *
+ * <ul>
+ *   <li>The hash of an entry covers its key, version, expiry, type and value. The value is included because two sides
+ *       of a split may give the same version to different values.
+ *   <li>The hashes are added because entries come in any order. A scan may visit an entry twice. With a sum, this makes
+ *       equal buckets differ. With an exclusive or, it would make different buckets equal.
+ *   <li>The hashes depend on a seed, which is new for each comparison. So a collision can't hide a difference forever.
+ * </ul>
+ *
+ * <p>Confined to one thread.
+ */
+public final class SlotDigest {
+    /** Maximum number of buckets. Their sums take 512 KB. */
+    static final int MAX_BUCKETS = 1 << 16;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private final long seed;
+    private final long[] sums;
+    private final long[] bytes; // approximate size of the entries; not sent
+
+    /** Starts without entries. The number of buckets must be a power of two. */
+    public SlotDigest(long seed, int buckets) {
+        this(seed, new long[buckets]);
+    }
+
+    private SlotDigest(long seed, long[] sums) {
+        this.seed = seed;
+        this.sums = sums;
+        this.bytes = new long[sums.length];
+    }
+
+    /** The number of buckets for a slot with {@code entries} entries. */
+    public static int buckets(int entries, int bucketEntries) {
+        int wanted = Math.min(MAX_BUCKETS, entries / bucketEntries);
+        return wanted < 2 ? 1 : Integer.highestOneBit(wanted - 1) << 1;
+    }
+
+    /** A new digest without entries that can be compared with this one. */
+    SlotDigest like() {
+        return new SlotDigest(seed, sums.length);
+    }
+
+    public int buckets() {
+        return sums.length;
+    }
+
+    /** The sum of all buckets. */
+    public long total() {
+        return LongStream.of(sums).sum();
+    }
+
+    int bucketOf(byte[] key) {
+        return bucketOf(seed, key, sums.length);
+    }
+
+    /** The bucket of a key in a digest with this seed and this number of buckets. */
+    public static int bucketOf(long seed, byte[] key, int buckets) {
+        return bucket(hash(seed, key, key.length), buckets);
+    }
+
+    private static int bucket(long hashOfKey, int buckets) {
+        return (int) (hashOfKey >>> 32) & buckets - 1;
+    }
+
+    /** Adds an entry of a locked slot. Returns its approximate size in bytes. */
+    public int add(Entry entry) {
+        byte[] key = entry.key();
+        long ofKey = hash(seed, key, key.length);
+        long hash = mixed(mixed(ofKey ^ entry.version()) ^ entry.expireAtMs());
+        Object value = entry.value();
+        ValueHash content = new ValueHash(mixed(hash ^ entry.type().redisName().hashCode()));
+        DataType.of(value).digest(value, content);
+        int size = (int) Math.min(key.length + content.bytes + Long.BYTES, Integer.MAX_VALUE / 2);
+        int bucket = bucket(ofKey, sums.length);
+        sums[bucket] += mixed(content.sequence ^ content.sum);
+        bytes[bucket] += size;
+        return size;
+    }
+
+    /** The hash and the size of one value. */
+    private static final class ValueHash implements ValueDigest {
+        private final long seed;
+        private long sequence;
+        private long sum; // of the parts without an order
+        private long bytes;
+
+        ValueHash(long seed) {
+            this.seed = seed;
+            this.sequence = seed;
+        }
+
+        @Override
+        public boolean includesMetadata() {
+            return true;
+        }
+
+        @Override
+        public void bytes(byte[] array, int offset, int length) {
+            sequence = hash(sequence, array, offset, length);
+            bytes += length;
+        }
+
+        @Override
+        public void unordered(byte[] member) {
+            sum += hash(seed, member, member.length);
+            bytes += member.length;
+        }
+
+        @Override
+        public void unordered(byte[] name, byte[] value) {
+            sum += hash(hash(seed, name, name.length), value, value.length);
+            bytes += (long) name.length + value.length;
+        }
+
+        @Override
+        public void unordered(byte[] name, double value) {
+            long bits = Double.doubleToLongBits(value + 0.0); // the same for 0.0 and -0.0
+            sum += hash(mixed(seed ^ bits), name, name.length);
+            bytes += (long) name.length + Double.BYTES;
+        }
+    }
+
+    /** The buckets with different sums in this digest and another one with the same seed and number of buckets. */
+    BitSet differences(SlotDigest other) {
+        BitSet differing = new BitSet();
+        for (int i = 0; i < sums.length; i++) {
+            differing.set(i, sums[i] != other.sums[i]);
+        }
+        return differing;
+    }
+
+    /** The approximate size in bytes of the entries in equal buckets. */
+    long equalBytes(BitSet differing) {
+        long sum = 0;
+        for (int i = 0; i < bytes.length; i++) {
+            sum += differing.get(i) ? 0 : bytes[i];
+        }
+        return sum;
+    }
+
+    public void write(RecordWriter record) {
+        record.number(sums.length);
+        for (long sum : sums) {
+            record.fixed(sum);
+        }
+    }
+
+    /** Reads what {@link #write} wrote. */
+    public static SlotDigest read(long seed, RecordReader record) {
+        long buckets = record.number();
+        if (buckets < 1 || Long.bitCount(buckets) != 1 || buckets > record.remaining() / Long.BYTES) {
+            throw new IllegalArgumentException("digest of " + buckets + " buckets");
+        }
+        long[] sums = new long[(int) buckets];
+        for (int i = 0; i < sums.length; i++) {
+            sums[i] = record.fixed();
+        }
+        return new SlotDigest(seed, sums);
+    }
+
+    private static long hash(long start, byte[] bytes, int length) {
+        return hash(start, bytes, 0, length);
+    }
+
+    private static long hash(long start, byte[] bytes, int offset, int length) {
+        long hash = mixed(start ^ length);
+        int at = offset;
+        int end = offset + length;
+        for (; at + Long.BYTES <= end; at += Long.BYTES) {
+            hash = mixed(hash ^ (long) LONGS.get(bytes, at));
+        }
+        long tail = 0;
+        for (; at < end; at++) {
+            tail = tail << 8 | bytes[at] & 0xff;
+        }
+        return mixed(hash ^ tail);
+    }
+
+    /**
+     * Mixes the bits of a word. Different inputs have different outputs, and each input bit affects both halves of the
+     * output.
+     */
+    private static long mixed(long word) {
+        long spread = (word ^ word >>> 32) * 0xd6e8feb86659fd93L;
+        spread = (spread ^ spread >>> 32) * 0xd6e8feb86659fd93L;
+        return spread ^ spread >>> 32;
+    }
+}

@@ -1,0 +1,125 @@
+package dev.rondo.server.replication.protocol;
+
+import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.SelectiveRemoval;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.large.ArrivingValue;
+import dev.rondo.server.replication.stream.RecordReader;
+import dev.rondo.server.replication.stream.RecordWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one key, as it is sent to other nodes. It has one of three forms:
+ *
+ * <ul>
+ *   <li>the version, expiry and value of a key that exists
+ *   <li>the version of the write that deleted the key
+ *   <li>a flush: all keys are gone that were written before a version
+ * </ul>
+ *
+ * @param expireAtMs Unix time in milliseconds, or {@link Entry#NO_EXPIRY}
+ * @param value null if the key does not exist
+ * @param isFlush whether this is a flush, which has no key
+ */
+public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object value, boolean isFlush) {
+    private static final byte ABSENT = 0;
+    private static final byte PRESENT = 1;
+    private static final byte FLUSHED = 2;
+    private static final byte[] EVERY_KEY = {};
+
+    public static void write(RecordWriter record, Entry entry) {
+        byte[] array = entry.array();
+        int keyEnd = entry.keyEnd();
+        record.put(PRESENT).bytes(array, Entry.KEY_START, keyEnd - Entry.KEY_START);
+        record.number(entry.version()).number(entry.expireAtMs() + 1);
+        if (entry.isPackedString()) {
+            record.string(array, keyEnd, array.length - keyEnd);
+        } else {
+            record.value(entry.value());
+        }
+    }
+
+    public static void writeAbsent(RecordWriter record, byte[] key, long version) {
+        record.put(ABSENT).bytes(key).number(version);
+    }
+
+    public static void writeFlush(RecordWriter record, long version) {
+        record.put(FLUSHED).number(version);
+    }
+
+    public static KeyState read(RecordReader record, DataTypes types) {
+        byte form = record.next();
+        byte[] key = form == FLUSHED ? EVERY_KEY : record.bytes();
+        long version = record.number();
+        long expireAtMs = form == PRESENT ? record.number() - 1 : Entry.NO_EXPIRY;
+        Object value = form == PRESENT ? record.value(types) : null;
+        return new KeyState(key, version, expireAtMs, value, form == FLUSHED);
+    }
+
+    public static KeyState of(ArrivingValue.Whole whole) {
+        return new KeyState(whole.key(), whole.version(), whole.expireAtMs(), whole.value(), false);
+    }
+
+    /**
+     * Whether this state is newer than what the (locked) slot knows of the key. A transaction may delete and write a
+     * key with the same version. Then the value wins.
+     */
+    public boolean isNewsTo(Slot slot) {
+        if (isFlush) {
+            return slot.deletions().flushedAt() < version;
+        }
+        Entry present = slot.find(key);
+        if (present == null) {
+            return value == null
+                    ? version > slot.deletions().deletedAt(key)
+                    : version >= slot.deletions().deletedAt(key);
+        }
+        return version > present.version();
+    }
+
+    /** Writes the state of a key in a locked slot. The key may be absent, and may never have existed. */
+    public static void writeAsIn(Slot slot, byte[] key, RecordWriter record) {
+        Entry present = slot.find(key);
+        if (present == null) {
+            writeAbsent(record, key, slot.deletions().deletedAt(key));
+        } else {
+            write(record, present);
+        }
+    }
+
+    /**
+     * Applies this state as a part of a full sync. A deletion is only remembered and removes nothing: the key may have
+     * been written again since, and its old value is already gone.
+     */
+    public void copyTo(Slot slot) {
+        if (value == null && !isFlush) {
+            slot.deletions().addTombstone(key, version);
+        } else {
+            applyTo(slot);
+        }
+    }
+
+    /** Makes this the state of the key in a locked slot. */
+    public void applyTo(Slot slot) {
+        if (isFlush) {
+            SelectiveRemoval.flushUpTo(slot, version);
+            return;
+        }
+        if (value == null) {
+            slot.remove(key, version);
+        } else {
+            int hash = HashTable.hash(key);
+            Entry entry = slot.find(key, hash);
+            if (entry != null) {
+                slot.setValue(entry, value);
+            } else {
+                entry = slot.add(key, hash, value);
+            }
+            slot.setExpiry(entry, expireAtMs);
+            slot.setVersion(entry, version);
+        }
+        slot.listeners().touched(key);
+    }
+}

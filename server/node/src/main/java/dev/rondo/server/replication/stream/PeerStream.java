@@ -1,0 +1,461 @@
+package dev.rondo.server.replication.stream;
+
+import dev.rondo.membership.NodeId;
+import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The ordered byte stream of records from this node to one other node. Any thread may append records, and never waits.
+ * One sender loop packs them into messages, and limits the number of bytes that are not acknowledged yet.
+ *
+ * <p>If the peer does not keep up and more bytes wait than the limit allows, the stream breaks. It drops everything
+ * unsent and notifies its owner, which must synchronize the peer's slots again over a new stream. The largest waiting
+ * record does not count. Otherwise, a key above the limit would break every stream.
+ */
+public final class PeerStream implements AutoCloseable {
+    /** Sends messages to the peer. Called on the sender thread. May block for a limited time. */
+    @FunctionalInterface
+    interface Transport {
+        /** Returns false if the peer is unreachable. The array is reused after the call. */
+        boolean send(byte[] message, int length);
+    }
+
+    /** Called once, on the sender thread, when the stream breaks. */
+    @FunctionalInterface
+    interface BreakListener {
+        void broken(PeerStream stream, String reason);
+    }
+
+    /** STREAM messages start with their kind, the stream's id and the offset of their first byte in the stream. */
+    public static final int HEADER_BYTES = 1 + Long.BYTES + Long.BYTES;
+
+    private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
+    /** The longest sleep of a sender whose peer has acknowledged everything. */
+    private static final long IDLE_PARK_NS = 1_000_000_000;
+    /** While the peer owes an acknowledgement, an idle sender checks this often whether it must ask again. */
+    private static final long UNANSWERED_PARK_NS = 100_000_000;
+    /** The peer is asked for its position after this time without a message or an acknowledgement. */
+    private static final long PROBE_NS = 1_000_000_000;
+
+    /** Maximum number of arrays that are kept for later messages. Copies fill about this many in one go. */
+    private static final int MAX_SPARE = 8;
+
+    private final long id;
+    private final long limitBytes;
+    private final Transport transport;
+    private final BreakListener breakListener;
+    private final StreamSettings settings;
+    private final NodeId peer;
+    private final AtomicLong heldBytes = new AtomicLong();
+    private @Nullable Runnable wake; // set before other threads know the stream
+
+    // Guarded by this.
+    private final ArrayDeque<byte[]> full = new ArrayDeque<>();
+    private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
+    private byte[] tail;
+    private int tailSize = HEADER_BYTES;
+    private long appended;
+    private long largest; // size of the largest waiting record, which does not count
+    private long largestEnd;
+    private boolean overflowed;
+
+    private volatile long acknowledged;
+    private volatile long acknowledgedAtNs;
+    /**
+     * The offsets that {@link #hasReachedAwaited} reports once they are acknowledged: the next one and the last one.
+     */
+    private volatile long nextAwaited = Long.MAX_VALUE; // written under this
+
+    private volatile long lastAwaited; // written under this
+    private long lastWanted; // guarded by this
+    private long lastHurried; // guarded by this
+    private volatile boolean senderIdle;
+    private volatile boolean isLingering;
+    private volatile boolean urgent;
+    private volatile boolean refused;
+    private volatile boolean closed;
+    private long sent; // sender thread only
+    private long sentAtNs; // sender thread only
+    private final AcknowledgementPolicy answers; // sender thread only
+
+    /**
+     * Creates a stream that only collects records until {@link #start}.
+     *
+     * @param peer the node that the transport sends to
+     * @param id distinguishes this stream from earlier ones between the same two nodes
+     * @param limitBytes maximum number of bytes that may wait, without the largest record
+     */
+    PeerStream(
+            StreamSettings settings,
+            NodeId peer,
+            long id,
+            long limitBytes,
+            Transport transport,
+            BreakListener breakListener) {
+        this.settings = settings;
+        this.acknowledgedAtNs = settings.nanoTime().getAsLong();
+        this.peer = peer;
+        this.answers = new AcknowledgementPolicy(
+                settings.messageBytes() - HEADER_BYTES,
+                Math.min(limitBytes, settings.unacknowledgedBytes()),
+                acknowledgedAtNs);
+        this.tail = new byte[settings.messageBytes()];
+        this.id = id;
+        this.limitBytes = limitBytes;
+        this.transport = transport;
+        this.breakListener = breakListener;
+    }
+
+    /** Starts the sender. */
+    void start() {
+        wake = settings.loops().start("stream-to-" + peer.hex().substring(0, 8), new Sender());
+    }
+
+    private void wake() {
+        Runnable waker = wake;
+        if (waker != null) {
+            waker.run();
+        }
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public NodeId peer() {
+        return peer;
+    }
+
+    /** The maximum number of bytes that may wait for the peer. */
+    public long limitBytes() {
+        return limitBytes;
+    }
+
+    /** The bytes of records that others keep, to append them later. */
+    public long heldBytes() {
+        return heldBytes.get();
+    }
+
+    /** Changes {@link #heldBytes}. */
+    public void countHeld(long moreBytes) {
+        heldBytes.addAndGet(moreBytes);
+    }
+
+    /** Appends a record and returns the stream's offset after it. If there is not enough memory, the stream breaks. */
+    public long append(RecordWriter record) {
+        return append(record.array(), record.size());
+    }
+
+    /** As {@link #append(RecordWriter)}, for the record in {@code bytes[0..length)}. */
+    public long append(byte[] bytes, int length) {
+        long end;
+        try {
+            end = enqueue(bytes, length);
+        } catch (OutOfMemoryError e) { // a part of the record may be in the stream
+            refused = true;
+            end = end();
+        }
+        if (senderIdle) {
+            wake();
+        }
+        return end;
+    }
+
+    private synchronized long enqueue(byte[] bytes, int length) {
+        appended += length;
+        if (closed || overflowed) {
+            return appended;
+        }
+        if (length > largest || acknowledged >= largestEnd) {
+            largest = length;
+            largestEnd = appended;
+        }
+        if (appended - acknowledged - largest > limitBytes) {
+            overflowed = true;
+            full.clear();
+            return appended;
+        }
+        int from = 0;
+        while (from < length) {
+            if (tailSize == tail.length) {
+                full.add(takeTail());
+            }
+            int part = Math.min(length - from, tail.length - tailSize);
+            System.arraycopy(bytes, from, tail, tailSize, part);
+            tailSize += part;
+            from += part;
+        }
+        return appended;
+    }
+
+    /** Replaces the tail with an empty array. One that was used before is still in the processor's cache. */
+    private byte[] takeTail() {
+        byte[] taken = tail;
+        tail = spare.isEmpty() ? new byte[settings.messageBytes()] : spare.removeLast();
+        tailSize = HEADER_BYTES;
+        return taken;
+    }
+
+    private synchronized void giveBack(byte[] message) {
+        if (spare.size() < MAX_SPARE) {
+            spare.add(message);
+        }
+    }
+
+    /** Sends everything appended so far without collecting more, because a caller waits for its acknowledgement. */
+    public void hurry() {
+        synchronized (this) {
+            lastHurried = appended;
+        }
+        urgent = true;
+        wake();
+    }
+
+    /** Wakes a lingering sender if a full message waits. For callers that append much, such as copies. */
+    public void wakeIfMessageIsFull() {
+        if (isLingering && hasFullMessage()) {
+            wake();
+        }
+    }
+
+    private synchronized boolean hasFullMessage() {
+        return !full.isEmpty();
+    }
+
+    /** Asks for the acknowledgement of everything appended so far, as soon as it has been sent in the usual way. */
+    public void wantAnswer() {
+        wantAnswer(end());
+    }
+
+    /** As {@link #wantAnswer()}, but only up to the last offset that is {@linkplain #await awaited}. */
+    public void wantAnswerForAwaited() {
+        wantAnswer(lastAwaited);
+    }
+
+    private void wantAnswer(long offset) {
+        boolean isNew;
+        synchronized (this) {
+            isNew = offset > lastWanted;
+            lastWanted = Math.max(lastWanted, offset);
+        }
+        if (isNew && senderIdle) {
+            wake();
+        }
+    }
+
+    /** Makes {@link #hasReachedAwaited} report when the offset is acknowledged. This asks for no acknowledgement. */
+    public synchronized void await(long offset) {
+        lastAwaited = Math.max(lastAwaited, offset);
+        nextAwaited = Math.min(nextAwaited, offset);
+    }
+
+    /** Whether an awaited offset was acknowledged since the last call. */
+    public boolean hasReachedAwaited() {
+        if (acknowledged < nextAwaited) {
+            return false;
+        }
+        synchronized (this) {
+            boolean reached = acknowledged >= nextAwaited;
+            nextAwaited = lastAwaited > acknowledged ? lastAwaited : Long.MAX_VALUE;
+            return reached;
+        }
+    }
+
+    /** The offset after the last record. */
+    public synchronized long end() {
+        return appended;
+    }
+
+    /** The offset up to which the peer has applied the stream. */
+    public long acknowledged() {
+        return acknowledged;
+    }
+
+    /** Bytes that the peer has not applied yet. */
+    public long backlog() {
+        return end() - acknowledged;
+    }
+
+    /**
+     * How many bytes of copies, digests or merges fit into a backlog of this size; negative if it is longer already.
+     * They leave half of the stream's limit to effects.
+     */
+    public long roomBelow(long maxBacklogBytes) {
+        return Math.min(maxBacklogBytes, limitBytes / 2) - backlog();
+    }
+
+    public long secondsSinceAcknowledged() {
+        return (settings.nanoTime().getAsLong() - acknowledgedAtNs) / 1_000_000_000L;
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** Handles an acknowledgement. Acknowledgements may arrive in any order, and on several threads at once. */
+    public void acknowledge(long offset) {
+        boolean mayBeHeldUp;
+        synchronized (this) {
+            if (offset <= acknowledged) {
+                return;
+            }
+            // A shorter backlog can also make the next acknowledgement due.
+            mayBeHeldUp = appended - acknowledged >= settings.unacknowledgedBytes()
+                    || appended - offset >= settings.messageBytes();
+            acknowledged = offset;
+            acknowledgedAtNs = settings.nanoTime().getAsLong();
+        }
+        if (mayBeHeldUp && senderIdle) {
+            wake();
+        }
+    }
+
+    /** Breaks the stream, because the peer can't follow it. */
+    public void refuse() {
+        refused = true;
+        wake();
+    }
+
+    private final class Sender implements Loops.Loop {
+        @Override
+        public boolean step() {
+            try {
+                return sendNext();
+            } catch (RuntimeException | Error e) { // if this thread ended, the stream would stay open but send nothing
+                log.error("The stream to {} fails", peer.hex(), e);
+                breakOff("internal error: " + e);
+                return false;
+            }
+        }
+
+        @Override
+        public void await() {
+            awaitWork();
+        }
+
+        @Override
+        public boolean isOver() {
+            return closed;
+        }
+    }
+
+    /** Sends one message if there is something to send and the peer has acknowledged enough. */
+    private boolean sendNext() {
+        if (refused) {
+            breakOff("it could not be followed");
+            return true;
+        }
+        if (sent - acknowledged >= settings.unacknowledgedBytes()) {
+            return probe(sent);
+        }
+        byte[] message = null;
+        int size = 0;
+        boolean isTooSlow;
+        long needed;
+        urgent = false; // reset before the queue is read, so that no later hurry() is lost
+        synchronized (this) {
+            // A client needs its answer at once. A copy needs it only after the last message in the queue.
+            needed = full.isEmpty() ? Math.max(lastWanted, lastHurried) : lastHurried;
+            isTooSlow = overflowed;
+            if (!overflowed && !full.isEmpty()) {
+                message = full.poll();
+                size = message.length;
+            } else if (!overflowed && tailSize > HEADER_BYTES) {
+                size = tailSize;
+                message = takeTail();
+            }
+        }
+        if (isTooSlow) {
+            breakOff("it did not keep up: more than " + limitBytes + " bytes waited");
+            return true;
+        } else if (message == null) {
+            return probe(needed);
+        }
+        send(
+                message,
+                size,
+                answers.asks(
+                        sent + size - HEADER_BYTES,
+                        needed,
+                        backlog(),
+                        settings.nanoTime().getAsLong()));
+        giveBack(message);
+        if (size < settings.messageBytes() && !urgent && settings.lingerNs() > 0) {
+            linger();
+        }
+        return true;
+    }
+
+    private void linger() {
+        isLingering = true;
+        LockSupport.parkNanos(settings.lingerNs());
+        isLingering = false;
+    }
+
+    /** Must not hold the lock, which event loops need, and which others take while they replace the stream. */
+    private void send(byte[] message, int size, boolean wantsAnswer) {
+        assert !Thread.holdsLock(this);
+        ReplicationMessages.streamHeader(message, id, sent, wantsAnswer);
+        sent += size - HEADER_BYTES;
+        sentAtNs = settings.nanoTime().getAsLong();
+        if (!transport.send(message, size)) {
+            breakOff("it is not reachable");
+        }
+    }
+
+    /**
+     * Sends an empty message if it is time to ask for an acknowledgement, or if that is overdue. The peer then
+     * acknowledges. Or it refuses the stream, because it lacks a message, or because it refused the stream before and
+     * that answer was lost.
+     */
+    private boolean probe(long needed) {
+        long nowNs = settings.nanoTime().getAsLong();
+        boolean isOverdue =
+                sent != acknowledged && nowNs - sentAtNs >= PROBE_NS && nowNs - acknowledgedAtNs >= PROBE_NS;
+        if (!answers.asks(sent, needed, backlog(), nowNs) && !isOverdue) {
+            return false;
+        }
+        send(new byte[HEADER_BYTES], HEADER_BYTES, true);
+        return true;
+    }
+
+    private void awaitWork() {
+        senderIdle = true;
+        if (!hasWork()) {
+            long longestNs = sent == acknowledged ? IDLE_PARK_NS : UNANSWERED_PARK_NS;
+            LockSupport.parkNanos(Math.min(
+                    longestNs, answers.dueInNs(sent, settings.nanoTime().getAsLong())));
+        }
+        senderIdle = false;
+    }
+
+    private synchronized boolean hasWork() {
+        return closed
+                || refused
+                || !answers.hasAskedFor(Math.min(sent, lastWanted))
+                || sent - acknowledged < settings.unacknowledgedBytes()
+                        && (overflowed || !full.isEmpty() || tailSize > HEADER_BYTES);
+    }
+
+    private void breakOff(String reason) {
+        if (!closed) {
+            close();
+            breakListener.broken(this, reason);
+        }
+    }
+
+    /** Drops everything unsent and ends the sender. */
+    @Override
+    public void close() {
+        closed = true;
+        synchronized (this) {
+            full.clear();
+            tailSize = HEADER_BYTES;
+        }
+        wake();
+    }
+}

@@ -1,0 +1,260 @@
+package dev.rondo.server.scripting;
+
+import dev.rondo.lua.Arguments;
+import dev.rondo.lua.HostFunction;
+import dev.rondo.lua.LuaError;
+import dev.rondo.lua.LuaString;
+import dev.rondo.lua.LuaTable;
+import dev.rondo.lua.MoveException;
+import dev.rondo.lua.VirtualMachine;
+import dev.rondo.server.encoding.ScoreText;
+import dev.rondo.server.metrics.Version;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** The module redis, with which scripts use the server. Each interpreter has its own instance. */
+final class RedisLibrary {
+    private static final Logger log = LoggerFactory.getLogger("dev.rondo.server.script.log");
+
+    private static final int REPL_AOF = 1;
+    private static final int REPL_REPLICA = 2;
+    private static final int REPL_ALL = REPL_AOF | REPL_REPLICA;
+    private static final String[] LEVELS = {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"};
+    private static final Level[] LOG_LEVELS = {Level.TRACE, Level.DEBUG, Level.INFO, Level.WARN};
+
+    private final ScriptLog scriptLog = new ScriptLog(System::nanoTime);
+    private final ReplyWriter reply = new ReplyWriter(1024);
+    private @Nullable ScriptHost host; // null while no script runs
+
+    /** Called when a script begins. The protocol is RESP2 at first. */
+    void begin(ScriptHost newHost) {
+        host = newHost;
+        reply.resp3(false);
+    }
+
+    void end() {
+        host = null;
+        reply.reset();
+    }
+
+    /** Whether the script has selected RESP3. */
+    boolean isResp3() {
+        return reply.isResp3();
+    }
+
+    private ScriptHost host() {
+        if (host == null) {
+            throw new IllegalStateException("no script runs");
+        }
+        return host;
+    }
+
+    /** Creates the module for running scripts. */
+    LuaTable module(boolean isEval) {
+        Module module = withLog(new Module(0))
+                .function("call", call -> call(call, true))
+                .function("pcall", call -> call(call, false))
+                .function("sha1hex", RedisLibrary::sha1)
+                .function("error_reply", RedisLibrary::errorReply)
+                .function("status_reply", RedisLibrary::statusReply)
+                .function("setresp", this::setProtocol)
+                .function("set_repl", RedisLibrary::setReplication)
+                .function("acl_check_cmd", this::checkPermission)
+                .constant("REPL_NONE", 0)
+                .constant("REPL_AOF", REPL_AOF)
+                .constant("REPL_SLAVE", REPL_REPLICA)
+                .constant("REPL_REPLICA", REPL_REPLICA)
+                .constant("REPL_ALL", REPL_ALL);
+        if (isEval) {
+            module.function("replicate_commands", call -> Arguments.results(true))
+                    .function("breakpoint", call -> Arguments.results(false)) // there is no debugger
+                    .function("debug", call -> Arguments.nothing());
+        }
+        return module.table();
+    }
+
+    /** Creates the module for the code of a library while it is loaded. */
+    LuaTable loadingModule(HostFunction registerFunction) {
+        return withLog(new Module(0))
+                .function("register_function", registerFunction)
+                .table();
+    }
+
+    private Module withLog(Module module) {
+        module.function("log", this::log);
+        for (int level = 0; level < LEVELS.length; level++) {
+            module.constant(LEVELS[level], level);
+        }
+        return module.constant("REDIS_VERSION", Version.REDIS).constant("REDIS_VERSION_NUM", Version.redisNumber());
+    }
+
+    // ---- commands ----
+
+    /** Implements redis.call, which raises the errors of commands, and redis.pcall, which returns them. */
+    private @Nullable Object[] call(Arguments call, boolean raises) {
+        try {
+            return Arguments.results(run(call, raises));
+        } catch (LuaError e) {
+            if (raises || e.isFinal() || !(e.value() instanceof LuaTable)) {
+                throw e;
+            }
+            return Arguments.results(e.value());
+        }
+    }
+
+    private @Nullable Object run(Arguments call, boolean raises) {
+        byte[][] command = command(call);
+        reply.reset();
+        reply.clearError();
+        String refusal;
+        try {
+            refusal = host().call(command, reply);
+        } catch (ScriptMovesException e) {
+            throw new MoveException();
+        }
+        if (refusal != null) {
+            throw LuaError.of(ErrorTable.ofCommand(ErrorTable.withCode(refusal)));
+        }
+        call.machine().beforeChange();
+        Object value = ReplyParser.parse(call.machine(), reply);
+        if (raises && reply.array()[0] == '-') {
+            throw LuaError.of(value);
+        }
+        return value;
+    }
+
+    private static byte[][] command(Arguments call) {
+        int count = call.count();
+        if (count == 0) {
+            throw ErrorTable.raised("Please specify at least one argument for this redis lib call");
+        }
+        byte[][] command = new byte[count][];
+        for (int i = 0; i < count; i++) {
+            Object argument = call.get(i + 1);
+            if (argument instanceof LuaString string) {
+                command[i] = string.bytes();
+            } else if (argument instanceof Double number) {
+                command[i] = argument(number);
+            } else {
+                throw ErrorTable.raised("Lua redis lib command arguments must be strings or integers");
+            }
+        }
+        return command;
+    }
+
+    /** Formats a number as an argument of a command. Redis 7.2 prints it like a score, but minus zero as 0. */
+    private static byte[] argument(double number) {
+        return Double.isNaN(number) ? Ascii.bytes("nan") : ScoreText.packed(number);
+    }
+
+    private @Nullable Object[] checkPermission(Arguments call) {
+        Boolean allowed = host().mayRun(command(call));
+        if (allowed == null) {
+            throw ErrorTable.raised("Invalid command passed to redis.acl_check_cmd()");
+        }
+        return Arguments.results(allowed);
+    }
+
+    private @Nullable Object[] setProtocol(Arguments call) {
+        if (call.count() != 1) {
+            throw ErrorTable.raised("redis.setresp() requires one argument.");
+        }
+        int version = integer(call, 1);
+        if (version != 2 && version != 3) {
+            throw ErrorTable.raised("RESP version must be 2 or 3.");
+        }
+        reply.resp3(version == 3);
+        return Arguments.nothing();
+    }
+
+    /** Converts an argument to an integer; 0 if it is not a number. */
+    private static int integer(Arguments call, int number) {
+        Double value = VirtualMachine.toNumber(call.get(number));
+        return value == null ? 0 : (int) VirtualMachine.toLong(value);
+    }
+
+    private static @Nullable Object[] setReplication(Arguments call) {
+        if (call.count() != 1) {
+            throw ErrorTable.raised("redis.set_repl() requires one argument.");
+        }
+        if ((integer(call, 1) & ~REPL_ALL) != 0) {
+            throw ErrorTable.raised("Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE.");
+        }
+        return Arguments.nothing(); // no effect: the replicas need every write to stay equal
+    }
+
+    // ---- values ----
+
+    private static @Nullable Object[] errorReply(Arguments call) {
+        if (call.count() != 1 || !(call.get(1) instanceof LuaString)) {
+            return wrongArgument();
+        }
+        String text = call.text(1);
+        return Arguments.results(ErrorTable.of(ErrorTable.withCode(text.startsWith("-") ? text : "-" + text)));
+    }
+
+    private static @Nullable Object[] statusReply(Arguments call) {
+        if (call.count() != 1 || !(call.get(1) instanceof LuaString status)) {
+            return wrongArgument();
+        }
+        LuaTable table = new LuaTable();
+        table.put("ok", status);
+        return Arguments.results(table);
+    }
+
+    /** Returns the error instead of raising it, as in Redis. */
+    private static @Nullable Object[] wrongArgument() {
+        return Arguments.results(ErrorTable.of("ERR wrong number or type of arguments"));
+    }
+
+    private static @Nullable Object[] sha1(Arguments call) {
+        if (call.count() != 1) {
+            throw ErrorTable.raised("wrong number of arguments");
+        }
+        LuaString text = VirtualMachine.toLuaString(call.get(1));
+        byte[] bytes = text == null ? new byte[0] : text.bytes();
+        call.machine().beforeLongWork(bytes.length / 16);
+        return Arguments.results(LuaString.of(sha1(bytes)));
+    }
+
+    /** Returns the digest in hexadecimal digits. */
+    static String sha1(byte[] bytes) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-1", e);
+        }
+    }
+
+    private @Nullable Object[] log(Arguments call) {
+        if (call.count() < 2) {
+            throw ErrorTable.raised("redis.log() requires two arguments or more.");
+        }
+        if (VirtualMachine.toNumber(call.get(1)) == null) {
+            throw ErrorTable.raised("First argument must be a number (log level).");
+        }
+        int level = integer(call, 1);
+        if (level < 0 || level >= LEVELS.length) {
+            throw ErrorTable.raised("Invalid debug level.");
+        }
+        StringBuilder text = new StringBuilder();
+        for (int i = 2; i <= call.count() && text.length() < ScriptLog.MAX_MESSAGE_CHARS; i++) {
+            LuaString piece = VirtualMachine.toLuaString(call.get(i));
+            if (piece != null) {
+                text.append(i == 2 ? "" : " ").append(piece);
+            }
+        }
+        String line = log.isEnabledForLevel(LOG_LEVELS[level]) ? scriptLog.line(text) : null;
+        if (line != null) {
+            log.atLevel(LOG_LEVELS[level]).log("{}", line);
+        }
+        return Arguments.nothing();
+    }
+}

@@ -1,0 +1,146 @@
+package dev.rondo.server.scripting;
+
+import dev.rondo.lua.MemoryGauge;
+import dev.rondo.server.encoding.HashTable;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scripts that a node knows, by digest. Scripts from SCRIPT LOAD stay. Of the scripts from EVAL, the least recently
+ * used ones are evicted. Thread-safe.
+ */
+public final class ScriptCache {
+    /** Maximum number of scripts from EVAL, as in Redis 7.4. */
+    private static final int MAX_EVALUATED = 500;
+
+    /** All scripts from EVAL together may use this fraction of the heap: 1/64. */
+    private static final int PARTS_OF_HEAP = 64;
+
+    private static final int BYTES_PER_SCRIPT = 200; // approximate overhead, besides text and code
+
+    /** A script, and its size including the compiled code. */
+    private static final class Cached extends HashTable.Node<Cached> {
+        private final Script script;
+        private final long sizeBytes;
+
+        Cached(Script script) {
+            super(script.body());
+            this.script = script;
+            this.sizeBytes = script.body().length + MemoryGauge.measure(script.code()) + BYTES_PER_SCRIPT;
+        }
+    }
+
+    private final long maxEvaluatedBytes;
+    private final Map<String, Cached> loaded = new HashMap<>();
+    private final LinkedHashMap<String, Cached> evaluated = new LinkedHashMap<>(16, 0.75f, true);
+    /** All scripts by their text, for lookups without a digest. */
+    private final HashTable<Cached> byText = new HashTable<>();
+
+    private long loadedBytes;
+    private long evaluatedBytes;
+    private long evicted;
+
+    public ScriptCache() {
+        this(Runtime.getRuntime().maxMemory() / PARTS_OF_HEAP);
+    }
+
+    /**
+     * Creates a cache in which the scripts from EVAL may use {@code maxEvaluatedBytes} bytes. One script always stays.
+     */
+    ScriptCache(long maxEvaluatedBytes) {
+        this.maxEvaluatedBytes = maxEvaluatedBytes;
+    }
+
+    /** Returns the script with a digest, ignoring case; null if it is unknown. */
+    public synchronized @Nullable Script find(String sha1) {
+        String key = sha1.toLowerCase(Locale.ROOT);
+        Cached cached = loaded.get(key);
+        Cached found = cached != null ? cached : evaluated.get(key);
+        return found == null ? null : found.script;
+    }
+
+    /**
+     * Returns the script with a text. Adds it to the cache if it is new.
+     *
+     * @param stays whether to protect the script from eviction
+     */
+    public Script define(byte[] body, boolean stays) throws ScriptException {
+        Script same = stays ? null : find(body);
+        if (same != null) {
+            return same;
+        }
+        String sha1 = RedisLibrary.sha1(body);
+        Script known = find(sha1);
+        if (known != null && !stays) {
+            return known;
+        }
+        Script script = known != null ? known : Script.of(sha1, body);
+        add(script, stays);
+        return script;
+    }
+
+    /** Returns the script with a text; null if it is unknown. */
+    public synchronized @Nullable Script find(byte[] body) {
+        Cached cached = byText.find(body);
+        if (cached == null) {
+            return null;
+        }
+        evaluated.get(cached.script.sha1()); // marks the script as recently used
+        return cached.script;
+    }
+
+    /** Adds a script. It stays until a flush or, unless {@code stays} is true, until other scripts need the space. */
+    private synchronized void add(Script script, boolean stays) {
+        Cached cached = new Cached(script);
+        forget(evaluated.get(script.sha1()));
+        if (loaded.containsKey(script.sha1())) {
+            return;
+        }
+        byText.add(cached);
+        if (stays) {
+            loaded.put(script.sha1(), cached);
+            loadedBytes += cached.sizeBytes;
+            return;
+        }
+        evaluated.put(script.sha1(), cached);
+        evaluatedBytes += cached.sizeBytes;
+        while (evaluated.size() > MAX_EVALUATED || evaluatedBytes > maxEvaluatedBytes && evaluated.size() > 1) {
+            forget(evaluated.values().iterator().next());
+            evicted++;
+        }
+    }
+
+    private void forget(@Nullable Cached cached) {
+        if (cached != null) {
+            evaluated.remove(cached.script.sha1());
+            byText.remove(cached.script.body());
+            evaluatedBytes -= cached.sizeBytes;
+        }
+    }
+
+    /** Forgets every script. */
+    public synchronized void flush() {
+        loaded.clear();
+        evaluated.clear();
+        byText.clear();
+        loadedBytes = 0;
+        evaluatedBytes = 0;
+    }
+
+    public synchronized int size() {
+        return loaded.size() + evaluated.size();
+    }
+
+    /** Returns the memory of the scripts in bytes. */
+    public synchronized long bytes() {
+        return loadedBytes + evaluatedBytes;
+    }
+
+    /** Returns the number of evicted scripts. */
+    public synchronized long evicted() {
+        return evicted;
+    }
+}

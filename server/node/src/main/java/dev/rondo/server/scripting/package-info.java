@@ -1,0 +1,3 @@
+/** Lua scripts: the interpreter with its sandbox and libraries, and the known scripts and function libraries. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.scripting;

@@ -1,0 +1,143 @@
+package dev.rondo.server.transport;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.server.proto.TransportProtos.ConnectRequest;
+import dev.rondo.server.proto.TransportProtos.ConnectResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelPromise;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Does the called node's part of the handshake, and then moves each channel to the event loop of its purpose. Callers
+ * that have proven nothing are few, get little memory and time, and never reach those loops. Confined to one loop.
+ */
+final class Acceptor extends ChannelInitializer<Channel> {
+    static final long HANDSHAKE_TIMEOUT_MS = 5000;
+
+    /** With more unfinished handshakes, the oldest is closed. So silent strangers keep no node out. */
+    static final int MAX_HANDSHAKES = 128;
+
+    /** What becomes of a call from a node of this cluster. */
+    sealed interface Decision {}
+
+    /** {@code taker} gets the channel on {@code loop}. */
+    record Accept(EventLoop loop, Consumer<Channel> taker) implements Decision {}
+
+    record Refuse(String reason) implements Decision {}
+
+    /** Decides about the calls. */
+    interface Policy {
+        Decision decide(ConnectRequest request) throws IOException;
+    }
+
+    private final ClusterSecurity security;
+    private final Policy policy;
+    private final TransportStats stats;
+    private final Set<Handshake> unfinished = new LinkedHashSet<>();
+
+    Acceptor(ClusterSecurity security, Policy policy, TransportStats stats) {
+        this.security = security;
+        this.policy = policy;
+        this.stats = stats;
+    }
+
+    @Override
+    protected void initChannel(Channel channel) {
+        if (unfinished.size() >= MAX_HANDSHAKES) {
+            unfinished.iterator().next().fail(new IOException("too many callers have not finished their handshakes"));
+        }
+        Handshake handshake = new Handshake(channel);
+        unfinished.add(handshake);
+        Transport.prepare(channel, new HelloExchange(security, false), handshake);
+    }
+
+    private final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
+        private final Channel channel;
+        private final Future<?> timeout;
+        private boolean isFinished;
+
+        Handshake(Channel channel) {
+            this.channel = channel;
+            this.timeout = channel.eventLoop()
+                    .schedule(
+                            () -> fail(new IOException("it has not finished the handshake in time")),
+                            HANDSHAKE_TIMEOUT_MS,
+                            TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
+            if (isFinished) {
+                throw new ProtocolException("it has not waited for the response");
+            }
+            Decision decision = policy.decide(ConnectRequest.parseFrom(frame.nioBuffer()));
+            finish();
+            if (decision instanceof Accept accept) {
+                channel.deregister().addListener(left -> moveTo(accept.loop(), accept.taker()));
+            } else if (decision instanceof Refuse refuse) {
+                respond(refuse.reason()).addListener(ChannelFutureListener.CLOSE);
+            }
+        }
+
+        /** The caller is silent until it has the response, so no input is under way while the channel moves. */
+        private void moveTo(EventLoop loop, Consumer<Channel> taker) {
+            ChannelPromise registration = new DefaultChannelPromise(channel, loop);
+            loop.register(registration.addListener(done -> {
+                if (done.isSuccess() && channel.isActive()) {
+                    respond("");
+                    Frames.removeCodec(channel.pipeline().remove(this));
+                    taker.accept(channel);
+                }
+            }));
+        }
+
+        private ChannelFuture respond(String refusal) {
+            return channel.writeAndFlush(
+                    Frames.of(ConnectResponse.newBuilder().setRefusal(refusal).build()));
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            finish();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause instanceof IOException && !(cause instanceof InvalidProtocolBufferException)) {
+                finish(); // a reset, as from a node that stops; the decoders wrap their errors
+            }
+            fail(cause);
+        }
+
+        void fail(Throwable cause) {
+            if (!isFinished) {
+                stats.refusedCalls.happened(HelloExchange.describe(channel.remoteAddress(), cause));
+            }
+            finish();
+            channel.close();
+        }
+
+        private void finish() {
+            if (!isFinished) {
+                isFinished = true;
+                unfinished.remove(this);
+                timeout.cancel(false);
+            }
+        }
+    }
+}

@@ -1,0 +1,396 @@
+package dev.rondo.server.transport;
+
+import dev.rondo.membership.Identity;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.group.LinkCut;
+import dev.rondo.membership.group.LinkStats;
+import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.server.net.Listener;
+import dev.rondo.server.proto.TransportProtos.ConnectRequest;
+import dev.rondo.server.transport.Acceptor.Accept;
+import dev.rondo.server.transport.Acceptor.Decision;
+import dev.rondo.server.transport.Acceptor.Refuse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of one node with the other nodes. It sends messages, and opens channels for other protocols. Each
+ * node and {@link Purpose} has its own socket and its own bounded queue, so a frozen node delays nobody else.
+ *
+ * <p>Thread-safe. Only {@link #listen} and {@link #close} block.
+ */
+public final class Transport implements AutoCloseable {
+    static final int MAX_MESSAGE_BYTES = 1 << 30;
+
+    /** Maximum number of nodes outside the view that are remembered. */
+    static final int MAX_OUTSIDERS = 256;
+
+    static final String LINK_IS_CUT = "the link is broken on purpose";
+
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final int PROCESSORS_PER_DATA_LOOP = 4;
+
+    private record ChannelTaker(EventLoopGroup loops, BiConsumer<Identity, Channel> taker) {}
+
+    private final Identity self;
+    private final Function<NodeId, @Nullable InetSocketAddress> directory;
+    private final TransportStats stats = new TransportStats();
+    private final Map<Purpose, MessageHandler> handlers = new ConcurrentHashMap<>();
+    private final Map<Purpose, ChannelTaker> takers = new ConcurrentHashMap<>();
+    private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>(); // changed under this object's lock
+    private final AtomicLong sessions = new AtomicLong();
+
+    // Heartbeats wait neither for strangers nor for the encryption of data.
+    private final EventLoopGroup acceptLoop = newLoops("transport-accept", 1);
+    private final EventLoopGroup controlLoop = newLoops("transport-control", 1);
+    private final EventLoopGroup dataLoops = newLoops(
+            "transport-data", Math.max(1, Runtime.getRuntime().availableProcessors() / PROCESSORS_PER_DATA_LOOP));
+
+    private volatile @Nullable Connector connector; // null unless this node listens
+
+    /**
+     * Creates a transport that reaches nobody until {@link #listen}.
+     *
+     * @param directory finds the transport of a node without blocking. If it returns null, the last known address of
+     *     the node is used
+     */
+    public Transport(Identity self, Function<NodeId, @Nullable InetSocketAddress> directory) {
+        this.self = self;
+        this.directory = directory;
+    }
+
+    private static EventLoopGroup newLoops(String name, int count) {
+        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), Listener.newIo());
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @throws IOException with one sentence for the user
+     */
+    public void listen(InetSocketAddress address, ClusterSecurity security) throws IOException {
+        if (address.isUnresolved()) {
+            throw new IOException("the bus address " + address.getHostString() + " cannot be resolved");
+        }
+        ChannelFuture bound = Listener.bootstrap(acceptLoop)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childHandler(new Acceptor(security, this::decide, stats))
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            String port = "transport port " + address.getPort() + " (bus port "
+                    + (address.getPort() - BusConfig.TRANSPORT_PORT_OFFSET) + " + " + BusConfig.TRANSPORT_PORT_OFFSET
+                    + ")";
+            String reason = String.valueOf(bound.cause().getMessage());
+            throw new BindException(
+                    reason.contains("in use")
+                            ? port + " is already in use"
+                            : "cannot listen on " + address.getHostString() + " for " + port + ": " + reason);
+        }
+        connector = new Connector(self, address, security);
+    }
+
+    // ---- messages ----
+
+    /** Sets who gets the messages of a purpose. Until then, calls for it are refused. */
+    public void receive(Purpose purpose, MessageHandler handler) {
+        handlers.put(purpose, handler);
+    }
+
+    /**
+     * Sends a copy of {@code message[0..length)}. Messages of one purpose keep their order. Those of {@link
+     * Purpose#REPLICATION} go only to members. All others go to any node with a known address, and can get lost.
+     *
+     * @return false if the message is not even queued
+     */
+    public boolean send(NodeId to, Purpose purpose, byte[] message, int length) {
+        MessageSender sender = senderTo(to, purpose);
+        if (sender == null) {
+            return false;
+        }
+        ByteBuf copy = PooledByteBufAllocator.DEFAULT.ioBuffer(length).writeBytes(message, 0, length);
+        boolean isQueued = sender.send(length, () -> copy);
+        if (!isQueued) {
+            copy.release();
+        }
+        return isQueued;
+    }
+
+    /**
+     * Like the other {@code send}, but an event loop makes the message, and only if there is room for it.
+     *
+     * @param sizeBytes about the size of the message
+     * @param parts their remaining bytes are the message, and must not change any more
+     */
+    public boolean send(NodeId to, Purpose purpose, long sizeBytes, Supplier<ByteBuffer[]> parts) {
+        MessageSender sender = senderTo(to, purpose);
+        return sender != null && sender.send(sizeBytes, () -> Unpooled.wrappedBuffer(parts.get()));
+    }
+
+    private @Nullable MessageSender senderTo(NodeId node, Purpose purpose) {
+        Peer peer = peer(node);
+        MessageSender sender = peer.senders.get(purpose);
+        return sender != null || connector == null ? sender : addSender(peer, purpose);
+    }
+
+    private synchronized @Nullable MessageSender addSender(Peer peer, Purpose purpose) {
+        ConnectRequest.Builder request = request(peer.id, purpose).setSession(sessions.incrementAndGet());
+        if (purpose.isReliable()) {
+            Identity member = peer.member;
+            if (member == null) {
+                return null;
+            }
+            request.setCalleeIncarnation(member.incarnation());
+        }
+        EventLoop loop = loopFor(purpose);
+        return peer.senders.computeIfAbsent(
+                purpose,
+                absent -> new MessageSender(
+                        peer, purpose, loop, first -> call(peer, request.setFirstMessage(first), loop), stats));
+    }
+
+    private EventLoop loopFor(Purpose purpose) {
+        return purpose == Purpose.CONTROL ? controlLoop.next() : dataLoops.next();
+    }
+
+    // ---- channels for other protocols ----
+
+    /**
+     * Opens a channel to a node that {@linkplain #accept accepts} the purpose. The result completes on {@code loop}.
+     * The pipeline then has only the {@link SslHandler}, if any, and the caller speaks first. A failure takes a few
+     * seconds at most, and its message is one sentence. The transport never closes such a channel. A broken link only
+     * prevents new ones.
+     */
+    public Future<Channel> connect(Identity to, Purpose purpose, EventLoop loop) {
+        Peer peer = peer(to.id());
+        if (peer.isCut()) {
+            return loop.newFailedFuture(new IOException(LINK_IS_CUT));
+        }
+        return call(peer, request(to.id(), purpose).setCalleeIncarnation(to.incarnation()), loop);
+    }
+
+    /**
+     * Sets who gets the channels that nodes {@linkplain #connect open} for a purpose. Until then, they are refused.
+     *
+     * @param loops made with {@link Listener#newIo}
+     * @param taker gets the caller and the active channel, on one of the loops and before any input
+     */
+    public void accept(Purpose purpose, EventLoopGroup loops, BiConsumer<Identity, Channel> taker) {
+        takers.put(purpose, new ChannelTaker(loops, taker));
+    }
+
+    // ---- handshakes ----
+
+    private static ConnectRequest.Builder request(NodeId callee, Purpose purpose) {
+        return ConnectRequest.newBuilder().setCalleeId(callee.hex()).setPurpose(purpose.code);
+    }
+
+    private Future<Channel> call(Peer peer, ConnectRequest.Builder request, EventLoop loop) {
+        Connector present = connector;
+        InetSocketAddress address = lookUp(peer);
+        if (present == null || address == null) {
+            return loop.newFailedFuture(new IOException("the address of the node is unknown"));
+        }
+        if (peer.isCut(LinkCut.OUTGOING)) {
+            return loop.newFailedFuture(new IOException(LINK_IS_CUT));
+        }
+        return present.connect(address, request, loop);
+    }
+
+    private @Nullable InetSocketAddress lookUp(Peer peer) {
+        peer.seenAtNs = System.nanoTime();
+        InetSocketAddress found = directory.apply(peer.id);
+        if (found != null) {
+            peer.address = found;
+        }
+        return peer.address;
+    }
+
+    private Decision decide(ConnectRequest request) throws IOException {
+        if (!request.getCalleeId().equals(self.id().hex())) {
+            return new Refuse("another node has this address now");
+        }
+        if (request.hasCalleeIncarnation() && request.getCalleeIncarnation() != self.incarnation()) {
+            return new Refuse("the node has restarted");
+        }
+        Purpose purpose = Purpose.of(request.getPurpose());
+        if (purpose == null) {
+            return new Refuse("the node knows no connections with purpose " + request.getPurpose());
+        }
+        Identity caller = new Identity(new NodeId(request.getCallerId()), request.getCallerIncarnation());
+        Peer peer = peer(caller.id());
+        peer.address = new InetSocketAddress(
+                InetAddress.getByAddress(request.getCallerIp().toByteArray()), request.getCallerPort());
+        peer.seenAtNs = System.nanoTime();
+        ChannelTaker taker = takers.get(purpose);
+        if (taker == null) {
+            return decideForMessages(peer, caller, purpose, request);
+        }
+        if (peer.isCut()) {
+            return new Refuse(LINK_IS_CUT);
+        }
+        if (taker.loops.isShuttingDown()) {
+            return new Refuse("the node stops");
+        }
+        return new Accept(taker.loops.next(), channel -> taker.taker.accept(caller, channel));
+    }
+
+    private Decision decideForMessages(Peer peer, Identity caller, Purpose purpose, ConnectRequest request) {
+        MessageHandler handler = handlers.get(purpose);
+        Identity member = peer.member;
+        if (handler == null) {
+            return new Refuse("the node takes no " + purpose + " connections now");
+        }
+        if (purpose.isReliable() && peer.isCut(LinkCut.INCOMING)) {
+            return new Refuse(LINK_IS_CUT);
+        }
+        if (purpose.isReliable() && member != null && !member.equals(caller)) {
+            return new Refuse("the node has another incarnation of this one in its view");
+        }
+        MessageReceiver receiver = peer.receivers.computeIfAbsent(
+                purpose, absent -> new MessageReceiver(peer, purpose, loopFor(purpose), handler, stats));
+        return new Accept(
+                receiver.loop,
+                channel -> receiver.attach(channel, caller, request.getSession(), request.getFirstMessage()));
+    }
+
+    /** Prepares a new channel at either end. */
+    static void prepare(Channel channel, HelloExchange hello, ChannelHandler handshake) {
+        channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
+        channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        channel.pipeline().addLast(hello);
+        Frames.addCodec(channel.pipeline(), Frames.MAX_HANDSHAKE_BYTES);
+        channel.pipeline().addLast(handshake);
+    }
+
+    // ---- peers ----
+
+    private Peer peer(NodeId node) {
+        Peer known = peers.get(node);
+        return known != null ? known : addPeer(node);
+    }
+
+    private synchronized Peer addPeer(NodeId node) {
+        List<Peer> outsiders = peers.values().stream()
+                .filter(each -> each.member == null && !each.isCut())
+                .toList();
+        if (outsiders.size() >= MAX_OUTSIDERS) {
+            Peer oldest = Collections.min(outsiders, (a, b) -> Long.signum(a.seenAtNs - b.seenAtNs));
+            peers.remove(oldest.id);
+            oldest.close();
+        }
+        return peers.computeIfAbsent(node, Peer::new);
+    }
+
+    /**
+     * Sets the other members of the view, each with its incarnation. Drops the replication messages for nodes that have
+     * left or restarted.
+     */
+    public synchronized void membersChanged(Map<NodeId, Long> members) {
+        members.keySet().forEach(node -> lookUp(peer(node)));
+        for (Peer peer : peers.values()) {
+            Long incarnation = members.get(peer.id);
+            Identity member = incarnation == null ? null : new Identity(peer.id, incarnation);
+            if (!Objects.equals(member, peer.member)) {
+                peer.member = member;
+                MessageSender ended = peer.senders.remove(Purpose.REPLICATION);
+                if (ended != null) {
+                    ended.close();
+                }
+            }
+        }
+    }
+
+    /** Breaks the link with a node on purpose, also after that node restarts. Replaces an earlier cut. */
+    public void breakLink(NodeId node, LinkCut cut) {
+        peer(node).cut(cut);
+    }
+
+    public void healLink(NodeId node) {
+        peer(node).cut(null);
+    }
+
+    public TransportStats stats() {
+        return stats;
+    }
+
+    /** Adds this transport's messages with a node to the stats of other traffic. */
+    public LinkStats addTraffic(NodeId node, LinkStats other) {
+        Peer peer = peers.get(node);
+        if (peer == null) {
+            return other;
+        }
+        return new LinkStats(
+                other.createTimeMs(),
+                other.sentMessages() + peer.sentMessages.sum(),
+                other.sentBytes() + peer.sentBytes.sum(),
+                other.receivedMessages() + peer.receivedMessages.sum(),
+                other.receivedBytes() + peer.receivedBytes.sum());
+    }
+
+    /** Runs a task soon. Returns false if the executor has ended. */
+    static boolean execute(Executor executor, Runnable task) {
+        try {
+            executor.execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false;
+        }
+    }
+
+    /** Closes the port and all connections, and waits up to 3 s until the handlers have returned. */
+    @Override
+    public void close() {
+        connector = null;
+        long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
+        stop(acceptLoop, deadlineNs);
+        peers.values().forEach(Peer::close);
+        stop(controlLoop, deadlineNs);
+        stop(dataLoops, deadlineNs);
+        try {
+            for (Peer peer : peers.values()) {
+                for (MessageReceiver receiver : peer.receivers.values()) {
+                    receiver.awaitClosed(deadlineNs);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void stop(EventLoopGroup loops, long deadlineNs) {
+        loops.shutdownGracefully(0, CLOSE_TIMEOUT_NS, TimeUnit.NANOSECONDS)
+                .awaitUninterruptibly(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+}

@@ -1,0 +1,34 @@
+package dev.rondo.server.transport;
+
+import dev.rondo.membership.group.RateLimitedWarning;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts the faults of a transport. Thread-safe. */
+public final class TransportStats {
+    private static final Logger log = LoggerFactory.getLogger(Transport.class);
+
+    final RateLimitedWarning refusedCalls = new RateLimitedWarning(log, "calls refused on the transport port");
+    final RateLimitedWarning invalidFrames = new RateLimitedWarning(log, "invalid frames or messages from nodes");
+    final RateLimitedWarning overflows =
+            new RateLimitedWarning(log, "messages dropped because their receiver does not keep up");
+    final LongAdder brokenConnections = new LongAdder();
+
+    TransportStats() {}
+
+    /** Callers with another secret, cluster or protocol version, and those that are no nodes at all. */
+    public long refusedCalls() {
+        return refusedCalls.count();
+    }
+
+    /** Connections to other nodes that have failed or stalled while messages were under way. */
+    public long brokenConnections() {
+        return brokenConnections.sum();
+    }
+
+    /** Messages that did not fit into the queue for their receiver. */
+    public long droppedMessages() {
+        return overflows.count();
+    }
+}

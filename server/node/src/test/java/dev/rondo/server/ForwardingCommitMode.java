@@ -1,0 +1,39 @@
+package dev.rondo.server;
+
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.CommitStats;
+import dev.rondo.server.keyspace.Slot;
+import org.jspecify.annotations.Nullable;
+
+/** Forwards the abstract methods to another commit mode. A test overrides what it wants to change. */
+interface ForwardingCommitMode extends CommitMode {
+    CommitMode inner();
+
+    @Override
+    default CommitPath path() {
+        return inner().path();
+    }
+
+    @Override
+    default CommitRules rules() {
+        return inner().rules();
+    }
+
+    @Override
+    default int replicas(Slot slot) {
+        return inner().replicas(slot);
+    }
+
+    @Override
+    default CommitStats figures() {
+        return inner().figures();
+    }
+
+    @Override
+    default @Nullable CommitLedger newLedger(Runnable progress) {
+        return inner().newLedger(progress);
+    }
+}

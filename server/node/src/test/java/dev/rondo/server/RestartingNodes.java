@@ -1,0 +1,112 @@
+package dev.rondo.server;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.config.StartException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Three nodes inside the test that keep their ports and folders. The clock of node 0 can be wrong. */
+final class RestartingNodes implements AutoCloseable {
+    private final Path folder;
+    private final List<String> directives;
+    private final List<Integer> ports = List.copyOf(FreePorts.take(3));
+    private final Map<Integer, RondoServer> running = new ConcurrentSkipListMap<>();
+
+    /** The error of the clock of node 0. */
+    volatile long clockErrorMs;
+
+    /** The hooks for nodes that start from now on. */
+    volatile TestHooks hooks = TestHooks.NONE;
+
+    /** The port of the gateway of node 0; 0 for none. */
+    volatile int gatewayPort;
+
+    RestartingNodes(Path folder, String... directives) {
+        this.folder = folder;
+        this.directives = List.of(directives);
+    }
+
+    static void eventually(Callable<Boolean> condition) {
+        await().atMost(Duration.ofSeconds(90)).pollDelay(Duration.ZERO).until(condition);
+    }
+
+    /** Starts nodes side by side, because they wait for one another. */
+    void start(int... numbers) {
+        IntStream.of(numbers)
+                .mapToObj(
+                        number -> CompletableFuture.runAsync(() -> startOne(number), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private void startOne(int number) {
+        String seeds = ports.stream()
+                .map(port -> "127.0.0.1:" + (port + FreePorts.BUS_OFFSET))
+                .collect(Collectors.joining(" "));
+        RondoServerBuilder builder = RondoServer.builder()
+                .with(hooks.withClock(() -> System.currentTimeMillis() + (number == 0 ? clockErrorMs : 0)))
+                .lines(List.of("io-threads 1", "rebalance-slots 16384", "loglevel warning"))
+                .lines(directives)
+                .set("dir", folder.resolve("node" + number).toString())
+                .set("port", Integer.toString(ports.get(number)))
+                .set("gateway-port", Integer.toString(number == 0 ? gatewayPort : 0))
+                .set("join", seeds);
+        try {
+            running.put(number, builder.start());
+        } catch (StartException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    RondoServer node(int number) {
+        return running.get(number);
+    }
+
+    /** Waits until these nodes form one cluster, in which all slots have their copies. */
+    void awaitWhole(int... numbers) {
+        eventually(() -> IntStream.of(numbers)
+                .mapToObj(running::get)
+                .allMatch(node -> node.table().members().size() == numbers.length
+                        && !node.table().hasMoves()
+                        && node.obstacle() == null));
+    }
+
+    Object ask(int number, String... command) {
+        try (WireClient client = WireClient.to(ports.get(number))) {
+            return client.call(command);
+        }
+    }
+
+    /** Asks a node, and follows its redirects until the slot is served. */
+    Object route(int first, String... command) {
+        Object[] reply = new Object[1];
+        eventually(() -> {
+            reply[0] = ask(first, command);
+            if (reply[0] instanceof WireClient.Err error && error.text().startsWith("MOVED")) {
+                reply[0] = ask(ports.indexOf(Integer.valueOf(error.text().replaceAll(".*:", ""))), command);
+            }
+            return !(reply[0] instanceof WireClient.Err error && error.text().matches("(MOVED|CLUSTERDOWN) .*"));
+        });
+        return reply[0];
+    }
+
+    void killAll() {
+        running.values().forEach(node -> node.crash(0));
+        running.clear();
+    }
+
+    @Override
+    public void close() {
+        killAll();
+    }
+}

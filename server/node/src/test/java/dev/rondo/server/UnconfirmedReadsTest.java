@@ -1,0 +1,144 @@
+package dev.rondo.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.rondo.server.WireClient.Err;
+import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.Condition;
+import dev.rondo.server.commit.Effects;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every reply that shows something of a slot can be refused by the commit mode. This one refuses all of them. */
+class UnconfirmedReadsTest {
+    private final PlainNode node = PlainNode.with(TestHooks.NONE.withCommits(Refusing::new));
+    private final WireClient client = node.connect();
+
+    /** Turns the reply to each read into an error with the slots. */
+    private record Refusing(CommitMode inner) implements ForwardingCommitMode {
+        @Override
+        public CommitLedger newLedger(Runnable progress) {
+            return new Reads();
+        }
+    }
+
+    private record Slots(List<Integer> indexes) implements CommitLedger.Parcel, Condition {
+        @Override
+        public boolean decide() {
+            return true;
+        }
+
+        @Override
+        public boolean reconsider() {
+            return true;
+        }
+
+        @Override
+        public boolean decideEach() {
+            return true;
+        }
+
+        @Override
+        public String error(int first, int next, boolean withTls) {
+            return refusal(indexes.subList(first, next));
+        }
+    }
+
+    private static final class Reads implements CommitLedger {
+        private final List<Integer> slots = new ArrayList<>();
+
+        @Override
+        public void commit(Effects effects, long nowMs) {}
+
+        @Override
+        public void read(Slot slot) {
+            slots.add(slot.index());
+        }
+
+        @Override
+        public int size() {
+            return slots.size();
+        }
+
+        @Override
+        public void truncate(int newSize) {
+            slots.subList(newSize, slots.size()).clear();
+        }
+
+        @Override
+        public Parcel handOver(int kept) {
+            Slots parcel = new Slots(List.copyOf(slots.subList(kept, slots.size())));
+            truncate(kept);
+            return parcel;
+        }
+
+        @Override
+        public void adopt(Parcel commits) {
+            slots.addAll(((Slots) commits).indexes);
+        }
+
+        @Override
+        public Condition take() {
+            return (Slots) handOver(0);
+        }
+    }
+
+    private static String refusal(List<Integer> slots) {
+        return "UNCONFIRMED " + new TreeSet<>(slots);
+    }
+
+    private static Err refusal(String... keys) {
+        return new Err(refusal(
+                List.of(keys).stream().map(key -> KeySlot.of(Ascii.bytes(key))).toList()));
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    @Test
+    void aReadIsRefusedAndAWriteIsNot() {
+        assertEquals("OK", client.call("SET", "a", "1"));
+        assertEquals(refusal("a"), client.call("GET", "a"));
+        assertEquals("PONG", client.call("PING"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "BLPOP a b 0.01",
+                "BRPOP a b 0.01",
+                "BZPOPMIN a b 0.01",
+                "BLMPOP 0.01 2 a b LEFT",
+                "XREAD BLOCK 10 STREAMS a b $ $"
+            })
+    void whoWaitsInVainHasReadItsKeys(String command) {
+        assertEquals(refusal("a", "b"), client.call(command.split(" ")));
+    }
+
+    @Test
+    void thatIsTrueTooIfAnotherClientEndsTheWait() {
+        String id = client.call("CLIENT", "ID").toString();
+        WireClient other = node.connect();
+        for (String how : List.of("TIMEOUT", "ERROR")) {
+            client.send("BLPOP", "a", "0");
+            while (!other.call("CLIENT", "UNBLOCK", id, how).equals(1L)) {
+                Thread.onSpinWait();
+            }
+            assertEquals(
+                    how.equals("TIMEOUT") ? refusal("a") : new Err("UNBLOCKED client unblocked via CLIENT UNBLOCK"),
+                    client.read());
+        }
+    }
+}

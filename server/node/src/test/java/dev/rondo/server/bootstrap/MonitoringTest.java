@@ -1,0 +1,178 @@
+package dev.rondo.server.bootstrap;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.PlainNode;
+import dev.rondo.server.RondoServer;
+import dev.rondo.server.WireClient;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Asks nodes as Prometheus and Kubernetes do. */
+@Timeout(120)
+class MonitoringTest {
+    private static final Path DASHBOARD = Path.of("../..", "examples", "monitoring", "grafana-dashboard.json");
+    private static final Path ALERTS = Path.of("../..", "examples", "monitoring", "alerts.yml");
+    private static final Path MANUAL = Path.of("../docs", "reference", "metrics.md");
+    private static final Pattern METRIC = Pattern.compile("\\b(rondo|jvm|process)_[a-z0-9_]*[a-z0-9]");
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    private HttpResponse<String> get(int port, String path, String... headers) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+        try {
+            return http.send(
+                    (headers.length == 0 ? request : request.headers(headers)).build(),
+                    HttpResponse.BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static boolean has(String metrics, String line) {
+        return metrics.lines().anyMatch(line::equals);
+    }
+
+    @Test
+    void prometheusReadsWhatClientsHaveDone() throws IOException {
+        int port = PlainNode.freePort();
+        try (PlainNode node = new PlainNode("metrics-port", Integer.toString(port))) {
+            WireClient client = node.connect();
+            client.call("SET", "a", "1");
+            client.call("GET", "a");
+            client.call("GET", "b");
+            client.call("INCR", "a", "b");
+            client.call("LPUSH", "a", "b");
+            String metrics = get(port, "/metrics").body();
+            assertTrue(has(metrics, "rondo_commands_total{command=\"get\"} 2.0"), metrics);
+            assertTrue(has(metrics, "rondo_commands_rejected_total{command=\"incr\"} 1.0"), metrics);
+            assertTrue(has(metrics, "rondo_commands_failed_total{command=\"lpush\"} 1.0"), metrics);
+            assertTrue(has(metrics, "rondo_command_duration_seconds_bucket{command=\"get\",le=\"+Inf\"} 2"), metrics);
+            assertTrue(has(metrics, "rondo_keyspace_hits_total 1.0"), metrics);
+            assertTrue(has(metrics, "rondo_keyspace_misses_total 1.0"), metrics);
+            assertTrue(has(metrics, "rondo_keys{database=\"0\"} 1.0"), metrics);
+            assertTrue(has(metrics, "rondo_clients_connected 1.0"), metrics);
+
+            HttpResponse<String> openMetrics =
+                    get(port, "/metrics", "Accept", "application/openmetrics-text;version=1.0.0,text/plain;q=0.1");
+            assertTrue(openMetrics.body().endsWith("# EOF\n"));
+            assertTrue(openMetrics
+                    .headers()
+                    .firstValue("Content-Type")
+                    .orElse("")
+                    .startsWith("application/openmetrics-text"));
+            String binary = "application/vnd.google.protobuf;encoding=delimited,text/plain;q=0.5"; // not offered
+            assertTrue(get(port, "/metrics", "Accept", binary).body().startsWith("# HELP"));
+            assertEquals(200, get(port, "/live").statusCode());
+            assertEquals(200, get(port, "/ready").statusCode());
+        }
+    }
+
+    @Test
+    void aLogThatCannotBeginIsEnabledAsInInfo(@TempDir Path folder) throws Exception {
+        Files.createFile(folder.resolve("appendonlydir"));
+        int port = PlainNode.freePort();
+        try (RondoServer server = PlainNode.on(folder, "metrics-port", Integer.toString(port));
+                WireClient client = WireClient.to(server.port())) {
+            assertTrue(has(get(port, "/metrics").body(), "rondo_aof_enabled 0.0"));
+            client.call("CONFIG", "SET", "appendonly", "yes");
+            assertTrue(client.call("INFO", "persistence").toString().contains("aof_enabled:1"));
+            await().until(() -> has(get(port, "/metrics").body(), "rondo_aof_enabled 1.0"));
+            client.call("CONFIG", "SET", "appendonly", "no");
+            await().until(() -> has(get(port, "/metrics").body(), "rondo_aof_enabled 0.0"));
+        }
+    }
+
+    @Test
+    void noNodeIsReadyWhileCopiesAreMissing() throws IOException {
+        int port = PlainNode.freePort();
+        int otherPort = PlainNode.freePort();
+        String[] first = PlainNode.clusterOfOne("copy-rate", "50kb", "metrics-port", Integer.toString(port));
+        try (PlainNode one = new PlainNode(first)) {
+            await().until(() -> get(port, "/ready").body().equals("Ready.\n"));
+            WireClient client = one.connect();
+            for (int i = 0; i < 100; i++) {
+                client.call("SET", "key" + i, "x".repeat(10_000));
+            }
+            String[] second = PlainNode.clusterOfOne(
+                    "join", "127.0.0.1:" + first[3], "metrics-port", Integer.toString(otherPort));
+            try (PlainNode two = new PlainNode(second)) {
+                assertEquals("PONG", two.connect().call("PING"));
+                await().until(() -> get(port, "/ready").statusCode() == 503
+                        && get(otherPort, "/ready").body().contains("not complete on this node"));
+                assertEquals(200, get(port, "/live").statusCode());
+                assertEquals("OK", client.call("CONFIG", "SET", "copy-rate", "100mb"));
+                await().until(() -> get(port, "/ready").statusCode() == 200
+                        && get(otherPort, "/ready").statusCode() == 200);
+                assertCopiesDoNotCountForMaxmemory(client, port);
+            }
+        }
+    }
+
+    private void assertCopiesDoNotCountForMaxmemory(WireClient client, int metricsPort) {
+        await().until(() -> {
+            Matcher field = Pattern.compile("mem_not_counted_for_evict:([1-9]\\d*)")
+                    .matcher(client.call("INFO", "memory").toString());
+            String metrics = get(metricsPort, "/metrics").body();
+            return field.find() && has(metrics, "rondo_memory_uncounted_bytes " + Double.valueOf(field.group(1)));
+        });
+    }
+
+    /** The names of all metrics that a node has, and of their values. */
+    private static Set<String> names(String metrics) {
+        return metrics.lines()
+                .map(line -> line.replaceFirst("^# (HELP|TYPE) ", "").split("[{ ]", 2)[0])
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Set<String> namesIn(Path file) throws IOException {
+        Matcher matcher = METRIC.matcher(Files.readString(file));
+        return matcher.results().map(found -> found.group()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Test
+    void nodesHaveTheMetricsOfTheDashboardTheAlertsAndTheManual() throws IOException {
+        int port = PlainNode.freePort();
+        String consolePort = Integer.toString(PlainNode.freePort());
+        String[] first = PlainNode.clusterOfOne(
+                "commit-mode", "raft", "metrics-port", Integer.toString(port), "console-port", consolePort);
+        String seed = "127.0.0.1:" + first[3];
+        try (PlainNode one = new PlainNode(first);
+                PlainNode two = new PlainNode(PlainNode.clusterOfOne("commit-mode", "raft", "join", seed))) {
+            assertEquals("PONG", one.connect().call("PING"));
+            assertEquals("PONG", two.connect().call("PING"));
+            one.connect().call("NOSUCHCOMMAND");
+            await().until(() -> get(port, "/ready").statusCode() == 200);
+            String metrics = get(port, "/metrics").body();
+            for (Path file : List.of(DASHBOARD, ALERTS, MANUAL)) {
+                Set<String> missing = namesIn(file);
+                assertTrue(missing.size() > 10, file.toString());
+                missing.removeAll(names(metrics));
+                assertEquals(Set.of(), missing, file.toString());
+            }
+            Set<String> unexplained = names(
+                    metrics.lines().filter(line -> line.startsWith("# HELP")).collect(Collectors.joining("\n")));
+            unexplained.removeAll(namesIn(MANUAL));
+            assertEquals(Set.of(), unexplained);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.rondo.server.bootstrap.process;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class FreePortsTest {
+
+    /** Nobody binds these ports, as if all their nodes were still starting. */
+    @Test
+    void separateCallersNeverShareAPort() {
+        Set<Integer> used = new HashSet<>();
+        for (int i = 0; i < FreePorts.MAX_CLAIMS - 8; i++) {
+            int port = FreePorts.takeOne();
+            for (int offset :
+                    new int[] {0, FreePorts.BUS_OFFSET, FreePorts.BUS_OFFSET + 100, FreePorts.GATEWAY_OFFSET}) {
+                assertTrue(used.add(port + offset), "port " + (port + offset) + " was handed out twice");
+            }
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package dev.rondo.server.bootstrap.process;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Locked;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
+import org.junit.jupiter.api.Test;
+
+class HeapMeterTest {
+    private static final int MB = 1 << 20;
+
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Slot slot = Locked.lock(databases.get(0).slot(3));
+    private final MemoryUse memory = databases.memory();
+    private final HeapMeter meter = new HeapMeter(memory, 100 * MB);
+
+    private void hold(int megabytes) {
+        slot.clear();
+        growTo(megabytes);
+        meter.tick();
+    }
+
+    /** Small values count the same with every collector. */
+    private void growTo(int megabytes) {
+        byte[] value = new byte[10_000];
+        while (memory.dataBytes() < (long) megabytes * MB) {
+            slot.add(Ascii.decimal(memory.dataBytes()), value);
+        }
+    }
+
+    @Test
+    void beforeTheFirstCollectionThereIsRoomForTheNodeItself() {
+        hold(59);
+        assertFalse(memory.isHeapFull());
+        hold(61);
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void aSmallHeapIsFullAtOnceAndNotAtTheNextTick() {
+        hold(1);
+        growTo(61);
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void theRaftLogsTakeRoomBeforeTheyAreMeasured() {
+        memory.logBytes(10 * MB);
+        hold(49);
+        assertFalse(memory.isHeapFull());
+        hold(51);
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void aLowMeasurementDoesNotTakeTheRoomOfTheNodeItself() {
+        hold(59);
+        measureThreeTimes(40);
+        assertFalse(memory.isHeapFull());
+        hold(61);
+        assertTrue(memory.isHeapFull());
+        assertTrue(memory.isOver());
+        hold(59);
+        assertFalse(memory.isOver());
+    }
+
+    @Test
+    void whatCollectionsLeaveBeyondTheAccountCounts() {
+        meter.collected(() -> 0);
+        hold(59);
+        meter.collected(() -> 95L * MB);
+        meter.collected(() -> 90L * MB);
+        meter.tick();
+        assertFalse(memory.isHeapFull(), "two collections may have left garbage");
+        meter.collected(() -> 99L * MB);
+        meter.tick();
+        assertTrue(memory.isHeapFull());
+        hold(50);
+        assertFalse(memory.isHeapFull());
+    }
+
+    private void measureThreeTimes(int megabytes) {
+        for (int i = 0; i < 3; i++) {
+            meter.collected(() -> (long) megabytes * MB);
+        }
+        meter.tick();
+    }
+
+    @Test
+    void theSurplusGoesWithTheData() {
+        hold(45);
+        measureThreeTimes(95);
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
+        hold(45);
+        assertTrue(memory.isHeapFull(), "time alone changes nothing while there is much data");
+        hold(0);
+        hold(55);
+        assertFalse(memory.isHeapFull());
+    }
+
+    @Test
+    void onlyAFullHeapIsMeasuredAgainAfterSomeTime() {
+        hold(45);
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.REMEASURE_NS);
+        assertFalse(memory.takePurgeRequest());
+
+        measureThreeTimes(95);
+        assertFalse(memory.takePurgeRequest());
+        long laterNs = System.nanoTime() + HeapMeter.REMEASURE_NS;
+        meter.forgetOutdated(laterNs);
+        assertTrue(memory.takePurgeRequest());
+        meter.forgetOutdated(laterNs);
+        assertFalse(memory.takePurgeRequest());
+    }
+
+    @Test
+    void anOldMeasurementDoesNotKeepANearlyEmptyNodeFull() {
+        hold(1);
+        measureThreeTimes(95);
+        assertTrue(memory.isHeapFull());
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
+        meter.tick();
+        assertFalse(memory.isHeapFull());
+    }
+
+    @Test
+    void aSurplusThatIsStillThereCountsAgainAfterOneMeasurement() {
+        hold(1);
+        measureThreeTimes(95);
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
+        meter.tick();
+        assertFalse(memory.isHeapFull());
+        meter.collected(() -> 95L * MB);
+        meter.tick();
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void theSurplusDoesNotGoWithTheBuffersOfClients() {
+        hold(1);
+        memory.other(40 * MB);
+        measureThreeTimes(91);
+        memory.other(0);
+        meter.tick();
+        hold(40);
+        assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void theSurplusGoesWithTheDataEvenIfClientsTakeItsPlace() {
+        hold(45);
+        measureThreeTimes(95);
+        memory.other(45 * MB);
+        hold(0);
+        assertFalse(memory.isHeapFull());
+    }
+
+    @Test
+    void dataThatComesDuringTheMeasurementDoesNotHideTheSurplus() {
+        for (int i = 0; i < 3; i++) {
+            hold(20);
+            meter.collected(() -> {
+                long usedBytes = memory.usedBytes() + 40 * MB;
+                hold(40);
+                return usedBytes;
+            });
+        }
+        hold(46);
+        assertTrue(memory.isHeapFull());
+    }
+}

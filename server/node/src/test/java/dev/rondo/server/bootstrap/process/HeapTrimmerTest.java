@@ -1,0 +1,115 @@
+package dev.rondo.server.bootstrap.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.rondo.server.keyspace.MemoryUse;
+import org.junit.jupiter.api.Test;
+
+class HeapTrimmerTest {
+    private static final long MB = 1 << 20;
+    private static final long TICK_NS = 100_000_000;
+
+    private final class FakeHeap implements HeapTrimmer.Heap {
+        @Override
+        public long committedBytes() {
+            return committedBytes;
+        }
+
+        @Override
+        public void trim() {
+            trims++;
+            trimEndsAtNs = nowNs + trimNs;
+            committedBytes = memory.usedBytes() + 30 * MB;
+        }
+
+        @Override
+        public boolean isTrimming() {
+            return nowNs < trimEndsAtNs;
+        }
+    }
+
+    private final MemoryUse memory = new MemoryUse();
+    private boolean hasClients = true;
+    private long committedBytes = 30 * MB;
+    private long trimNs;
+    private long trimEndsAtNs;
+    private final HeapTrimmer trimmer = new HeapTrimmer(new FakeHeap(), memory, () -> !hasClients, 0);
+    private long nowNs;
+    private int trims;
+
+    /** Holds data for some time, and returns the number of trims so far. */
+    private int hold(long megabytes, int seconds) {
+        memory.other(megabytes * MB);
+        for (int i = 0; i < 10 * seconds; i++) {
+            nowNs += TICK_NS;
+            trimmer.tick(nowNs);
+        }
+        return trims;
+    }
+
+    @Test
+    void memoryGoesBackOnceMostDataHasGoneForAWhile() {
+        hold(1000, 1);
+        assertEquals(0, hold(600, 60));
+        assertEquals(0, hold(100, 9));
+        assertEquals(0, hold(1000, 60), "the data has come back in time");
+        assertEquals(1, hold(100, 11));
+        assertEquals(1, hold(40, 600), "too little to gain");
+    }
+
+    @Test
+    void aHeapThatHasGrownShrinksOnceWhenClientsLeave() {
+        hold(0, 1);
+        committedBytes = 3000 * MB;
+        assertEquals(0, hold(1000, 600));
+        hasClients = false;
+        assertEquals(0, hold(1000, 59));
+        assertEquals(1, hold(1000, 2));
+        assertEquals(1, hold(1000, 600));
+    }
+
+    @Test
+    void requestsAreServedButNeverMoreThanOneInTenSeconds() {
+        memory.requestPurge();
+        assertEquals(1, hold(0, 1));
+        memory.requestPurge();
+        memory.requestPurge();
+        assertEquals(1, hold(0, 8));
+        assertEquals(2, hold(0, 60));
+    }
+
+    @Test
+    void aLongTrimIsFollowedByALongPause() {
+        trimNs = 20_000_000_000L;
+        memory.requestPurge();
+        hold(1000, 1);
+        memory.requestPurge();
+        assertEquals(1, hold(1000, 190));
+        assertEquals(2, hold(1000, 20));
+    }
+
+    @Test
+    void dataThatGoesDuringATrimCausesAnother() {
+        trimNs = 1_000_000_000;
+        memory.requestPurge();
+        hold(1000, 1);
+        assertEquals(2, hold(0, 30));
+    }
+
+    @Test
+    void aNodeWithoutClientsIsLeftAloneWhileItIsFilled() {
+        hasClients = false;
+        for (int megabytes = 100; megabytes <= 2000; megabytes += 100) {
+            committedBytes = 2 * MB * megabytes;
+            assertEquals(0, hold(megabytes, 30));
+        }
+        assertEquals(1, hold(2000, 31));
+    }
+
+    @Test
+    void whatLoadingHasLeftGoesBack() {
+        hasClients = false;
+        committedBytes = 3000 * MB; // before the first tick
+        assertEquals(1, hold(1000, 61));
+    }
+}

@@ -1,0 +1,34 @@
+package dev.rondo.server.bootstrap.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import java.nio.charset.StandardCharsets;
+import org.json.JSONObject;
+import org.junit.jupiter.api.Test;
+
+/** The log with {@code log-format json}, as programs read it. */
+class LogFileTest {
+    @Test
+    void eachEventIsOneLineWithAnObject() {
+        LoggerContext context = new LoggerContext();
+        LoggingEvent event = new LoggingEvent(
+                "",
+                context.getLogger("some.Name"),
+                Level.WARN,
+                "The {} can't be \"used\"",
+                new IllegalStateException("first\nsecond"),
+                new Object[] {"file\n\u0001"});
+        String line = new String(LogFile.json(context).encode(event), StandardCharsets.UTF_8);
+        assertEquals(line.length() - 1, line.indexOf('\n'));
+        JSONObject object = new JSONObject(line);
+        assertEquals("The file\n\u0001 can't be \"used\"", object.getString("formattedMessage"));
+        assertEquals("WARN", object.getString("level"));
+        assertEquals("some.Name", object.getString("loggerName"));
+        assertTrue(object.getLong("timestamp") > 0);
+        assertEquals("first\nsecond", object.getJSONObject("throwable").getString("message"));
+    }
+}

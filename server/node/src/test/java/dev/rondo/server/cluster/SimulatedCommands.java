@@ -1,0 +1,223 @@
+package dev.rondo.server.cluster;
+
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.Effects;
+import dev.rondo.server.commit.ReplicaCondition;
+import dev.rondo.server.commit.ReplicaCondition.State;
+import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A small language of effects for simulations. Effects depend on the existing data, so that a lost or duplicated one
+ * becomes visible.
+ */
+public final class SimulatedCommands {
+    private static final int KEYS = 12;
+
+    private SimulatedCommands() {}
+
+    public static byte[][] keysOf(byte[][] command) {
+        return switch (name(command)) {
+            case "SET", "APPEND", "EXPIRE", "DELIFEQ" -> new byte[][] {command[1]};
+            case "RENAME" -> new byte[][] {command[1], command[2]};
+            case "DEL" -> Arrays.copyOfRange(command, 1, command.length);
+            default -> new byte[][] {};
+        };
+    }
+
+    /**
+     * Returns the effect of a command for the copies; null if it does nothing. A deletion names only existing keys, or
+     * all its keys if other nodes may hold more than this one.
+     */
+    public static byte @Nullable [][] effect(Slot slot, byte[][] command) {
+        if (!name(command).equals("DEL") || slot.deletions().mayOthersHaveMore()) {
+            return command;
+        }
+        List<byte[]> effect = new ArrayList<>(List.of(command[0]));
+        for (int i = 1; i < command.length; i++) {
+            byte[] key = command[i];
+            if (slot.find(key) != null && effect.stream().noneMatch(other -> Arrays.equals(other, key))) {
+                effect.add(key);
+            }
+        }
+        return effect.size() == 1 ? null : effect.toArray(new byte[0][]);
+    }
+
+    /** Runs a command and commits it. The effect is the command itself. */
+    public static ReplicaCondition commit(CommitLedger ledger, Slot slot, long nowMs, byte[]... command) {
+        return commit(ledger, slot, nowMs, List.<byte[][]>of(command));
+    }
+
+    /** The same for a transaction. */
+    public static ReplicaCondition commit(CommitLedger ledger, Slot slot, long nowMs, List<byte[][]> commands) {
+        slot.lock();
+        try {
+            long version = slot.position().nextVersion(nowMs);
+            Effects effects = new Effects();
+            effects.begin(slot);
+            for (byte[][] command : commands) {
+                run(slot, version, command);
+                effects.add(command);
+            }
+            ledger.commit(effects, nowMs);
+            return (ReplicaCondition) ledger.take();
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    /** Runs a command. Returns false if it fails. */
+    public static boolean run(Slot slot, long version, byte[][] command) {
+        switch (name(command)) {
+            case "SET-OR-FAIL" -> { // fails on every copy
+                if (!slot.isPrimary()) {
+                    return false;
+                }
+                set(slot, version, command[1], command[2]);
+            }
+            case "SET" -> {
+                Entry entry = set(slot, version, command[1], command[2]);
+                if (command.length > 3) { // PXAT, which only the log has
+                    slot.setExpiry(entry, Ascii.toLong(command[4]));
+                }
+            }
+            case "APPEND" -> {
+                Entry entry = slot.find(command[1]);
+                String old = entry == null ? "" : text(entry);
+                long expiry = entry == null ? Entry.NO_EXPIRY : entry.expireAtMs();
+                Entry changed = set(slot, version, command[1], Ascii.bytes(old + Ascii.string(command[2])));
+                slot.setExpiry(changed, expiry);
+            }
+            case "EXPIRE" -> {
+                Entry entry = slot.find(command[1]);
+                if (entry != null) {
+                    slot.setExpiry(entry, Ascii.toLong(command[2]));
+                    slot.setVersion(entry, version);
+                    slot.listeners().touched(command[1]);
+                }
+            }
+            case "RENAME" -> {
+                Entry source = slot.find(command[1]);
+                if (source != null) {
+                    slot.remove(command[1], version);
+                    slot.listeners().touched(command[1]);
+                    Entry target = set(slot, version, command[2], Ascii.bytes(text(source)));
+                    slot.setExpiry(target, source.expireAtMs());
+                }
+            }
+            case "DEL" -> {
+                for (int i = 1; i < command.length; i++) {
+                    boolean copy = !slot.isPrimary(); // the key may be missing if the copy is incomplete
+                    boolean exists = slot.find(command[i]) != null;
+                    if (copy || slot.deletions().mayOthersHaveMore() || exists) {
+                        slot.remove(command[i], version);
+                    }
+                    if (exists) {
+                        slot.listeners().touched(command[i]);
+                    }
+                }
+            }
+            case "DELIFEQ" -> { // like the removal of members, which deletes the key only if they were the last ones
+                Entry entry = slot.find(command[1]);
+                if (entry != null && text(entry).equals(Ascii.string(command[2]))) {
+                    slot.remove(command[1], version);
+                    slot.listeners().touched(command[1]);
+                }
+            }
+            case "FLUSH" -> slot.flush(version, false);
+            default -> throw new IllegalArgumentException(name(command));
+        }
+        return true;
+    }
+
+    private static Entry set(Slot slot, long version, byte[] key, byte[] value) {
+        Entry entry = slot.find(key);
+        if (entry == null) {
+            entry = slot.add(key, value);
+        } else {
+            slot.setValue(entry, value);
+        }
+        slot.setExpiry(entry, Entry.NO_EXPIRY);
+        slot.setVersion(entry, version);
+        slot.listeners().touched(key);
+        return entry;
+    }
+
+    private static String name(byte[][] command) {
+        return Ascii.string(command[0]);
+    }
+
+    private static String text(Entry entry) {
+        return Ascii.string(StringValue.bytes(entry.value()));
+    }
+
+    /** Returns a transaction of one to three random commands. */
+    public static List<byte[][]> draw(Random random, int unique) {
+        List<byte[][]> commands = new ArrayList<>();
+        int count = random.nextInt(4) == 0 ? 2 + random.nextInt(2) : 1;
+        for (int i = 0; i < count; i++) {
+            commands.add(drawOne(random, unique));
+        }
+        return commands;
+    }
+
+    private static byte[][] drawOne(Random random, int unique) {
+        String key = key(random);
+        return switch (random.nextInt(12)) {
+            case 0 -> command("RENAME", key, key(random));
+            case 1 -> command("DEL", key);
+            case 2 -> command("DEL", key, key(random), key(random));
+            case 3 -> random.nextInt(8) == 0 ? command("FLUSH") : command("EXPIRE", key, "" + (1L << 40) + unique);
+            case 4, 5, 6 -> command("SET", key, "v" + unique + "x".repeat(length(random)));
+            default -> command("APPEND", key, "," + unique);
+        };
+    }
+
+    /** Some values are so long that they are copied in pieces. */
+    private static int length(Random random) {
+        return random.nextInt(16) == 0 ? Packing.MAX_BYTES + random.nextInt(300) : random.nextInt(60);
+    }
+
+    private static String key(Random random) {
+        return "key" + random.nextInt(KEYS);
+    }
+
+    private static byte[][] command(String... words) {
+        byte[][] command = new byte[words.length][];
+        for (int i = 0; i < words.length; i++) {
+            command[i] = Ascii.bytes(words[i]);
+        }
+        return command;
+    }
+
+    /** Returns the contents of a locked slot in a form that can be compared. */
+    public static Map<String, String> contents(Slot slot) {
+        Map<String, String> contents = new TreeMap<>();
+        slot.forEach(entry -> contents.put(
+                Ascii.string(entry.key()), text(entry) + " until " + entry.expireAtMs() + " of " + entry.version()));
+        return contents;
+    }
+
+    /**
+     * The state of a write when all replicas have answered, also to a request for a new confirmation.
+     *
+     * @param pass lets time pass, and processes everything that is possible
+     */
+    public static State outcome(ReplicaCondition commit, Runnable pass) {
+        for (int round = 0; round < 2; round++) {
+            pass.run();
+            commit.reconsider();
+        }
+        return commit.state(0);
+    }
+}

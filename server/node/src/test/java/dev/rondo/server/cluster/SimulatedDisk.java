@@ -1,0 +1,93 @@
+package dev.rondo.server.cluster;
+
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.aof.AofJournal;
+import dev.rondo.server.persistence.aof.AofSlotLoader;
+import dev.rondo.server.persistence.aof.SlotReplay;
+import dev.rondo.server.persistence.aof.file.AofCommand;
+import dev.rondo.server.persistence.aof.file.AofUnit;
+import dev.rondo.server.persistence.aof.file.SlotAnnotation;
+import dev.rondo.server.persistence.snapshot.BaseListener;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The append-only log of a simulated node. Everything is safe as soon as it is appended. */
+public final class SimulatedDisk implements AofJournal.Target {
+    private record Unit(SlotAnnotation note, List<AofCommand> commands) {}
+
+    private final List<Unit> units = new ArrayList<>();
+
+    @Override
+    public boolean isOn() {
+        return true;
+    }
+
+    @Override
+    public long append(AofUnit unit) {
+        List<AofCommand> commands = new ArrayList<>();
+        for (int i = 0; i < unit.size(); i++) {
+            commands.add(new AofCommand(units.size(), 0, unit.command(i), unit.version(i)));
+        }
+        AofUnit.Note note = Objects.requireNonNull(unit.note());
+        SlotAnnotation copy =
+                new SlotAnnotation(note.slot(), note.term(), note.sequence(), note.version(), note.nowMs());
+        units.add(new Unit(copy, commands));
+        return 0;
+    }
+
+    @Override
+    public int requireNewBase() {
+        return 1;
+    }
+
+    @Override
+    public boolean hasBase(int number) {
+        return number == 0;
+    }
+
+    @Override
+    public int beginnings() {
+        return 0;
+    }
+
+    @Override
+    public void onNewBase(BaseListener listener) {} // there is none
+
+    /** Fills the empty slots of a node that starts again. */
+    public void load(Keyspace keyspace, SlotHistory history) {
+        AofSlotLoader content = new AofSlotLoader(keyspace, history, new Commands());
+        try {
+            for (Unit each : units) {
+                content.note(each.note);
+                if (!each.commands.isEmpty()) {
+                    content.unit(each.commands);
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        content.end();
+    }
+
+    private static final class Commands implements SlotReplay {
+        @Override
+        public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
+            return SimulatedCommands.run(slot, version, command);
+        }
+
+        @Override
+        public void library(String name, long version, byte[] code) {
+            throw new IllegalArgumentException(name);
+        }
+
+        @Override
+        public String libraryName(byte[] code) {
+            throw new IllegalArgumentException();
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package dev.rondo.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Locked;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A primary with a large heap, and its replica with 30 MB. So a share has 10 MB at first. */
+class WriteAllowancesTest {
+    private static final int MB = 1 << 20;
+
+    private final List<Node> nodes =
+            List.of(new Node(1, Slot.Role.PRIMARY, 3000L * MB), new Node(2, Slot.Role.REPLICA, 30 * MB));
+    private final Node primary = nodes.get(0);
+    private final Node replica = nodes.get(1);
+    private final List<Member> members = List.of(primary.member, replica.member);
+    private final SlotTable table = SlotTable.builder(1, members)
+            .owners(0, List.of(primary.member.id(), replica.member.id()))
+            .build();
+    private long nowNs;
+    private boolean isCut;
+
+    private final class Node {
+        final Keyspace keyspace = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES).get(0);
+        final Slot slot = Locked.lock(keyspace.slot(0));
+        final Member member;
+        final WriteAllowances allowances;
+
+        Node(int number, Slot.Role role, long heapBytes) {
+            member = new Member(new NodeId(Integer.toString(number).repeat(40)), number, "host", number, number, "", 1);
+            allowances = new WriteAllowances(
+                    member,
+                    keyspace,
+                    (to, message) -> {
+                        if (!isCut) {
+                            (number == 1 ? replica : primary).allowances.received(member.id(), message);
+                        }
+                    },
+                    () -> nowNs);
+            slot.become(role, true);
+            keyspace.memory().heapBytes(heapBytes);
+        }
+
+        void store(int megabytes) {
+            for (int i = 0; i < megabytes * 128; i++) {
+                slot.add(Ascii.decimal(slot.size()), new byte[8100]);
+            }
+        }
+    }
+
+    @BeforeEach
+    void exchange() {
+        nowNs += WriteAllowances.REPEAT_NS;
+        nodes.forEach(node -> node.allowances.tick(table, members));
+    }
+
+    private boolean mayWrite(int megabytes) {
+        return primary.keyspace.memory().isAllowed((long) megabytes * MB);
+    }
+
+    private void assertAllowanceIsAbout(int megabytes) {
+        assertTrue(mayWrite(megabytes - 1));
+        assertFalse(mayWrite(megabytes + 1));
+    }
+
+    @Test
+    void writesUseTheAllowanceUp() {
+        assertAllowanceIsAbout(10);
+        primary.store(6);
+        assertAllowanceIsAbout(4);
+    }
+
+    @Test
+    void aWriteCountsOnceWhetherTheReplicaHasAppliedItOrNot() {
+        primary.store(9);
+        exchange();
+        assertAllowanceIsAbout(7);
+        replica.store(9);
+        exchange();
+        assertAllowanceIsAbout(7);
+    }
+
+    @Test
+    void aSlotThatIsTakenOverIsNoGrowth() {
+        replica.store(9);
+        replica.slot.become(Slot.Role.PRIMARY, true);
+        assertEquals(0, replica.keyspace.memory().growthBytes());
+    }
+
+    @Test
+    void aFullReplicaStopsWritesUntilItIsSilent() {
+        replica.store(31);
+        exchange();
+        assertFalse(mayWrite(0));
+        isCut = true;
+        nowNs += WriteAllowances.VALID_NS;
+        exchange();
+        assertTrue(mayWrite(100));
+    }
+}

@@ -1,0 +1,239 @@
+package dev.rondo.server.cluster.raft;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.raft.core.GroupMessage;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.Message;
+import dev.rondo.raft.wal.PacketCodec;
+import dev.rondo.raft.wal.WriteAheadLog;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.peer.Heartbeat;
+import dev.rondo.server.cluster.raft.peer.PeerSender;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.TombstoneBudget;
+import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.proto.RaftProtos.ClockReading;
+import dev.rondo.server.proto.RaftProtos.NodeStatus;
+import dev.rondo.server.replication.Replication;
+import dev.rondo.server.replication.protocol.EffectApplier;
+import dev.rondo.server.replication.state.ReplicationSettings;
+import dev.rondo.server.replication.state.SlotState;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A single node without a bus. The test sends the messages of another one. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RaftClusterTest {
+    private static final Member SELF = member("1", 7001);
+    private static final Member OTHER = member("2", 7002);
+    private static final String ID = "89abcdef01234567".repeat(2) + "00000000";
+    private static final long MARK = 0x89abcdef01234567L;
+    private static final long LATE_TERM = 1000;
+    private static final EffectApplier NO_EFFECTS = (slot, version, nowMs, command) -> false;
+
+    @TempDir
+    Path folder;
+
+    private final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+    private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final ClusterClock clock = new ClusterClock(Clock.system(), System::nanoTime);
+    private ClusterService service;
+    private RaftCluster cluster;
+    private final Slot unserved = new Keyspace(0, BuiltIns.TYPES).slot(0);
+
+    private static Member member(String digit, int port) {
+        return new Member(new NodeId(digit.repeat(40)), 1, "127.0.0.1", port, port + 10_000, "", 100);
+    }
+
+    @BeforeEach
+    void prepare() {
+        service = new ClusterService(
+                SELF,
+                databases.get(0),
+                new TombstoneBudget(),
+                () -> 0,
+                command -> new byte[0][],
+                NO_EFFECTS,
+                new Replication.MessageSink() {
+                    @Override
+                    public void published(byte[] channel, byte[] message) {}
+
+                    @Override
+                    public void publishedToShard(int slot, byte[] channel, byte[] message) {}
+                },
+                ReplicationSettings.DEFAULT,
+                new Watchdog(() -> 0),
+                failures::add,
+                slot -> {});
+    }
+
+    private void open() throws IOException {
+        cluster = new RaftCluster(
+                service,
+                databases,
+                NO_EFFECTS,
+                RaftCommitsTest.RULES,
+                clock,
+                folder,
+                0,
+                slot -> {},
+                isBehind -> {},
+                failures::add);
+        service.governBy(cluster);
+        cluster.membersChanged(List.of(SELF, OTHER));
+        cluster.resume();
+    }
+
+    /** Starts a node that leads all groups alone. */
+    private void serve() throws IOException, InterruptedException {
+        ClusterFile file = new ClusterFile(folder.resolve("raft"));
+        file.join(ID);
+        file.choose(List.of());
+        open();
+        cluster.start();
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+        service.close();
+        assertEquals(List.of(), failures);
+    }
+
+    /** The other node says that it leads a group. */
+    private void hear(long mark, int group) {
+        Heartbeat.Led led = new Heartbeat.Led(group, LATE_TERM, PeerTable.number(OTHER.id()), 0, List.of());
+        hear(OTHER.id(), mark, Clock.system(), List.of(led));
+    }
+
+    private void hear(NodeId from, long mark, Clock itsClock, List<Heartbeat.Led> led) {
+        NodeStatus status = new Heartbeat(ID, null, List.of(), 0, led)
+                .toMessage(new ClusterClock(itsClock, System::nanoTime).reading());
+        receive(from, PeerSender.Kind.NEWS, mark, status.toByteArray());
+    }
+
+    private void receive(NodeId from, PeerSender.Kind kind, long mark, byte[] body) {
+        ByteBuffer message = ByteBuffer.allocate(1 + Long.BYTES + body.length);
+        message.put((byte) kind.ordinal()).putLong(mark).put(body);
+        cluster.received(from, message.array(), 0, message.capacity());
+    }
+
+    private boolean isElsewhere(int group) {
+        return service.isServedElsewhere(SlotGroups.first(group));
+    }
+
+    @Test
+    void messagesOfAnotherClusterAreIgnored() throws IOException, InterruptedException {
+        serve();
+        await().until(() -> {
+            hear(MARK + 1, 3);
+            hear(0, 4); // of a node that does not belong to a cluster yet
+            hear(MARK, 5);
+            return isElsewhere(4) && isElsewhere(5);
+        });
+        assertFalse(isElsewhere(3));
+    }
+
+    @Test
+    void newsBringTheTimeOfOtherNodes() throws IOException, InterruptedException {
+        serve();
+        long hourMs = Duration.ofHours(1).toMillis();
+        Clock ahead = () -> System.currentTimeMillis() + hourMs;
+        await().until(() -> {
+            hear(OTHER.id(), MARK, ahead, List.of());
+            hear(new NodeId("3".repeat(40)), MARK, ahead, List.of());
+            return clock.nowMs() > System.currentTimeMillis() + hourMs / 2;
+        });
+    }
+
+    @Test
+    void malformedNewsDoNotSetTheTime() throws IOException, InterruptedException {
+        serve();
+        long hourMs = Duration.ofHours(1).toMillis();
+        ClockReading ahead = new ClusterClock(() -> System.currentTimeMillis() + hourMs, System::nanoTime).reading();
+        byte[] onlyReading = NodeStatus.newBuilder().setClock(ahead).build().toByteArray();
+
+        receive(OTHER.id(), PeerSender.Kind.NEWS, MARK, onlyReading);
+        receive(new NodeId("3".repeat(40)), PeerSender.Kind.NEWS, MARK, onlyReading);
+        clock.tick();
+
+        assertTrue(clock.nowMs() < System.currentTimeMillis() + hourMs / 2);
+    }
+
+    @Test
+    void aLeaderIsKnownByItsFirstMessage() throws IOException, InterruptedException {
+        Path raft = Files.createDirectory(folder.resolve("raft"));
+        MemberId self;
+        try (WriteAheadLog log = WriteAheadLog.open(raft.resolve("log"), ID, PeerTable.number(SELF.id()))) {
+            self = log.self();
+        }
+        serve();
+        NodeId newcomer = new NodeId("3".repeat(40)); // nobody has announced it yet
+        MemberId leader = new MemberId(PeerTable.number(newcomer), 1);
+        AtomicLong term = new AtomicLong(LATE_TERM);
+        SlotState slot = service.replication().states().of(0);
+        await().until(() -> {
+            Message heartbeat = new Message.Heartbeat(leader, self, term.incrementAndGet(), 0, 0);
+            ByteBuffer packet = PacketCodec.encode(List.of(new GroupMessage(0, heartbeat)));
+            byte[] body = new byte[packet.remaining()];
+            packet.get(body);
+            receive(newcomer, PeerSender.Kind.RAFT, MARK, body);
+            return slot.phase() == SlotState.Phase.IN_SYNC;
+        });
+    }
+
+    // ---- how long clients wait for a leader ----
+
+    private void awaitTheEndOfPatience() {
+        long beganAtNs = System.nanoTime();
+        assertTrue(cluster.isDue(unserved));
+        await().until(() -> System.nanoTime() - beganAtNs > LeaderWaitTimeout.PATIENCE_NS);
+    }
+
+    @Test
+    void clientsWaitAgainAfterTheSameLeaderHasReturned() throws IOException, InterruptedException {
+        serve();
+        awaitTheEndOfPatience();
+        await().until(() -> cluster.isDue(unserved));
+    }
+
+    @Test
+    void withoutALeaderClientsDoNotWaitForEver() throws IOException {
+        new ClusterFile(folder.resolve("raft")).join(ID); // the founder is not there
+        open();
+        Thread starting = new Thread(() -> {
+            try {
+                cluster.start();
+            } catch (InterruptedException e) {
+                failures.add("interrupted");
+            }
+        });
+        starting.setDaemon(true);
+        starting.start();
+        awaitTheEndOfPatience();
+        await().during(Duration.ofMillis(500)).until(() -> !cluster.isDue(unserved));
+    }
+}

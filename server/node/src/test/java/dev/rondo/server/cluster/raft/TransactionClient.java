@@ -1,0 +1,179 @@
+package dev.rondo.server.cluster.raft;
+
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.Condition;
+import dev.rondo.server.commit.SlotTransactions;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A request with keys in several slots, and what its client learns. */
+final class TransactionClient implements SlotTransactions.Work {
+    /** What a client knows after its request. */
+    enum Outcome {
+        /** The request has taken effect, or has read a state of all keys. */
+        DONE,
+        /** The request has changed nothing. */
+        REFUSED,
+        /** The connection was lost, or no majority has confirmed the request in time. */
+        UNKNOWN
+    }
+
+    /** Runs commands on the copies. */
+    interface Runner {
+        String run(String... words);
+    }
+
+    private final TransactionCluster cluster;
+    private final TransactionCluster.RunningNode process;
+    private final List<String> keys;
+    private final Function<Runner, String> body;
+    private final boolean hasFault;
+    private boolean sawFullNode;
+    private @Nullable Condition condition;
+    private int commitCount;
+    private @Nullable String reply;
+    private @Nullable String error;
+
+    private TransactionClient(
+            TransactionCluster cluster,
+            TransactionCluster.Node node,
+            List<String> keys,
+            Function<Runner, String> body,
+            boolean hasFault) {
+        this.hasFault = hasFault;
+        this.cluster = cluster;
+        this.process = node.process();
+        this.keys = keys;
+        this.body = body;
+    }
+
+    /** Sends a request to a node. */
+    static TransactionClient send(
+            TransactionCluster cluster, TransactionCluster.Node to, List<String> keys, Function<Runner, String> body) {
+        return new TransactionClient(cluster, to, keys, body, false).begin();
+    }
+
+    /** Sends a request that fails instead of running. */
+    static TransactionClient sendFaulty(TransactionCluster cluster, TransactionCluster.Node to, List<String> keys) {
+        return new TransactionClient(cluster, to, keys, commands -> "", true).begin();
+    }
+
+    private TransactionClient begin() {
+        process.transactions.begin(this);
+        return this;
+    }
+
+    /** Whether the request has heard of a node without memory for more. */
+    boolean sawFullNode() {
+        return sawFullNode;
+    }
+
+    /** Whether the client has its reply, or will never get one. */
+    boolean isOver() {
+        boolean hasCrashed = !process.node.isUp() || process.node.process() != process;
+        return hasCrashed || error != null || condition != null && condition.decide();
+    }
+
+    Outcome outcome() {
+        if (error != null) {
+            return error.endsWith("nothing was changed") ? Outcome.REFUSED : Outcome.UNKNOWN;
+        }
+        boolean isConfirmed = condition != null && condition.decide() && condition.error(0, commitCount) == null;
+        return isConfirmed ? Outcome.DONE : Outcome.UNKNOWN;
+    }
+
+    String reply() {
+        return Objects.requireNonNull(reply);
+    }
+
+    @Nullable String error() {
+        return error;
+    }
+
+    @Override
+    public Set<Key> keys() {
+        return keys.stream().map(key -> new Key(Ascii.bytes(key))).collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    @Override
+    public void run(Keyspace copies, Map<Key, Long> versions, boolean isFull, Consumer<Boolean> done) {
+        sawFullNode = isFull;
+        if (hasFault) {
+            throw new IllegalStateException("a fault of the test");
+        }
+        process.later(() -> {
+            SlotLocks locks = new SlotLocks();
+            copies.slots().forEach(locks::add);
+            locks.lock();
+            try {
+                reply = body.apply(words -> execute(copies, words));
+            } finally {
+                locks.unlock();
+            }
+            done.accept(true);
+        });
+    }
+
+    private String execute(Keyspace copies, String... words) {
+        byte[][] command = Stream.of(words).map(Ascii::bytes).toArray(byte[][]::new);
+        CommandSpec spec = Objects.requireNonNull(cluster.table.named(command));
+        ReplyWriter to = new ReplyWriter();
+        Call call = new Call(
+                process.databases,
+                (effects, nowMs) -> {},
+                new CommandStats(cluster.table.size()).newShard(),
+                new SplittableRandom(1),
+                new KeyspaceEvents(new Broker(Relay.NONE)),
+                true);
+        call.begin(null, copies, to, 1_700_000_000_000L);
+        call.locked(null, copies.slots().get(0));
+        call.command(spec, command);
+        spec.body().run(call);
+        return Ascii.string(to.toByteArray());
+    }
+
+    @Override
+    public void ended(CommitLedger.@Nullable Parcel commits) {
+        if (commits != null) {
+            process.ledger.adopt(commits);
+        }
+        commitCount = process.ledger.size();
+        condition = process.ledger.take();
+    }
+
+    @Override
+    public void refused(String reason) {
+        error = reason;
+    }
+
+    /** The words of a reply that is an array of strings. */
+    static List<String> strings(String array) {
+        List<String> lines = List.of(array.split("\r\n"));
+        List<String> strings = new ArrayList<>();
+        for (int i = 2; i < lines.size(); i += 2) {
+            strings.add(lines.get(i));
+        }
+        return strings;
+    }
+}

@@ -1,0 +1,291 @@
+package dev.rondo.server.cluster.table;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.cluster.SimulatedBus;
+import dev.rondo.server.cluster.SimulatedCommands;
+import dev.rondo.server.cluster.SimulationTrace;
+import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.fullsync.SyncStats;
+import dev.rondo.server.resp.Ascii;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A slot is copied while clients change it. Large values go in pieces. The tests run the nodes step by step. */
+class WritesDuringCopyTest {
+    private static final int SLOT = 77;
+    private static final int OTHER_SLOT = 78;
+    private static final long NOW_MS = 1_700_000_000_000L;
+    private static final long MS = 1_000_000;
+    private static final String LARGE = "x".repeat(20_000);
+
+    private final Random random = new Random(1);
+    private final SimulatedBus bus = new SimulatedBus(random);
+    private long nowNs = 1;
+    private final SimulatedNode primary = node(0);
+    private final SimulatedNode replica = node(1);
+    private final List<SimulatedNode> both = List.of(primary, replica);
+    private final SyncStats figures = primary.replication.syncFigures();
+
+    private SimulatedNode node(int i) {
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+    }
+
+    @BeforeEach
+    void onlyTheOtherSlotHasAReplica() {
+        both.forEach(node -> node.nextView = Set.of(primary.member, replica.member));
+        primary.replication.limitFullSyncs(() -> 0);
+        publish(1, List.of(primary.id()));
+        for (int i = 0; i < 10; i++) {
+            step();
+        }
+        assertTrue(replica.slotInventory().isInSync(OTHER_SLOT));
+    }
+
+    private void publish(long epoch, List<NodeId> owners) {
+        SlotTable table = SlotTable.builder(epoch, List.of(primary.member, replica.member))
+                .owners(SLOT, owners)
+                .born(SLOT)
+                .owners(OTHER_SLOT, List.of(primary.id(), replica.id()))
+                .born(OTHER_SLOT)
+                .build();
+        for (SimulatedNode node : both) {
+            node.nextTable = table;
+            node.hear();
+        }
+    }
+
+    private void beginFullSync() {
+        publish(2, List.of(primary.id(), replica.id()));
+    }
+
+    /** Each loop takes one step, and all messages arrive. */
+    private void step() {
+        nowNs += MS;
+        both.forEach(SimulatedNode::stepAll);
+        while (bus.deliverOne()) {}
+    }
+
+    private void stepUntilSent(long bytes) {
+        for (int steps = 0; figures.sentBytes.sum() < bytes; steps++) {
+            assertTrue(steps < 10_000, "the copy has stopped");
+            step();
+        }
+        assertFalse(isBeingSent());
+    }
+
+    private boolean isBeingSent() {
+        return replica.keyspace.slot(SLOT).isInSync();
+    }
+
+    /** Runs the action before each step, until the copy is complete. Then compares the copies. */
+    private void finishCopy(IntConsumer beforeStep) {
+        for (int steps = 0; !isBeingSent(); steps++) {
+            assertTrue(steps < 10_000, "the copy does not end");
+            beforeStep.accept(steps);
+            step();
+            replica.roles.requestMissing();
+        }
+        for (int i = 0; i < 100; i++) {
+            step();
+        }
+        assertEquals(
+                SimulatedCommands.contents(primary.keyspace.slot(SLOT)),
+                SimulatedCommands.contents(replica.keyspace.slot(SLOT)));
+        SimulatedNode.assertCopiesAgree(both, SLOT, OTHER_SLOT);
+        assertEquals(0, primary.replication.brokenStreams());
+    }
+
+    /** Runs commands as one transaction. */
+    private void write(String... commands) {
+        write(SLOT, commands);
+    }
+
+    private void write(int index, String... commands) {
+        Slot slot = primary.keyspace.slot(index);
+        slot.lock();
+        try {
+            List<byte[][]> requests = Stream.of(commands)
+                    .map(command ->
+                            Stream.of(command.split(" ")).map(Ascii::bytes).toArray(byte[][]::new))
+                    .toList();
+            primary.write(slot, NOW_MS, requests);
+            for (byte[][] request : requests) {
+                if (Ascii.equalsIgnoreCase(request[0], "set")) {
+                    Arrays.fill(request[1], (byte) '?'); // as a later request may do
+                }
+            }
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    /** On the copy, APPEND finds no key and makes another value. So the deletion must not depend on the value. */
+    @Test
+    void aKeyThatIsEmptiedBeforeItsTurnIsGoneOnTheCopyToo() {
+        int keys = 200;
+        for (int i = 0; i < keys; i++) {
+            write("SET k" + i + " a");
+        }
+        beginFullSync();
+        stepUntilSent(1);
+        for (int i = 0; i < 10; i++) {
+            write("APPEND k" + i + " b");
+            write("DELIFEQ k" + i + " ab");
+        }
+        finishCopy(steps -> {});
+        assertEquals(keys - 10, replica.keyspace.slot(SLOT).size());
+    }
+
+    @Test
+    void writesToOtherSlotsDoNotWaitForALargeValue() {
+        write("SET large " + LARGE);
+        beginFullSync();
+        stepUntilSent(1000);
+        write(OTHER_SLOT, "SET k v");
+        stepUntilSent(4000);
+        assertTrue(replica.holds(OTHER_SLOT, "k"));
+        assertFalse(replica.holds(SLOT, "large"));
+        finishCopy(steps -> {});
+    }
+
+    @Test
+    void aLargeValueThatKeepsChangingIsSentOnce() {
+        write("SET large " + LARGE);
+        beginFullSync();
+        finishCopy(steps -> {
+            if (steps % 20 == 0) {
+                write("APPEND large ," + steps);
+            }
+        });
+        assertEquals(1, figures.largeValues.sum());
+        assertEquals(0, figures.failedSlots.sum());
+    }
+
+    @Test
+    void transactionsOnLargeValuesDoNotSendThemAgainAndAgain() {
+        write("SET a " + LARGE.substring(15_000));
+        write("SET b " + LARGE.substring(15_000));
+        beginFullSync();
+        finishCopy(steps -> {
+            if (steps % 20 == 0) {
+                write("APPEND a ," + steps, "APPEND b ," + steps, "SET small " + steps);
+            }
+        });
+        assertTrue(figures.largeValues.sum() <= 3, figures.largeValues + " values were sent");
+        assertEquals(0, figures.failedSlots.sum());
+    }
+
+    /** The state of the third key would wait in memory once for each transaction. */
+    @Test
+    void transactionsOnAValueThatIsAlmostLargeDoNotStopTheCopy() {
+        assertTrue(primary.largeValueBytes > Packing.MAX_BYTES + 100, "this depends on the seed");
+        write("SET a " + LARGE);
+        write("SET b " + LARGE);
+        write("SET almost " + "x".repeat(Packing.MAX_BYTES + 1));
+        beginFullSync();
+        stepUntilSent(2000);
+        for (int i = 0; i < 10; i++) {
+            write("APPEND almost ,", "APPEND almost " + i);
+        }
+        finishCopy(steps -> {});
+        assertEquals(0, figures.failedSlots.sum());
+    }
+
+    @Test
+    void commandsOnAPostponedKeyDoNotRunOnTheCopy() {
+        write("SET a " + LARGE);
+        write("SET b " + LARGE);
+        beginFullSync();
+        stepUntilSent(1000);
+        write("APPEND a ,");
+        write("APPEND b ,");
+        stepUntilSent(LARGE.length() * 3L / 2);
+        assertEquals(1, replica.keyspace.slot(SLOT).size(), "only the first value has arrived");
+        finishCopy(steps -> {});
+    }
+
+    @Test
+    void largeValuesThatATransactionAddsAreSentLater() {
+        write("SET large " + LARGE);
+        beginFullSync();
+        stepUntilSent(1000);
+
+        write("SET a " + LARGE, "SET b " + LARGE);
+
+        finishCopy(steps -> {});
+        assertEquals(3, replica.keyspace.slot(SLOT).size());
+    }
+
+    @Test
+    void oneChangeMayBeLargerThanTheLimit() {
+        write("SET large " + LARGE);
+        beginFullSync();
+        stepUntilSent(1000);
+        write("SET other " + LARGE);
+        write("SET small x");
+        finishCopy(steps -> {});
+        assertEquals(0, figures.failedSlots.sum());
+    }
+
+    @Test
+    void largeValuesMayBeRenamedReplacedAndDeletedWhileTheyWaitOrTravel() {
+        List<String> keys = List.of("a", "b", "c");
+        for (String key : keys) {
+            write("SET " + key + " " + LARGE);
+        }
+        beginFullSync();
+        stepUntilSent(2000);
+        write("RENAME a d");
+        write("SET b small");
+        write("DEL c");
+        finishCopy(steps -> {});
+        assertEquals(2, replica.keyspace.slot(SLOT).size());
+    }
+
+    @Test
+    void aLargeValueKeepsToTheRate() {
+        write("SET large " + LARGE);
+        primary.replication.limitFullSyncs(() -> 10_000);
+        long beginNs = nowNs;
+        beginFullSync();
+        finishCopy(steps -> {});
+        assertTrue(nowNs - beginNs > 1900 * MS);
+    }
+
+    @Test
+    void aSlowCopyHurriesBeforeTooManyChangesWait() {
+        write("SET large " + LARGE);
+        primary.replication.limitFullSyncs(() -> 1000);
+        beginFullSync();
+        finishCopy(steps -> {
+            if (steps % 20 == 0) {
+                write("SET small " + steps);
+            }
+        });
+        assertEquals(0, figures.failedSlots.sum());
+    }
+
+    @Test
+    void aCopyForWhichTooManyChangesWaitBeginsAgain() {
+        write("SET large " + LARGE);
+        beginFullSync();
+        stepUntilSent(1000);
+        for (int written = 0; written < 2 * SimulatedNode.STREAM_LIMIT_BYTES; written += 100) {
+            write("SET small " + "y".repeat(100));
+        }
+        finishCopy(steps -> {});
+        assertEquals(1, figures.failedSlots.sum());
+    }
+}

@@ -1,0 +1,97 @@
+package dev.rondo.server.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.command.Routing.ResponsePolicy;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.resp.Ascii;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReplyAggregatorTest {
+    private static String merge(ReplyAggregator merge, String... replies) {
+        return Ascii.string(merge.aggregate(Stream.of(replies).map(Ascii::bytes).toList()));
+    }
+
+    @Test
+    void repliesOfAllNodesBecomeOne() {
+        assertEquals(":7\r\n", merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, false), ":3\r\n", ":4\r\n"));
+        assertEquals(
+                "*3\r\n+a\r\n+b\r\n+c\r\n",
+                merge(
+                        new ReplyAggregator(ResponsePolicy.DEFAULT, false),
+                        "*1\r\n+a\r\n",
+                        "*0\r\n",
+                        "*2\r\n+b\r\n+c\r\n"));
+        assertEquals(
+                "*2\r\n:1\r\n:0\r\n",
+                merge(
+                        new ReplyAggregator(ResponsePolicy.AGG_LOGICAL_AND, false),
+                        "*2\r\n:1\r\n:1\r\n",
+                        "*2\r\n:1\r\n:0\r\n"));
+        assertEquals(
+                "$1\r\nx\r\n",
+                merge(new ReplyAggregator(ResponsePolicy.RANDOM, false), "$-1\r\n", "$1\r\nx\r\n", "_\r\n"));
+        assertEquals("-ERR no\r\n", merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, false), ":1\r\n", "-ERR no\r\n"));
+    }
+
+    @Test
+    void anErrorLooksLikeARefusalOnlyIfNothingWasChanged() {
+        String refusal = "-" + CommitMode.LOG_FULL + "\r\n";
+        String uncertain = "-" + CommitMode.NOT_REPLICATED + "\r\n";
+        assertEquals(refusal, merge(new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true), refusal, refusal));
+        assertEquals(refusal, merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, true), ":0\r\n", refusal));
+        assertEquals(uncertain, merge(new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true), refusal, uncertain));
+        for (String partial : List.of(
+                merge(new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true), "+OK\r\n", refusal),
+                merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, true), refusal, ":1\r\n"))) {
+            assertTrue(partial.startsWith("-PARTIAL ") && !partial.contains(CommitMode.NOTHING_CHANGED), partial);
+        }
+    }
+
+    @Test
+    void infoIsThatOfAPlainServer() {
+        String text = String.join(
+                "\r\n",
+                List.of(
+                        "# Server",
+                        "redis_mode:cluster",
+                        "",
+                        "# Replication",
+                        "connected_slaves:1",
+                        "slave0:ip=x",
+                        "",
+                        "# Cluster",
+                        "cluster_enabled:1",
+                        "cluster_size:3",
+                        "",
+                        "# Keyspace",
+                        "db0:keys=2,expires=1,avg_ttl=100",
+                        ""));
+        String other = "# Keyspace\r\ndb0:keys=5,expires=3,avg_ttl=500\r\n";
+        String merged =
+                merge(new ReplyAggregator(ResponsePolicy.INFO, false), bulk(text), bulk(other), bulk("# Keyspace\r\n"));
+        assertTrue(merged.contains("redis_mode:standalone\r\n"), merged);
+        assertTrue(merged.contains("connected_slaves:0\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n\r\n# Key"), merged);
+        assertTrue(merged.endsWith("db0:keys=7,expires=4,avg_ttl=400\r\n\r\n"), merged);
+    }
+
+    private static String bulk(String text) {
+        return "$" + text.length() + "\r\n" + text + "\r\n";
+    }
+
+    @Test
+    void onlySubscriptionsThatCanHearKeyspaceEventsNeedOtherNodes() {
+        for (String pattern : List.of("*", "__key*", "__keyevent@0__:expired", "_[_]x", "__keyspace@0__:a*")) {
+            assertTrue(KeyspaceEventRelay.concerns(Ascii.bytes(pattern), true), pattern);
+        }
+        for (String pattern : List.of("news*", "__x*", "news", "_")) {
+            assertFalse(KeyspaceEventRelay.concerns(Ascii.bytes(pattern), true), pattern);
+        }
+        assertTrue(KeyspaceEventRelay.concerns(Ascii.bytes("__keyevent@0__:del"), false));
+        assertFalse(KeyspaceEventRelay.concerns(Ascii.bytes("*"), false));
+    }
+}

@@ -1,0 +1,81 @@
+package dev.rondo.server.persistence.aof;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.rondo.server.commit.Effects;
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.persistence.snapshot.SnapshotSource;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the log of a server without a cluster tells the clients' replies. */
+public class AofCommitsTest {
+    private static final Storage.Replay NOTHING = new Storage.Replay() {
+        @Override
+        public void load(List<byte[]> libraries) {}
+
+        @Override
+        public void run(int database, byte[][] command, long nowMs) {}
+    };
+
+    public static final SnapshotSource NO_SCRIPTS = new SnapshotSource() {
+        @Override
+        public void betweenScripts(Runnable action) {
+            action.run();
+        }
+
+        @Override
+        public List<byte[]> libraries() {
+            return List.of();
+        }
+
+        @Override
+        public @Nullable SlotHistory history() {
+            return null;
+        }
+
+        @Override
+        public String libraryVersions(List<byte[]> libraries) {
+            return "";
+        }
+
+        @Override
+        public long changes() {
+            return 0;
+        }
+
+        @Override
+        public long nowMs() {
+            return 1;
+        }
+    };
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource({"always, true", "everysec, false", "no, false"})
+    void repliesWaitForTheDiskFromTheFirstWriteOn(String policy, boolean isWaiting) throws Exception {
+        Config config = new Config().set("appendonly", "yes").set("appendfsync", policy);
+        for (String start : List.of("without a log", "with a log")) {
+            Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+            Storage storage = new Storage(config, folder, databases, NO_SCRIPTS, isBehind -> {});
+            storage.load(NOTHING, 1);
+            Effects effects = new Effects();
+            effects.begin(databases.get(0).slot(0));
+            effects.add(new byte[][] {Ascii.bytes("INCR"), Ascii.bytes("key")});
+            assertEquals(isWaiting, storage.aof().append(effects) > 0, start);
+            storage.close();
+        }
+    }
+}

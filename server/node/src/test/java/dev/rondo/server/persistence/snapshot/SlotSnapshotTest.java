@@ -1,0 +1,231 @@
+package dev.rondo.server.persistence.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import dev.rondo.server.encoding.StringValue.RawString;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.rdb.RdbWriter;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A large slot is written in short steps, whatever happens to its table between them. */
+class SlotSnapshotTest {
+    private static final int KEYS = 5000;
+
+    @TempDir
+    Path folder;
+
+    private final Slot slot = Keyspace.ofSlots(BuiltIns.TYPES, 0).slot(0);
+    private final List<EncodedKeys.Copy> copies = new ArrayList<>();
+    private final EncodedKeys encoded = new EncodedKeys(false, false);
+
+    @BeforeEach
+    void lock() {
+        slot.lock();
+    }
+
+    @AfterEach
+    void unlock() {
+        slot.unlock();
+    }
+
+    private static byte[] key(int number) {
+        return Ascii.bytes(Integer.toString(number));
+    }
+
+    private void add(int from, int to, int valueBytes) {
+        for (int i = from; i < to; i++) {
+            slot.add(key(i), new byte[valueBytes]);
+        }
+    }
+
+    private void remove(int from, int to) {
+        for (int i = from; i < to; i++) {
+            slot.remove(key(i), 1);
+        }
+    }
+
+    @Test
+    void theFirstPartNeedsNoListOfAllKeys() throws IOException {
+        add(0, 200_000, 1);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        List<Long> allocated = new ArrayList<>(List.of(threads.getCurrentThreadAllocatedBytes()));
+        new SlotSnapshot(slot, copies::add)
+                .write(encoded, () -> allocated.add(threads.getCurrentThreadAllocatedBytes()));
+        long bytes = allocated.get(1) - allocated.get(0);
+        assertTrue(bytes < 2_000_000, bytes + " bytes");
+    }
+
+    @Test
+    void shortStringsAreWrittenWithoutGarbage() throws IOException {
+        add(0, KEYS, 100);
+        new SlotSnapshot(slot, copies::add).write(encoded, () -> {}); // loads classes
+        SlotSnapshot image = new SlotSnapshot(slot, copies::add);
+        remove(0, 1); // so the image must look up each key
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (FileChannel channel =
+                FileChannel.open(folder.resolve("file"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            RdbFileWriter file = new RdbFileWriter(channel);
+            file.database(0, 0, 0);
+            encoded.writeTo(file);
+            long before = threads.getCurrentThreadAllocatedBytes();
+            image.write(encoded, () -> {});
+            long each = (threads.getCurrentThreadAllocatedBytes() - before) / KEYS;
+            assertTrue(each < 8, each + " bytes for each key");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-12", "012", "3000000000", "text", "again, again, again, again, again, again"})
+    void aPackedStringIsEncodedLikeAnyOther(String text) {
+        byte[] bytes = Ascii.bytes(text);
+        Entry entry = slot.add(bytes, bytes);
+        assertTrue(entry.isPackedString());
+        RdbWriter expected = new RdbWriter();
+        RdbWriter inPlace = new RdbWriter();
+        assertEquals(
+                expected.writeKey(bytes, 77, bytes),
+                inPlace.writeStringKey(entry.array(), Entry.KEY_START, entry.keyEnd(), 77));
+        assertArrayEquals(expected.toByteArray(), inPlace.toByteArray());
+    }
+
+    @Test
+    void longStringsAreLeftToTheOutput() throws Exception {
+        add(0, 3, 100_000);
+        new SlotSnapshot(slot, copies::add).write(encoded, () -> {});
+        assertEquals(0, encoded.size());
+        assertEquals(List.of(0, 1, 2), writtenKeys());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongBitmapIsLeftToTheOutputAndCopiedOnlyForAChange(boolean isRenamed) throws IOException {
+        byte[] bits = new byte[100_000];
+        RawString bitmap = RawString.owning(bits);
+        Entry entry = slot.add(key(0), bitmap);
+        RdbWriter expected = RdbWriter.uncompressed();
+        expected.writeKey(key(0), Entry.NO_EXPIRY, bitmap);
+        new SlotSnapshot(slot, copies::add).write(encoded, () -> {});
+        assertEquals(0, encoded.size());
+        slot.changing(slot.add(key(1), 1L));
+        assertSame(bits, bitmap.array());
+
+        if (isRenamed) {
+            remove(0, 1);
+        } else {
+            slot.changing(entry);
+        }
+        bitmap.write(5, key(7));
+        bitmap.append(key(7));
+        RdbWriter written = RdbWriter.uncompressed();
+        copies.get(0).writeTo(written);
+        assertArrayEquals(expected.toByteArray(), written.toByteArray());
+    }
+
+    @Test
+    void anAssertionFindsAChangeOfASharedBitmapThatWasNotAnnounced() throws IOException {
+        Entry entry = slot.add(key(0), RawString.owning(new byte[100_000]));
+        new SlotSnapshot(slot, copies::add).write(encoded, () -> {});
+        assertThrows(AssertionError.class, () -> slot.changed(entry));
+        slot.changing(entry);
+        slot.changed(entry);
+    }
+
+    @Test
+    void aLongBitmapThatIsWrittenIsNotCopiedForAChange() throws Exception {
+        byte[] bits = new byte[100_000];
+        RawString bitmap = RawString.owning(bits);
+        Entry entry = slot.add(key(0), bitmap);
+        new SlotSnapshot(slot, copies::add).write(encoded, () -> {});
+        assertEquals(List.of(0), writtenKeys());
+        slot.changing(entry);
+        assertSame(bits, bitmap.array());
+    }
+
+    @Test
+    void eachKeyIsWrittenOnceWhileTheTableGrowsAndShrinks() throws Exception {
+        add(0, KEYS, 50);
+        SplittableRandom random = new SplittableRandom(1);
+        new SlotSnapshot(slot, copies::add).write(encoded, () -> {
+            if (slot.size() > KEYS) {
+                remove(KEYS, slot.size());
+            } else {
+                add(KEYS, KEYS + random.nextInt(20 * KEYS), 1);
+            }
+        });
+        assertEquals(IntStream.range(0, KEYS).boxed().toList(), writtenKeys());
+    }
+
+    @Test
+    void eachKeyIsWrittenOnceIfTheSlotIsEmptiedMidway() throws Exception {
+        add(0, KEYS, 50);
+        new SlotSnapshot(slot, copies::add).write(encoded, () -> {
+            remove(0, 100);
+            add(KEYS, KEYS + 100, 1);
+            slot.flush(1, true);
+        });
+        assertEquals(IntStream.range(0, KEYS).boxed().toList(), writtenKeys());
+    }
+
+    @Test
+    void theSnapshotFailsIfThereIsNoMemoryToCopyAKey() {
+        add(0, 3, 1);
+        SlotSnapshot image = new SlotSnapshot(slot, copy -> {
+            throw new OutOfMemoryError();
+        });
+        remove(0, 1);
+        assertThrows(IllegalStateException.class, () -> image.write(encoded, () -> {}));
+    }
+
+    private List<Integer> writtenKeys() throws Exception {
+        Path file = folder.resolve("file");
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            RdbFileWriter writer = new RdbFileWriter(channel);
+            writer.database(0, 0, 0);
+            for (EncodedKeys.Copy copy : copies) {
+                encoded.add(copy, writer);
+            }
+            encoded.writeTo(writer);
+            writer.finish();
+        }
+        List<Integer> found = new ArrayList<>();
+        try (InputStream in = Files.newInputStream(file)) {
+            RdbFileReader.read(in, Files.size(file), BuiltIns.TYPES, new RdbFileReader.Visitor() {
+                @Override
+                public void database(int number) {}
+
+                @Override
+                public void key(byte[] key, Object value, long expireAtMs) {
+                    found.add(Integer.parseInt(Ascii.string(key)));
+                }
+            });
+        }
+        return found.stream().sorted().toList();
+    }
+}

@@ -1,0 +1,325 @@
+package dev.rondo.server.persistence.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.command.IdleScript;
+import dev.rondo.server.command.PrimaryAndReplica;
+import dev.rondo.server.command.RandomCommand;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SlotsFileTest {
+    private static final long NOW_MS = 1_700_000_000_000L;
+
+    @TempDir
+    Path folder;
+
+    private final Databases databases = empty();
+    private final Slot slot = slots(databases).get(0);
+
+    private static Databases empty() {
+        return new Databases(1, Slot.Role.REPLICA, BuiltIns.TYPES);
+    }
+
+    private static List<Slot> slots(Databases of) {
+        return Stream.of("{t}", "{other}")
+                .map(key -> of.get(0).slotOf(Ascii.bytes(key)))
+                .toList();
+    }
+
+    private static Databases load(Path file) throws IOException {
+        Databases loaded = empty();
+        SlotsFile.read(file, loaded, slots(loaded), NOW_MS);
+        return loaded;
+    }
+
+    private Path write() throws IOException {
+        Path file = folder.resolve("slots");
+        assertTrue(SlotsFile.write(slots(databases), file));
+        return file;
+    }
+
+    private static void set(Slot in, String key, Object value) {
+        byte[] name = Ascii.bytes(key);
+        in.lock();
+        try {
+            Entry entry = in.find(name);
+            if (entry == null) {
+                entry = in.add(name, value);
+            } else {
+                in.setValue(entry, value);
+            }
+            in.setVersion(entry, in.position().nextVersion(NOW_MS));
+            in.position().nextSequence();
+        } finally {
+            in.unlock();
+        }
+    }
+
+    @Test
+    void everyValueComesBackWithItsVersionAndExpiry() throws IOException {
+        PrimaryAndReplica nodes = new PrimaryAndReplica();
+        for (int seed = 0; seed < 10; seed++) {
+            Random random = new Random(seed);
+            for (int i = 0; i < 100; i++) {
+                nodes.run(RandomCommand.draw(random, nodes.nowMs));
+            }
+            nodes.runAll("SET {t}short 1 PX 1; SET {t}long 1 PX 100000");
+            List<Slot> saved = slots(nodes.primary);
+            saved.get(0).reset(1000 + seed, saved.get(0).position().lastVersion());
+            set(saved.get(1), "{other}" + seed, Ascii.bytes("value"));
+            Path file = folder.resolve("slots");
+            assertTrue(SlotsFile.write(saved, file));
+            Databases loaded = load(file);
+            assertEquals(PrimaryAndReplica.keys(nodes.primary), PrimaryAndReplica.keys(loaded));
+            assertEquals(seed + 1, slots(loaded).get(1).size());
+            for (int i = 0; i < saved.size(); i++) {
+                assertEquals(
+                        saved.get(i).position().sequence(),
+                        slots(loaded).get(i).position().sequence());
+                assertEquals(
+                        saved.get(i).position().lastVersion(),
+                        slots(loaded).get(i).position().lastVersion());
+            }
+        }
+    }
+
+    @Test
+    void aFastClockDropsNothingFromAFile() throws IOException {
+        PrimaryAndReplica nodes = new PrimaryAndReplica();
+        nodes.runAll("SET {t}k 1 EX 60; HSET {t}h f v; HEXPIRE {t}h 60 FIELDS 1 f");
+        Path file = folder.resolve("slots");
+        assertTrue(SlotsFile.write(slots(nodes.primary), file));
+        Databases loaded = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+
+        SlotsFile.read(file, loaded, slots(loaded), nodes.nowMs + 3_600_000);
+
+        assertEquals(2, slots(loaded).get(0).size());
+        assertEquals(PrimaryAndReplica.keys(nodes.primary), PrimaryAndReplica.keys(loaded));
+    }
+
+    @Test
+    void notesComeBackToTheirSlots() throws IOException {
+        byte[] content = {0, -1, 10, 32};
+        slot.lock();
+        slot.setMetadata("one", content);
+        slot.setMetadata("empty", new byte[0]);
+        slot.setMetadata("removed", content);
+        slot.setMetadata("removed", null);
+        slot.unlock();
+        Databases loaded = load(write());
+        Map<String, byte[]> notes = slots(loaded).get(0).metadata();
+        assertEquals(Set.of("one", "empty"), notes.keySet());
+        assertArrayEquals(content, notes.get("one"));
+        assertArrayEquals(new byte[0], notes.get("empty"));
+        assertEquals(Map.of(), slots(loaded).get(1).metadata());
+    }
+
+    @Test
+    void emptySlotsKeepTheirNumbers() throws IOException {
+        set(slot, "{t}a", 1L);
+        slot.lock();
+        slot.remove(Ascii.bytes("{t}a"), slot.position().nextVersion(NOW_MS));
+        slot.unlock();
+        Slot loaded = slots(load(write())).get(0);
+        assertEquals(0, loaded.size());
+        assertEquals(1, loaded.position().sequence());
+        assertEquals(slot.position().lastVersion(), loaded.position().lastVersion());
+    }
+
+    @Test
+    void halfOfAScriptIsNotSaved() throws IOException {
+        IdleScript script = new IdleScript();
+        slot.lock();
+        slot.become(Slot.Role.PRIMARY, true);
+        script.keep(slot);
+        slot.unlock();
+        Path file = folder.resolve("slots");
+        assertFalse(SlotsFile.write(slots(databases), file));
+        assertFalse(Files.exists(file));
+        slot.lock();
+        slot.release(script);
+        slot.unlock();
+        assertTrue(SlotsFile.write(slots(databases), file));
+    }
+
+    // ---- slots that change ----
+
+    private static long count(Slot in, String key) {
+        Entry entry = in.find(Ascii.bytes(key));
+        return entry == null ? 0 : (Long) entry.value();
+    }
+
+    /** A thread counts in one slot and then in the other, which is so large that it is written in several parts. */
+    @Test
+    void aFileShowsOneMoment() throws Exception {
+        Slot large = slots(databases).get(1);
+        for (int i = 0; i < 1000; i++) {
+            set(large, "{other}" + i, new byte[50]);
+        }
+        long filled = large.position().sequence();
+        AtomicBoolean isOver = new AtomicBoolean();
+        CountDownLatch begun = new CountDownLatch(1);
+        Thread writer = new Thread(() -> {
+            for (long i = 1; !isOver.get(); i++) {
+                set(slot, "{t}count", i);
+                set(large, "{other}count", i);
+                begun.countDown();
+            }
+        });
+        writer.start();
+        try {
+            begun.await();
+            for (int i = 0; i < 10; i++) {
+                List<Slot> loaded = slots(load(write()));
+                long first = count(loaded.get(0), "{t}count");
+                long second = count(loaded.get(1), "{other}count");
+                assertEquals(loaded.get(0).position().sequence(), first);
+                assertEquals(loaded.get(1).position().sequence() - filled, second);
+                assertTrue(first == second || first == second + 1, first + " and " + second);
+            }
+        } finally {
+            isOver.set(true);
+            writer.join();
+        }
+    }
+
+    private Path write(KeyspaceSnapshot image) throws IOException {
+        Path file = folder.resolve("image");
+        try (FileChannel channel = FileChannel.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            RdbFileWriter writer = new RdbFileWriter(channel);
+            image.write(writer, false, 0);
+            writer.finish();
+        }
+        return file;
+    }
+
+    private Map<String, Object> content(KeyspaceSnapshot image) throws IOException, RdbFormatException {
+        Path file = write(image);
+        Map<String, Object> content = new TreeMap<>();
+        try (InputStream stream = Files.newInputStream(file)) {
+            RdbFileReader.read(
+                    stream,
+                    Files.size(file),
+                    BuiltIns.TYPES,
+                    (key, value, atMs) -> content.put(Ascii.string(key), value));
+        }
+        return content;
+    }
+
+    private KeyspaceSnapshot take() {
+        return KeyspaceSnapshot.take(databases, true, () -> {});
+    }
+
+    /** A client can ask for a snapshot during a checkpoint. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void twoFilesAtTheSameTimeShowTheirOwnMoments(boolean isOlderFirst) throws Exception {
+        set(slot, "{t}a", 1L);
+        set(slot, "{t}b", 1L);
+        set(slot, "{t}c", 1L);
+        KeyspaceSnapshot older = take();
+        set(slot, "{t}a", 2L);
+        KeyspaceSnapshot newer = take();
+        set(slot, "{t}b", 3L);
+        Map<String, Object> first = content(isOlderFirst ? older : newer);
+        set(slot, "{t}c", 4L);
+        set(slot, "{t}d", 4L);
+        slot.lock();
+        slot.clear();
+        slot.unlock();
+        Map<String, Object> second = content(isOlderFirst ? newer : older);
+        assertEquals(Map.of("{t}a", 1L, "{t}b", 1L, "{t}c", 1L), isOlderFirst ? first : second);
+        assertEquals(Map.of("{t}a", 2L, "{t}b", 1L, "{t}c", 1L), isOlderFirst ? second : first);
+    }
+
+    /** A copy takes memory until it is written, so it must not wait for its slot. */
+    @Test
+    void copiesOfChangedKeysAreWrittenBeforeLaterSlots() throws Exception {
+        List<Slot> inOrder = slots(databases).stream()
+                .sorted(Comparator.comparingInt(Slot::index))
+                .toList();
+        String first = inOrder.get(0) == slot ? "{t}" : "{other}";
+        String last = inOrder.get(0) == slot ? "{other}" : "{t}";
+        set(inOrder.get(0), first, 1L);
+        for (int i = 0; i < 100; i++) {
+            set(inOrder.get(1), last + i, 1L);
+        }
+        KeyspaceSnapshot image = take();
+        set(inOrder.get(1), last + 50, 2L);
+        List<String> keys = new ArrayList<>();
+        Path file = write(image);
+        try (InputStream stream = Files.newInputStream(file)) {
+            RdbFileReader.read(stream, Files.size(file), BuiltIns.TYPES, (key, value, atMs) -> {
+                assertEquals(1L, value);
+                keys.add(Ascii.string(key));
+            });
+        }
+        assertEquals(101, keys.size());
+        assertEquals(List.of(first, last + 50), keys.subList(0, 2));
+    }
+
+    // ---- damage ----
+
+    @Test
+    void aDamagedFileIsRefused() throws IOException {
+        for (int i = 0; i < 20; i++) {
+            set(slot, "{t}" + i, Ascii.bytes("value " + i));
+        }
+        byte[] bytes = Files.readAllBytes(write());
+        Path damaged = folder.resolve("damaged");
+        for (int at = 0; at < bytes.length; at += 41) {
+            Files.write(damaged, Arrays.copyOf(bytes, at));
+            assertRefused(damaged);
+            byte[] changed = bytes.clone();
+            changed[at] ^= 1;
+            Files.write(damaged, changed);
+            assertRefused(damaged);
+        }
+    }
+
+    private static void assertRefused(Path file) {
+        String message = assertThrows(IOException.class, () -> load(file)).getMessage();
+        assertTrue(message.startsWith(file + " "), message);
+    }
+
+    @Test
+    void aFileOfOtherSlotsIsRefused() throws IOException {
+        Path file = folder.resolve("slots");
+        SlotsFile.write(List.of(slot), file);
+        String message = assertThrows(IOException.class, () -> load(file)).getMessage();
+        assertEquals(file + " has 1 slots instead of 2", message);
+    }
+}

@@ -1,0 +1,266 @@
+package dev.rondo.raft.core;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's part in one term: it sends entries, counts acknowledgements, commits, confirms reads and hands over. Its
+ * log only grows. Inputs only note what has happened; {@link #work} draws the conclusions.
+ */
+final class Leadership {
+    /** How many entries a learner may be behind when it becomes a voter (thesis 4.2.1). */
+    private static final long MAX_LAG_OF_NEW_VOTER = 1000;
+
+    private final MemberId self;
+    private final long term;
+    private final RaftLog log;
+    private final Outbox outbox;
+    private final RaftOptions options;
+    private final Set<Rule> rules;
+
+    private final Map<MemberId, Progress> followers = new LinkedHashMap<>();
+    private final long firstIndex;
+    private long storedIndex;
+    private int ticksToHeartbeat;
+
+    private long round;
+    private boolean isRoundWanted;
+
+    private @Nullable MemberId successor;
+    private boolean isSuccessorAsked;
+    private int ticksToSucceed;
+
+    Leadership(MemberId self, long term, RaftLog log, Outbox outbox, RaftOptions options, Set<Rule> rules) {
+        this.self = self;
+        this.term = term;
+        this.log = log;
+        this.outbox = outbox;
+        this.options = options;
+        this.rules = rules;
+        // The vote for this term is on disk, and it was written after all entries that the log has now.
+        this.storedIndex = log.lastIndex();
+        this.ticksToHeartbeat = options.heartbeatTicks();
+        this.firstIndex = append(new Entry.TermStart()).index();
+        followMembers();
+    }
+
+    // ---- wishes ----
+
+    /** Returns the position of the new entry, or null while the leadership is being transferred. */
+    @Nullable Position propose(byte[] command) {
+        return successor == null ? append(new Entry.Command(command)) : null;
+    }
+
+    private Position append(Entry.Content content) {
+        log.append(new Entry(log.lastIndex() + 1, term, content));
+        return log.last();
+    }
+
+    /** Returns null if it is too early for a change, or if it changes nothing. */
+    @Nullable Position change(Members next) {
+        if (successor != null || next.equals(log.members()) || !mayChange()) {
+            return null;
+        }
+        Position position = append(next);
+        followMembers();
+        return position;
+    }
+
+    private boolean mayChange() {
+        boolean isLastCommitted = log.membersIndex() <= log.commitIndex();
+        return (isLastCommitted || !rules.contains(Rule.CHANGE_ONE_AT_A_TIME))
+                && (hasCommitted() || !rules.contains(Rule.CHANGE_AFTER_FIRST_COMMIT));
+    }
+
+    /** Whether an entry of this term is committed. From then on this leader knows everything that is committed. */
+    private boolean hasCommitted() {
+        return log.commitIndex() >= firstIndex;
+    }
+
+    /** Whether a member has almost the whole log, and has answered lately. */
+    boolean hasCaughtUp(MemberId member) {
+        Progress progress = followers.get(member);
+        return progress != null
+                && progress.silentTicks() < options.electionTicks()
+                && progress.matchIndex() >= firstIndex
+                && progress.matchIndex() + MAX_LAG_OF_NEW_VOTER >= log.lastIndex();
+    }
+
+    /** The number of entries that the slowest follower lacks. */
+    long lag() {
+        return followers.values().stream()
+                .mapToLong(each -> log.lastIndex() - Math.max(0, each.matchIndex()))
+                .max()
+                .orElse(0);
+    }
+
+    /** Starts to send to new members, and forgets removed ones. */
+    private void followMembers() {
+        List<MemberId> members = log.members().all();
+        followers.keySet().retainAll(members);
+        for (MemberId member : members) {
+            if (!member.equals(self)) {
+                followers.computeIfAbsent(member, any -> new Progress(log.lastIndex(), options));
+            }
+        }
+    }
+
+    /** Returns null before the first entry of the term is committed. */
+    @Nullable ReadTicket read() {
+        if (!hasCommitted() && rules.contains(Rule.READ_AFTER_FIRST_COMMIT)) {
+            return null;
+        }
+        isRoundWanted = true;
+        return new ReadTicket(term, round + 1, log.commitIndex());
+    }
+
+    boolean transferTo(MemberId voter) {
+        if (successor != null || voter.equals(self) || !log.members().isVoter(voter)) {
+            return false;
+        }
+        successor = voter;
+        isSuccessorAsked = false;
+        ticksToSucceed = options.electionTicks();
+        return true;
+    }
+
+    /** Returns a voter that has all entries, or null. */
+    @Nullable MemberId readySuccessor() {
+        for (MemberId voter : log.members().voters()) {
+            Progress progress = followers.get(voter);
+            if (progress != null && progress.matchIndex() == log.lastIndex()) {
+                return voter;
+            }
+        }
+        return null;
+    }
+
+    boolean isHandingOver() {
+        return successor != null;
+    }
+
+    void makeHeartbeatDue() {
+        ticksToHeartbeat = 0;
+    }
+
+    // ---- news ----
+
+    void tick() {
+        followers.values().forEach(Progress::tick);
+        ticksToHeartbeat--;
+        if (successor != null && --ticksToSucceed == 0) {
+            successor = null; // it has not taken over in time, so this leader goes on
+        }
+    }
+
+    /** All entries up to the index are on this member's disk. */
+    void stored(long index) {
+        storedIndex = Math.max(storedIndex, index);
+    }
+
+    void receive(Message answer) {
+        Progress progress = followers.get(answer.from());
+        if (progress == null) {
+            return;
+        }
+        progress.heard();
+        if (answer instanceof Message.Appended appended) {
+            progress.appended(appended.index());
+        } else if (answer instanceof Message.AppendRejected rejected) {
+            long newestShared = log.newestShared(rejected.hint()).index();
+            progress.rejected(rejected.previousIndex(), newestShared);
+        } else if (answer instanceof Message.HeartbeatAnswer heartbeat) {
+            progress.answered(rules.contains(Rule.CONFIRM_IN_A_NEW_ROUND) ? heartbeat.round() : round);
+        }
+    }
+
+    // ---- conclusions ----
+
+    /** Commits and sends what is possible now. */
+    void work() {
+        advanceCommitIndex();
+        followers.forEach(this::sendEntries);
+        boolean isHeartbeatDue = ticksToHeartbeat <= 0;
+        if (isRoundWanted) {
+            round++;
+        }
+        if (isRoundWanted || isHeartbeatDue) {
+            followers.forEach(this::sendHeartbeat);
+            ticksToHeartbeat = options.heartbeatTicks();
+        }
+        isRoundWanted = false;
+        handOver(isHeartbeatDue);
+    }
+
+    private void advanceCommitIndex() {
+        long own = rules.contains(Rule.COUNT_OWN_ENTRIES_WHEN_STORED) ? storedIndex : log.lastIndex();
+        long index = reachedByMajority(own, Progress::matchIndex);
+        if (index >= firstIndex || !rules.contains(Rule.COMMIT_ENTRIES_OF_OWN_TERM)) {
+            log.commit(index);
+        }
+    }
+
+    /** Returns the highest value that a majority of the voters has reached. */
+    private long reachedByMajority(long own, ToLongFunction<Progress> value) {
+        Members members = log.members();
+        List<MemberId> counted = rules.contains(Rule.COUNT_ONLY_VOTERS) ? members.voters() : members.all();
+        long[] reached = new long[counted.size()];
+        for (int i = 0; i < reached.length; i++) {
+            Progress progress = followers.get(counted.get(i));
+            reached[i] = progress == null ? own : value.applyAsLong(progress);
+        }
+        Arrays.sort(reached);
+        return reached[reached.length - members.majority()];
+    }
+
+    private void sendEntries(MemberId to, Progress progress) {
+        while (progress.maySend() && progress.nextIndex() <= log.lastIndex()) {
+            long previous = progress.nextIndex() - 1;
+            if (previous < log.start().index()) {
+                outbox.sendNow(new Message.InstallSnapshot(self, to, term, log.start()));
+                progress.sentSnapshot(log.start().index());
+                return;
+            }
+            List<Entry> entries = log.from(progress.nextIndex(), options.maxMessageBytes());
+            Message request =
+                    new Message.AppendRequest(self, to, term, log.positionAt(previous), entries, log.commitIndex());
+            outbox.sendNow(request);
+            progress.sent(previous + entries.size(), request.sizeBytes());
+        }
+    }
+
+    private void sendHeartbeat(MemberId to, Progress progress) {
+        boolean isLimited = rules.contains(Rule.COMMIT_MATCHING_ENTRIES);
+        long commitIndex = Math.min(log.commitIndex(), isLimited ? progress.matchIndex() : log.commitIndex());
+        outbox.sendNow(new Message.Heartbeat(self, to, term, commitIndex, round));
+    }
+
+    /** Asks the successor to start an election when it has the whole log, and again with each heartbeat. */
+    private void handOver(boolean isRepeated) {
+        Progress progress = successor == null ? null : followers.get(successor);
+        if (successor != null && progress != null && progress.matchIndex() == log.lastIndex()) {
+            if (!isSuccessorAsked || isRepeated) {
+                outbox.sendNow(new Message.TimeoutNow(self, successor, term));
+            }
+            isSuccessorAsked = true;
+        }
+    }
+
+    /** The newest round of confirmations that a majority has answered. */
+    long confirmedRound() {
+        return rules.contains(Rule.CONFIRM_READS) ? reachedByMajority(round, Progress::round) : round;
+    }
+
+    /** Whether this member must stop leading: it was removed, or has not heard from a majority for too long. */
+    boolean isOver() {
+        boolean isRemoved = !log.members().isVoter(self) && log.membersIndex() <= log.commitIndex();
+        boolean isAlone = -reachedByMajority(0, progress -> -progress.silentTicks()) >= options.electionTicks();
+        return (isRemoved && rules.contains(Rule.LEAVE_WHEN_REMOVED))
+                || (isAlone && rules.contains(Rule.STEP_DOWN_WITHOUT_MAJORITY));
+    }
+}

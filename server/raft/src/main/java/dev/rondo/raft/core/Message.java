@@ -1,0 +1,126 @@
+package dev.rondo.raft.core;
+
+import java.util.List;
+
+/**
+ * A message between two members. Each carries its sender's term. Messages may be lost, doubled, delayed and reordered.
+ */
+public sealed interface Message {
+    /** Counted for a message besides its entries. */
+    long OVERHEAD_BYTES = 64;
+
+    MemberId from();
+
+    MemberId to();
+
+    long term();
+
+    /** Why a member asks for votes. */
+    enum Ballot {
+        /** To learn whether it would win an election in the next term (thesis 9.6). */
+        PRE_VOTE,
+        /** To win the election of the term. */
+        VOTE,
+        /** The same, on the leader's wish. Members vote although they still hear from the leader (thesis 4.2.3). */
+        TRANSFER
+    }
+
+    /**
+     * Asks for a vote.
+     *
+     * @param last the end of the candidate's log
+     */
+    record VoteRequest(MemberId from, MemberId to, long term, Ballot ballot, Position last) implements Message {}
+
+    record VoteAnswer(MemberId from, MemberId to, long term, Ballot ballot, boolean isGranted) implements Message {}
+
+    /**
+     * Refuses a pre-vote, since the sender's log is more up-to-date. It also has a part of what the candidate lacks.
+     *
+     * @param last the end of the sender's log
+     * @param start the checkpoint that the sender's log begins after
+     * @param previous the position before the first entry
+     * @param entries none if the candidate needs the checkpoint first
+     */
+    record NewerLog(
+            MemberId from,
+            MemberId to,
+            long term,
+            Position last,
+            Snapshot start,
+            Position previous,
+            List<Entry> entries)
+            implements Message {
+
+        @Override
+        public long sizeBytes() {
+            return OVERHEAD_BYTES + sizeOf(entries);
+        }
+    }
+
+    /**
+     * Entries from the leader.
+     *
+     * @param previous the position before the first entry
+     */
+    record AppendRequest(
+            MemberId from, MemberId to, long term, Position previous, List<Entry> entries, long commitIndex)
+            implements Message {
+
+        @Override
+        public long sizeBytes() {
+            return OVERHEAD_BYTES + sizeOf(entries);
+        }
+    }
+
+    /** The sender has all entries of the term's leader up to the index on its disk. */
+    record Appended(MemberId from, MemberId to, long term, long index) implements Message {}
+
+    /**
+     * The sender's log does not have the entry before the new ones.
+     *
+     * @param previousIndex the index of the missing entry
+     * @param hint the newest entry of the sender that the leader may have too
+     */
+    record AppendRejected(MemberId from, MemberId to, long term, long previousIndex, Position hint)
+            implements Message {}
+
+    /**
+     * Says that the leader is there, and asks whether the receiver knows of a later term.
+     *
+     * @param round the newest round of read confirmations
+     */
+    record Heartbeat(MemberId from, MemberId to, long term, long commitIndex, long round) implements Message {}
+
+    record HeartbeatAnswer(MemberId from, MemberId to, long term, long round) implements Message {}
+
+    /** The receiver needs entries that the leader's log no longer has. It must get a checkpoint first. */
+    record InstallSnapshot(MemberId from, MemberId to, long term, Snapshot snapshot) implements Message {}
+
+    /** Asks the receiver to start an election at once (thesis 3.10). */
+    record TimeoutNow(MemberId from, MemberId to, long term) implements Message {}
+
+    /** Answers a request of an earlier term. */
+    record LaterTerm(MemberId from, MemberId to, long term) implements Message {}
+
+    private static long sizeOf(List<Entry> entries) {
+        long sizeBytes = 0;
+        for (Entry entry : entries) {
+            sizeBytes += entry.sizeBytes();
+        }
+        return sizeBytes;
+    }
+
+    /** The approximate memory use. */
+    default long sizeBytes() {
+        return OVERHEAD_BYTES;
+    }
+
+    /** Whether the sender must learn that its term is over. */
+    default boolean isRequest() {
+        return this instanceof VoteRequest
+                || this instanceof AppendRequest
+                || this instanceof Heartbeat
+                || this instanceof InstallSnapshot;
+    }
+}

@@ -1,0 +1,545 @@
+package dev.rondo.raft.core;
+
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member's part in a Raft group. It does not use threads, clocks, disks or networks: the caller passes in what has
+ * happened, and {@link #step} returns what to do next. Equal inputs and random numbers give equal outputs.
+ *
+ * <p>One thread at a time may use a group. The caller may pass in several inputs before a step, which saves messages.
+ * See {@link Output} for what must be on disk before what.
+ *
+ * <p>If a method throws, the member must stop: a rule of Raft is broken, probably by lost writes.
+ *
+ * <p>The class is long because elections and following use the same state: role, term, vote and log. What only leaders
+ * do is in {@link Leadership}.
+ */
+public final class RaftGroup {
+
+    /** What a member does at the moment. */
+    public enum Role {
+        FOLLOWER,
+        /** Asks whether it would win an election. */
+        PRE_CANDIDATE,
+        CANDIDATE,
+        LEADER
+    }
+
+    private final MemberId self;
+    private final RaftOptions options;
+    private final RandomGenerator random;
+    private final Set<Rule> rules;
+    private final RaftLog log;
+    private final Outbox outbox;
+
+    private HardState hardState;
+    private HardState writtenHardState;
+    /** The newest term that is on disk. */
+    private long storedTerm;
+
+    private Role role = Role.FOLLOWER;
+    private @Nullable MemberId leader;
+    /** Not null while this member is the leader. */
+    private @Nullable Leadership leadership;
+    /** Who has voted for this candidate or pre-candidate. */
+    private final Set<MemberId> votes = new HashSet<>();
+
+    private int quietTicks; // since the last message of a leader, or the last attempt to elect one
+    private int timeoutTicks;
+
+    private @Nullable Snapshot restored;
+    private @Nullable Snapshot wanted;
+    private @Nullable MemberId wantedFrom;
+
+    /**
+     * @param self this node's identity, with the incarnation of its disk
+     * @param stored what is on that disk
+     */
+    public RaftGroup(MemberId self, StoredState stored, RaftOptions options, RandomGenerator random) {
+        this(self, stored, options, random, EnumSet.allOf(Rule.class));
+    }
+
+    /** For tests, which leave out rules. */
+    RaftGroup(MemberId self, StoredState stored, RaftOptions options, RandomGenerator random, Set<Rule> rules) {
+        this.self = self;
+        this.options = options;
+        this.random = random;
+        this.rules = rules;
+        this.log = new RaftLog(stored.snapshot(), stored.entries(), rules);
+        this.outbox = new Outbox(rules);
+        this.hardState = stored.hardState();
+        this.writtenHardState = hardState;
+        this.storedTerm = hardState.term();
+        restartTimer();
+    }
+
+    public MemberId self() {
+        return self;
+    }
+
+    public Role role() {
+        return role;
+    }
+
+    public long term() {
+        return hardState.term();
+    }
+
+    /** The leader of the current term, or null if it is unknown. */
+    public @Nullable MemberId leader() {
+        return leader;
+    }
+
+    /** The members in force, which may not be committed yet. */
+    public Members members() {
+        return log.members();
+    }
+
+    /**
+     * The members in force, and those whose removal is not committed yet. The group may still need their logs, so they
+     * must not leave.
+     */
+    public List<MemberId> neededMembers() {
+        return log.neededMembers();
+    }
+
+    public long commitIndex() {
+        return log.commitIndex();
+    }
+
+    /** The end of the log. */
+    public long lastIndex() {
+        return log.lastIndex();
+    }
+
+    /** The approximate memory use of the entries that were not removed by {@link #cutLog}. */
+    public long logBytes() {
+        return log.sizeBytes();
+    }
+
+    /** Whether this leader waits for its successor, so that nothing can be proposed. */
+    public boolean isHandingOver() {
+        return leadership != null && leadership.isHandingOver();
+    }
+
+    /**
+     * Returns the committed entries after an index, which must not be before the start of the log. They are not more
+     * than fit into {@code maxBytes}, but at least one if there is any.
+     */
+    public List<Entry> committedAfter(long index, int maxBytes) {
+        return log.upTo(log.commitIndex(), index + 1, maxBytes);
+    }
+
+    RaftLog log() {
+        return log;
+    }
+
+    // ---- wishes of the caller: all return null or false if they are not possible now ----
+
+    /**
+     * Proposes an entry.
+     *
+     * @return its position. The entry is committed if {@link Output#committed} contains this position. If it contains
+     *     another term at the index, the entry is lost. Null if this member does not lead, or hands over
+     */
+    public @Nullable Position propose(byte[] command) {
+        return leadership == null ? null : leadership.propose(command);
+    }
+
+    /** Makes a read that must see everything acknowledged before. */
+    public @Nullable ReadTicket read() {
+        return leadership == null ? null : leadership.read();
+    }
+
+    /** Adds a node that gets all entries and does not vote. */
+    public @Nullable Position addLearner(MemberId member) {
+        return change(log.members().withLearner(member));
+    }
+
+    /** Makes a learner a voter. Not possible while the learner is far behind. */
+    public @Nullable Position promote(MemberId learner) {
+        boolean isReady = leadership != null && leadership.hasCaughtUp(learner);
+        return isReady ? change(log.members().withVoter(learner)) : null;
+    }
+
+    /** Removes a member. A leader that removes itself leads until that is committed. */
+    public @Nullable Position remove(MemberId member) {
+        return change(log.members().without(member));
+    }
+
+    private @Nullable Position change(Members next) {
+        return leadership == null ? null : leadership.change(next);
+    }
+
+    /** Whether a member has almost the whole log, and has answered lately. False if this member does not lead. */
+    public boolean hasCaughtUp(MemberId member) {
+        return member.equals(self) || leadership != null && leadership.hasCaughtUp(member);
+    }
+
+    /** The number of entries that the slowest follower lacks; 0 if this member does not lead. */
+    public long lag() {
+        return leadership == null ? 0 : leadership.lag();
+    }
+
+    /** Returns a voter that could take over at once. Null if there is none, or if this member does not lead. */
+    public @Nullable MemberId readySuccessor() {
+        return leadership == null ? null : leadership.readySuccessor();
+    }
+
+    /** Asks a voter to take over. Until then, or for an election timeout, nothing can be proposed. */
+    public boolean transferLeadership(MemberId successor) {
+        return leadership != null && leadership.transferTo(successor);
+    }
+
+    /** Lets a leader send its next heartbeat with the next step, even if it is not due yet. */
+    public void makeHeartbeatDue() {
+        if (leadership != null) {
+            leadership.makeHeartbeatDue();
+        }
+    }
+
+    // ---- checkpoints ----
+
+    /**
+     * Describes a checkpoint that the caller makes after it has applied the entry at the index. The checkpoint may
+     * count only when everything that the outputs so far contain is on disk. Otherwise old entries could follow it
+     * after a crash.
+     */
+    public Snapshot snapshotAt(long index) {
+        return log.snapshotAt(index);
+    }
+
+    /**
+     * Forgets the entries up to the index. A checkpoint at this index or a later one must be on disk.
+     *
+     * @param keptBytes the size of the newest of these entries that stay in memory, so that a follower that is a little
+     *     behind needs no checkpoint
+     */
+    public void cutLog(long index, long keptBytes) {
+        if (index > log.start().index()) {
+            log.cut(log.indexBefore(index, keptBytes));
+        }
+    }
+
+    /**
+     * The content of a checkpoint that {@link Output#fetch} asked for is on disk, but does not count yet. If it is
+     * still needed, the next output has it as {@link Output#restore}. Otherwise the caller can delete it.
+     */
+    public void fetched(Snapshot snapshot) {
+        boolean isGrowing = role == Role.CANDIDATE || role == Role.LEADER;
+        if (isGrowing || snapshot.index() <= log.commitIndex()) {
+            return;
+        }
+        if (isInLog(snapshot)) {
+            log.commit(snapshot.index());
+        } else {
+            log.restore(snapshot);
+            restored = snapshot;
+        }
+        if (leader != null) {
+            outbox.sendWhenStored(new Message.Appended(self, leader, term(), snapshot.index()));
+        }
+    }
+
+    // ---- news ----
+
+    /** Some time has passed. Returns false if {@link #step} would have nothing new to do because of that. */
+    public boolean tick() {
+        quietTicks++;
+        if (leadership != null) {
+            leadership.tick();
+            return true;
+        }
+        boolean isCandidate = quietTicks >= timeoutTicks && log.mayElect(self);
+        if (isCandidate) {
+            campaign(rules.contains(Rule.PRE_VOTE) ? Message.Ballot.PRE_VOTE : Message.Ballot.VOTE);
+        }
+        return isCandidate;
+    }
+
+    /** An output is on disk, and all earlier ones too. */
+    public void stored(Output output) {
+        storedTerm = Math.max(storedTerm, output.term());
+        if (output.term() != term()) {
+            return;
+        }
+        if (role == Role.CANDIDATE) {
+            count(self);
+        }
+        if (leadership != null) {
+            leadership.stored(output.lastIndex());
+        }
+    }
+
+    /** A message has arrived. Messages to other incarnations of this node are ignored. */
+    public void receive(Message message) {
+        if (!message.to().equals(self) || (message instanceof Message.VoteRequest request && isUnwelcome(request))) {
+            return;
+        }
+        if (message.term() > term()) {
+            hardState = new HardState(message.term(), null);
+            follow(null);
+        }
+        if (message.term() == term()) {
+            handle(message);
+        } else if (message.isRequest()) {
+            outbox.sendWhenStored(new Message.LaterTerm(self, message.from(), term()));
+        } else if (!rules.contains(Rule.IGNORE_EARLIER_TERMS)) {
+            handle(message);
+        }
+    }
+
+    /** Whether this member leads, or has heard a leader within the election timeout. */
+    public boolean isLed() {
+        return role == Role.LEADER || (leader != null && quietTicks < options.electionTicks());
+    }
+
+    /** Whether a request for a vote must not disturb the current leader. */
+    private boolean isUnwelcome(Message.VoteRequest request) {
+        return isLed()
+                && request.ballot() != Message.Ballot.TRANSFER
+                && rules.contains(Rule.IGNORE_VOTE_REQUESTS_WHILE_LED);
+    }
+
+    private void handle(Message message) {
+        if (message instanceof Message.VoteRequest request) {
+            vote(request);
+        } else if (message instanceof Message.VoteAnswer answer) {
+            boolean isPreVote = answer.ballot() == Message.Ballot.PRE_VOTE;
+            if (answer.isGranted() && role == (isPreVote ? Role.PRE_CANDIDATE : Role.CANDIDATE)) {
+                count(answer.from());
+            }
+        } else if (message instanceof Message.NewerLog newer) {
+            catchUp(newer);
+        } else if (message instanceof Message.AppendRequest request) {
+            hear(request);
+            append(request);
+        } else if (message instanceof Message.Heartbeat heartbeat) {
+            hear(heartbeat);
+            answer(heartbeat);
+        } else if (message instanceof Message.InstallSnapshot request) {
+            hear(request);
+            install(request);
+        } else if (message instanceof Message.TimeoutNow) {
+            if (leadership == null && log.members().isVoter(self)) {
+                campaign(Message.Ballot.TRANSFER);
+            }
+        } else if (leadership != null) {
+            leadership.receive(message);
+        }
+    }
+
+    // ---- elections ----
+
+    private void restartTimer() {
+        quietTicks = 0;
+        timeoutTicks = options.electionTicks() + random.nextInt(options.electionTicks());
+    }
+
+    private void campaign(Message.Ballot ballot) {
+        boolean isPreVote = ballot == Message.Ballot.PRE_VOTE;
+        role = isPreVote ? Role.PRE_CANDIDATE : Role.CANDIDATE;
+        leader = null;
+        votes.clear();
+        restartTimer();
+        if (!isPreVote) {
+            hardState = new HardState(term() + 1, self);
+        }
+        for (MemberId voter : log.members().voters()) {
+            if (!voter.equals(self)) {
+                outbox.sendWhenStored(new Message.VoteRequest(self, voter, term(), ballot, log.last()));
+            }
+        }
+        if (isPreVote || !rules.contains(Rule.COUNT_OWN_VOTE_WHEN_STORED)) {
+            count(self);
+        }
+    }
+
+    /** Counts a vote for this member, and draws the consequence if it has won. */
+    private void count(MemberId voter) {
+        votes.add(voter);
+        Members members = log.members();
+        if (members.voters().stream().filter(votes::contains).count() < members.majority()) {
+            return;
+        }
+        if (role == Role.PRE_CANDIDATE) {
+            campaign(Message.Ballot.VOTE);
+        } else {
+            role = Role.LEADER;
+            leader = self;
+            leadership = new Leadership(self, term(), log, outbox, options, rules);
+        }
+    }
+
+    private void vote(Message.VoteRequest request) {
+        boolean isPreVote = request.ballot() == Message.Ballot.PRE_VOTE;
+        boolean isFree = isPreVote
+                || hardState.vote() == null
+                || request.from().equals(hardState.vote())
+                || !rules.contains(Rule.VOTE_ONCE);
+        boolean isUpToDate =
+                request.last().isUpToDateWith(log.last()) || !rules.contains(Rule.VOTE_FOR_UP_TO_DATE_LOGS);
+        boolean isGranted = isFree && isUpToDate;
+        if (isGranted && !isPreVote) {
+            hardState = new HardState(term(), request.from());
+            quietTicks = 0;
+        }
+        if (isPreVote && !isUpToDate && rules.contains(Rule.HELP_CANDIDATES_THAT_ARE_BEHIND)) {
+            help(request);
+        } else {
+            outbox.sendWhenStored(new Message.VoteAnswer(self, request.from(), term(), request.ballot(), isGranted));
+        }
+    }
+
+    /** Sends a pre-candidate entries that it lacks. */
+    private void help(Message.VoteRequest request) {
+        Position shared = log.newestShared(request.last());
+        List<Entry> entries = shared.index() < log.start().index()
+                ? List.of()
+                : log.from(shared.index() + 1, options.maxMessageBytes());
+        outbox.sendWhenStored(
+                new Message.NewerLog(self, request.from(), term(), log.last(), log.start(), shared, entries));
+    }
+
+    /**
+     * Takes over a part of a newer log while there is no leader. Then asks its owner for the next part, with a pre-vote
+     * for what both logs share. With the whole log, this member can win an election.
+     */
+    private void catchUp(Message.NewerLog newer) {
+        List<Entry> entries = newer.entries();
+        long firstReplaced = log.firstReplacedBy(entries);
+        boolean isNewer = !log.last().isUpToDateWith(newer.last());
+        if (leader != null
+                || role == Role.CANDIDATE
+                || !log.mayElect(self)
+                || !isNewer && rules.contains(Rule.TAKE_OVER_ONLY_NEWER_LOGS)
+                || firstReplaced <= log.commitIndex() && rules.contains(Rule.KEEP_COMMITTED_ENTRIES)) {
+            return;
+        }
+        quietTicks = 0;
+        Position shared;
+        if (entries.isEmpty() && !log.has(newer.start().position())) {
+            wanted = newer.start();
+            wantedFrom = newer.from();
+            return;
+        } else if (entries.isEmpty()) {
+            shared = newer.start().position();
+        } else if (log.has(newer.previous())) {
+            if (firstReplaced <= log.lastIndex() && rules.contains(Rule.REMOVE_ENTRIES_IN_A_NEW_TERM)) {
+                hardState = new HardState(term() + 1, null);
+            }
+            log.merge(entries);
+            shared = entries.get(entries.size() - 1).position();
+        } else {
+            shared = log.newestShared(newer.previous());
+        }
+        if (shared.equals(newer.last())) {
+            campaign(Message.Ballot.PRE_VOTE);
+        } else {
+            outbox.sendWhenStored(new Message.VoteRequest(self, newer.from(), term(), Message.Ballot.PRE_VOTE, shared));
+        }
+    }
+
+    /** Becomes a follower in the current term. */
+    private void follow(@Nullable MemberId newLeader) {
+        if (leadership != null) {
+            restartTimer(); // it was not running
+        }
+        role = Role.FOLLOWER;
+        leadership = null;
+        leader = newLeader;
+    }
+
+    // ---- following ----
+
+    private void hear(Message fromLeader) {
+        if (leadership != null) {
+            throw new IllegalStateException(fromLeader.from() + " and " + self + " both lead in term " + term());
+        }
+        follow(fromLeader.from());
+        quietTicks = 0;
+    }
+
+    private void append(Message.AppendRequest request) {
+        Position previous = request.previous();
+        if (!log.has(previous) && rules.contains(Rule.CHECK_PREVIOUS_ENTRY)) {
+            outbox.sendWhenStored(new Message.AppendRejected(
+                    self, request.from(), term(), previous.index(), log.newestShared(previous)));
+            return;
+        }
+        boolean isCheckpointReplaced =
+                log.firstReplacedBy(request.entries()) == log.start().index();
+        if (isCheckpointReplaced && rules.contains(Rule.KEEP_FETCHED_CHECKPOINTS)) {
+            return;
+        }
+        log.merge(request.entries());
+        long matchIndex = previous.index() + request.entries().size();
+        boolean isLimited = rules.contains(Rule.COMMIT_MATCHING_ENTRIES);
+        log.commit(Math.min(request.commitIndex(), isLimited ? matchIndex : log.lastIndex()));
+        outbox.sendWhenStored(new Message.Appended(self, request.from(), term(), matchIndex));
+    }
+
+    private void answer(Message.Heartbeat heartbeat) {
+        log.commit(heartbeat.commitIndex());
+        Message answer = new Message.HeartbeatAnswer(self, heartbeat.from(), term(), heartbeat.round());
+        if (storedTerm == term()) {
+            outbox.sendNow(answer); // it promises only the term, so reads need not wait for the disk
+        } else {
+            outbox.sendWhenStored(answer);
+        }
+    }
+
+    private void install(Message.InstallSnapshot request) {
+        Snapshot snapshot = request.snapshot();
+        if (snapshot.index() <= log.commitIndex() || isInLog(snapshot)) {
+            log.commit(snapshot.index());
+            outbox.sendWhenStored(new Message.Appended(self, request.from(), term(), snapshot.index()));
+        } else {
+            wanted = snapshot;
+            wantedFrom = request.from();
+        }
+    }
+
+    /** Whether the log has all that a checkpoint contains, so that the entries after it must be kept. */
+    private boolean isInLog(Snapshot snapshot) {
+        return log.has(snapshot.position()) && rules.contains(Rule.KEEP_ENTRIES_AFTER_SNAPSHOT);
+    }
+
+    // ---- output ----
+
+    /** Returns what to do now, and assumes that the caller does it. */
+    public Output step() {
+        if (leadership != null) {
+            leadership.work();
+            if (leadership.isOver()) {
+                follow(null);
+            }
+        }
+        Output output = new Output(
+                term(),
+                log.lastIndex(),
+                hardState.equals(writtenHardState) ? null : toStore(),
+                restored,
+                log.takeUnwritten(),
+                outbox.takeNow(),
+                outbox.takeWhenStored(),
+                log.takeCommitted(),
+                leadership == null ? 0 : leadership.confirmedRound(),
+                wanted,
+                wantedFrom);
+        writtenHardState = hardState;
+        restored = null;
+        wanted = null;
+        wantedFrom = null;
+        return output;
+    }
+
+    private HardState toStore() {
+        return rules.contains(Rule.STORE_VOTES) ? hardState : new HardState(term(), null);
+    }
+}

@@ -1,0 +1,21 @@
+package dev.rondo.raft.core;
+
+/**
+ * Times and limits. Times are in ticks, whose length is up to the caller.
+ *
+ * @param electionTicks the minimum time without a leader before an election. The maximum is twice as long
+ * @param heartbeatTicks the time between two heartbeats of a leader, a fraction of {@code electionTicks}
+ * @param maxMessageBytes the size of the entries in a message, unless a single entry is larger
+ * @param maxMessagesInFlight the number of messages with entries that a follower has not acknowledged yet
+ */
+public record RaftOptions(int electionTicks, int heartbeatTicks, int maxMessageBytes, int maxMessagesInFlight) {
+    /** The property is for tests that need a leader to stay on a busy machine. */
+    public static final RaftOptions DEFAULT =
+            new RaftOptions(Integer.getInteger("rondo.election-ticks", 10), 2, 256 * 1024, 16);
+
+    public RaftOptions {
+        if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || maxMessageBytes < 1 || maxMessagesInFlight < 1) {
+            throw new IllegalArgumentException("impossible options");
+        }
+    }
+}

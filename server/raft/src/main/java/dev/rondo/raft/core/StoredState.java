@@ -1,0 +1,22 @@
+package dev.rondo.raft.core;
+
+import java.util.List;
+
+/**
+ * What a member finds on its disk when it starts.
+ *
+ * @param snapshot the newest valid checkpoint, or {@link Snapshot#ofNewGroup}
+ * @param entries the entries after the checkpoint, without gaps
+ */
+public record StoredState(HardState hardState, Snapshot snapshot, List<Entry> entries) {
+
+    /** A first member of a new group. */
+    public static StoredState ofNewGroup(Members members) {
+        return new StoredState(HardState.NEW, Snapshot.ofNewGroup(members), List.of());
+    }
+
+    /** A node without a log that waits until an existing group adds it. It starts no elections. */
+    public static StoredState ofNewcomer() {
+        return new StoredState(HardState.NEW, Snapshot.NOTHING, List.of());
+    }
+}

@@ -1,0 +1,390 @@
+package dev.rondo.raft.node;
+
+import dev.rondo.raft.core.GroupMessage;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.Message;
+import dev.rondo.raft.core.Output;
+import dev.rondo.raft.core.Position;
+import dev.rondo.raft.core.RaftGroup;
+import dev.rondo.raft.core.ReadTicket;
+import dev.rondo.raft.core.Snapshot;
+import dev.rondo.raft.wal.GroupStore;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives one group of a node: does what the outputs of the {@link RaftGroup} ask for, and decides when the machine
+ * serves. Confined to the raft thread.
+ */
+final class GroupDriver {
+    private static final Logger log = LoggerFactory.getLogger(GroupDriver.class);
+
+    private record Fetch(MemberId owner, CompletableFuture<Snapshot> answer) {}
+
+    private final int number;
+    private final RaftNode node;
+    private final StateMachine machine;
+    private final StoreWriter writer;
+    private final Set<NodeInvariant> duties;
+    private final RaftGroup group;
+    private final Applier applier;
+    private final Checkpoints checkpoints;
+    /** The size of an entry, unless a single record is larger. */
+    private final int maxEntryBytes;
+
+    /** Not null while the machine serves. */
+    private @Nullable LeaderTerm serving;
+
+    /** The confirmation that reads wait for, and the last of these reads. */
+    private @Nullable ReadTicket ticket;
+
+    private long lastReadOfTicket;
+
+    /** What the machine knows about the leader. */
+    private long toldTerm;
+
+    private @Nullable MemberId toldLeader;
+    /** The state that this node was waiting for when it last declined to lead. */
+    private @Nullable Object declinedSource;
+
+    /** The last entries that found no room. The answer tells the leader where to go on, sooner than its timeout. */
+    private @Nullable Message postponed;
+
+    /** The copy of a checkpoint that is under way. */
+    private @Nullable Fetch fetching;
+
+    private boolean isEnded;
+    /** Whether the node will call {@link #step} soon. Changed only by the node. */
+    boolean isTouched;
+
+    GroupDriver(int number, RaftNode node, RaftGroup group, Snapshot checkpoint) {
+        this.number = number;
+        this.node = node;
+        this.machine = node.machine();
+        this.writer = node.writer();
+        this.duties = node.duties();
+        this.group = group;
+        this.maxEntryBytes = node.options().raft().maxMessageBytes();
+        this.applier = new Applier(number, group, checkpoint, machine, this::later, duties, maxEntryBytes);
+        this.checkpoints = new Checkpoints(
+                number, group, applier, this::write, duties, node.options().keptLogBytes());
+    }
+
+    int number() {
+        return number;
+    }
+
+    RaftGroup group() {
+        return group;
+    }
+
+    Checkpoints checkpoints() {
+        return checkpoints;
+    }
+
+    /**
+     * Takes a message of another node. Entries are lost while the machine is far behind. Then the leader sends them
+     * again, and holds back its clients if it has no other majority.
+     */
+    void receive(Message message) {
+        if (message instanceof Message.AppendRequest && isFull()) {
+            postponed = message;
+        } else {
+            group.receive(message);
+        }
+    }
+
+    private boolean isFull() {
+        return applier.isBehindBy(node.options().maxUnappliedBytes());
+    }
+
+    /**
+     * A tick has passed. Returns whether the group needs a step.
+     *
+     * @param isHeartbeatTick whether all leaders of the node send their heartbeats now, so that these share packets
+     */
+    boolean tick(boolean isHeartbeatTick) {
+        if (isHeartbeatTick) {
+            group.makeHeartbeatDue();
+        }
+        boolean mayApply = applier.tick();
+        return group.tick() || mayApply;
+    }
+
+    /** Runs a task of this group on the raft thread. Called on any thread. */
+    private void later(Runnable task) {
+        node.later(unlessEnded(task));
+    }
+
+    /** An action for later. If the group has ended before, its promises are void. */
+    private Runnable unlessEnded(Runnable action) {
+        return () -> {
+            if (!isEnded) {
+                action.run();
+                node.touch(this);
+            }
+        };
+    }
+
+    // ---- the order of things ----
+
+    /**
+     * Does everything that the news since the last step makes possible. The order matters: the machine stops serving
+     * before it gets records of other leaders, and it serves only with a current state.
+     *
+     * @return whether there is more to do at once
+     */
+    boolean step() {
+        if (postponed != null && !isFull()) {
+            group.receive(postponed);
+            postponed = null;
+        }
+        if (serving != null && mayServe(serving)) {
+            if (isEntryDue(serving)) {
+                log(serving);
+            }
+            askForConfirmation(serving);
+        }
+        Output output = group.step();
+        treat(output);
+        if (serving != null && (!mayServe(serving) || serving.hasDiverged())) {
+            stopServing(serving);
+        }
+        if (serving == null && !applier.isApplying()) {
+            tellNews();
+        }
+        boolean isBehind = applier.advance(!checkpoints.isStoring());
+        checkpoints.review();
+        boolean hasMoreReads = serving != null && confirmReads(serving, output);
+        if (serving == null) {
+            announce();
+        }
+        return isBehind || hasMoreReads || serving != null && isEntryDue(serving);
+    }
+
+    private void treat(Output output) {
+        send(output.sendNow());
+        if (output.restore() != null) {
+            applier.replace(output.restore());
+        }
+        if (output.isToStore()) {
+            write(new GroupStore.Step(number, output), () -> stored(output));
+        } else if (!output.sendWhenStored().isEmpty()) {
+            writer.afterwards(unlessEnded(() -> send(output.sendWhenStored())));
+        }
+        if (output.fetch() != null && output.fetchFrom() != null) {
+            fetch(output.fetch(), output.fetchFrom());
+        }
+    }
+
+    private void write(GroupStore.Change record, Runnable stored) {
+        writer.add(record, unlessEnded(stored));
+    }
+
+    private void stored(Output output) {
+        send(output.sendWhenStored());
+        group.stored(output);
+        if (output.restore() != null) {
+            applier.stored(output.restore());
+        }
+    }
+
+    private void send(List<Message> messages) {
+        for (Message message : messages) {
+            node.send(message.to(), new GroupMessage(number, message));
+        }
+    }
+
+    /**
+     * Gets a checkpoint of another member. The group repeats its wish until it has one. A new leader replaces the owner
+     * of a copy that is under way, since that owner may be dead. Other members don't, or they could take turns forever.
+     */
+    private void fetch(Snapshot wanted, MemberId owner) {
+        if (fetching != null && (owner.equals(fetching.owner) || !owner.equals(group.leader()))) {
+            return;
+        }
+        if (wanted.index() == 0) { // the empty state of a new group has no content
+            fetched(wanted);
+            return;
+        }
+        Fetch begun = new Fetch(owner, machine.fetch(number, owner, wanted));
+        fetching = begun;
+        begun.answer.whenComplete((snapshot, failure) -> later(() -> {
+            if (!begun.equals(fetching)) {
+                return; // a later copy has replaced this one
+            }
+            fetching = null;
+            if (failure == null) {
+                fetched(snapshot);
+            } else {
+                log.info("Group {} has not got its checkpoint from {} yet: {}", number, owner, failure.toString());
+            }
+        }));
+    }
+
+    /** Replaces the log and the state together, so that nothing can meet only one of them. */
+    private void fetched(Snapshot snapshot) {
+        group.fetched(snapshot);
+        treat(group.step());
+        node.touch(this);
+    }
+
+    // ---- serving ----
+
+    private boolean mayServe(LeaderTerm term) {
+        return group.role() == RaftGroup.Role.LEADER && group.term() == term.term() && !group.isHandingOver();
+    }
+
+    /** Tells the machine who leads, if that is news. */
+    private void tellNews() {
+        if (!Objects.equals(group.leader(), toldLeader) || (toldLeader != null && group.term() != toldTerm)) {
+            tellLeader();
+        }
+    }
+
+    /** Lets the machine serve if this node leads and has the whole state. */
+    private void announce() {
+        boolean isReady = group.role() == RaftGroup.Role.LEADER
+                && !group.isHandingOver()
+                && (group.commitIndex() == group.lastIndex()
+                        || !duties.contains(NodeInvariant.SERVE_WITH_COMMITTED_LOG))
+                && (applier.isCurrent() || !duties.contains(NodeInvariant.SERVE_WITH_CURRENT_STATE));
+        if (isReady) {
+            serve();
+            return;
+        }
+        if (group.role() == RaftGroup.Role.LEADER && !applier.isLoaded() && declinedSource != applier.source()) {
+            decline();
+        }
+    }
+
+    /**
+     * Hands the leadership on, since the state has to be loaded first. It does so once for each load. If all nodes are
+     * loading, one of them stays the leader.
+     */
+    private void decline() {
+        MemberId successor = group.readySuccessor();
+        if (successor != null && group.transferLeadership(successor)) {
+            declinedSource = applier.source();
+            node.touch(this);
+        }
+    }
+
+    private void serve() {
+        LeaderTerm term = new LeaderTerm(group.term(), this::signalled, node::progressed);
+        serving = term;
+        ticket = null;
+        machine.leads(number, term);
+    }
+
+    private void tellLeader() {
+        toldTerm = group.term();
+        toldLeader = group.leader();
+        machine.follows(number, toldTerm, toldLeader);
+    }
+
+    private void stopServing(LeaderTerm term) {
+        tellLeader();
+        term.end();
+        boolean isInLog = log(term) && !term.hasDiverged();
+        if (!isInLog && duties.contains(NodeInvariant.REMOVE_UNLOGGED_RECORDS)) {
+            applier.diverged();
+        }
+        serving = null;
+        node.touch(this); // the log may have new entries
+    }
+
+    /** There is something new to take. Called on any thread. */
+    private void signalled(LeaderTerm term) {
+        later(() -> {
+            if (term != serving && term.newBytes() > 0) {
+                throw new IllegalStateException(
+                        "Group " + number + " got a record of term " + term.term() + " after the end of the term");
+            }
+        });
+    }
+
+    /**
+     * Whether the new records go into the log now. While an entry waits for its majority, they gather for the next one,
+     * until that is full. Each entry costs four messages and three syncs, however small it is.
+     */
+    private boolean isEntryDue(LeaderTerm term) {
+        long bytes = term.newBytes();
+        return bytes > 0 && (!applier.hasTail() || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
+    }
+
+    /**
+     * Puts the new records of the machine into the log.
+     *
+     * @return false if there are some, and this member does not lead any more
+     */
+    private boolean log(LeaderTerm term) {
+        List<byte[]> records = term.takeRecords();
+        int first = 0;
+        while (first < records.size()) {
+            int end = Records.endOfEntry(records, first, maxEntryBytes);
+            byte[] entry = Records.join(records.subList(first, end));
+            Position position = group.term() == term.term() ? group.propose(entry) : null;
+            if (position == null) {
+                return false;
+            }
+            applier.executed(term, position, end - first, entry.length);
+            first = end;
+        }
+        return true;
+    }
+
+    /** Lets another voter lead. The machine stops first, so that the successor gets all its records. */
+    boolean transfer(MemberId successor) {
+        boolean isPossible = group.role() == RaftGroup.Role.LEADER
+                && !group.isHandingOver()
+                && !successor.equals(group.self())
+                && group.members().voters().contains(successor);
+        if (isPossible && serving != null) {
+            stopServing(serving);
+        }
+        return isPossible && group.transferLeadership(successor);
+    }
+
+    // ---- reads ----
+
+    /** All reads that wait share a confirmation. Those that come during one share the next. */
+    private void askForConfirmation(LeaderTerm term) {
+        if (ticket == null) {
+            long lastRead = term.takeReads();
+            if (lastRead > term.confirmed()) {
+                ticket = group.read();
+                lastReadOfTicket = lastRead;
+            }
+        }
+    }
+
+    /** Returns whether other reads need another confirmation. */
+    private boolean confirmReads(LeaderTerm term, Output output) {
+        if (ticket == null || (!ticket.isConfirmedBy(output) && duties.contains(NodeInvariant.CONFIRM_READS))) {
+            return false;
+        }
+        ticket = null;
+        term.confirm(duties.contains(NodeInvariant.CONFIRM_EARLIER_READS) ? lastReadOfTicket : term.takeReads());
+        return term.hasReads();
+    }
+
+    /** The node stops, or leaves the group. The machine stops serving. */
+    void end() {
+        isEnded = true;
+        LeaderTerm term = serving;
+        serving = null;
+        if (term != null) {
+            try {
+                machine.follows(number, group.term(), null);
+            } finally {
+                term.end();
+            }
+        }
+    }
+}

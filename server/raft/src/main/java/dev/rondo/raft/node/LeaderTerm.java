@@ -1,0 +1,194 @@
+package dev.rondo.raft.node;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The time for which this node serves a group. A machine hands over the records of the commands that it has executed,
+ * and asks here whether a reply may leave. Thread-safe.
+ *
+ * <table>
+ *   <caption>When a reply may leave</caption>
+ *   <tr><td>to a write</td><td>when its record is {@link #committed}</td></tr>
+ *   <tr><td>to a read</td><td>when it is {@link #confirmed}, and all that it saw is {@link #committed}</td></tr>
+ *   <tr><td>if that is not true and the term {@link #isOver}</td><td>as an error: the outcome is unknown</td></tr>
+ * </table>
+ *
+ * <p>Commits of a past term can still become known, so ask {@link #isOver} first and {@link #committed} afterwards. A
+ * node can serve twice in the same Raft term. It then gets two objects.
+ */
+public final class LeaderTerm {
+    private final long term;
+    private final Consumer<LeaderTerm> signal;
+    private final Runnable progressed;
+
+    private List<byte[]> records = new ArrayList<>(); // guarded by this, like the next fields
+    private long newBytes; // of these records
+    private boolean areReadsSignalled;
+    private long reads;
+
+    private volatile long proposed; // changed only under the same lock
+    private volatile long waitingBytes; // changed only under the same lock
+    private volatile long committed; // changed only by the raft thread, like the next fields
+    private volatile long confirmed;
+    private volatile boolean isOver;
+    private volatile boolean hasDiverged;
+
+    /**
+     * @param signal called on any thread if there is something new to take
+     * @param progressed called on the raft thread if there is something new for event loops
+     */
+    LeaderTerm(long term, Consumer<LeaderTerm> signal, Runnable progressed) {
+        this.term = term;
+        this.signal = signal;
+        this.progressed = progressed;
+    }
+
+    /** The number of the Raft term. */
+    public long term() {
+        return term;
+    }
+
+    // ---- for event loops ----
+
+    /**
+     * Hands over the effects of a command, which must not be changed afterwards. The caller holds the lock under which
+     * it has executed the command. So the log gets conflicting records in the right order. Neither blocks nor fails.
+     *
+     * @return the number of the record. The first one has number 1. It is 0 after {@link #diverged}, when no record can
+     *     be used any more
+     */
+    public long propose(byte[] record) {
+        long number;
+        boolean isNews;
+        synchronized (this) {
+            if (hasDiverged) {
+                return 0;
+            }
+            records.add(record);
+            waitingBytes += Records.OVERHEAD_BYTES + record.length;
+            proposed++;
+            number = proposed;
+            isNews = newBytes == 0;
+            newBytes += Records.OVERHEAD_BYTES + record.length;
+        }
+        if (isNews) {
+            signal.accept(this);
+        }
+        return number;
+    }
+
+    /**
+     * Asks for a confirmation that this node is still the leader. One call is enough for all reads that the caller has
+     * made before it.
+     *
+     * @return the number that {@link #confirmed} must reach
+     */
+    public long read() {
+        long number;
+        boolean isNews;
+        synchronized (this) {
+            reads++;
+            number = reads;
+            isNews = !areReadsSignalled;
+            areReadsSignalled = true;
+        }
+        if (isNews) {
+            signal.accept(this);
+        }
+        return number;
+    }
+
+    /** The number of the last record. A read has not seen any later one. */
+    public long proposed() {
+        return proposed;
+    }
+
+    /** The number of the last record that is committed. */
+    public long committed() {
+        return committed;
+    }
+
+    /** The number of the last read that is confirmed. */
+    public long confirmed() {
+        return confirmed;
+    }
+
+    /** Whether this node has stopped serving. */
+    public boolean isOver() {
+        return isOver;
+    }
+
+    /**
+     * The size of all records that are not committed. It has no limit. The machine must hold back commands before their
+     * execution while this is too much.
+     */
+    public long waitingBytes() {
+        return waitingBytes;
+    }
+
+    /**
+     * Tells that the state has changes that will never be records, or lacks some that are. This ends the term, and the
+     * node restores the state from the log. The machine can also call this in {@link StateMachine#follows}, but not
+     * later.
+     */
+    public void diverged() {
+        synchronized (this) {
+            hasDiverged = true;
+        }
+        signal.accept(this);
+    }
+
+    // ---- for the raft thread ----
+
+    boolean hasDiverged() {
+        return hasDiverged;
+    }
+
+    /** Returns the new records. Later ones cause a signal. */
+    synchronized List<byte[]> takeRecords() {
+        newBytes = 0;
+        if (records.isEmpty()) {
+            return List.of();
+        }
+        List<byte[]> taken = records;
+        records = new ArrayList<>();
+        return taken;
+    }
+
+    /** The size of the records that were not taken yet. */
+    synchronized long newBytes() {
+        return newBytes;
+    }
+
+    synchronized boolean hasReads() {
+        return reads > confirmed;
+    }
+
+    /** Returns the number of the last read. Later ones cause a signal. */
+    synchronized long takeReads() {
+        areReadsSignalled = false;
+        return reads;
+    }
+
+    /** The next records are committed. */
+    void commit(int count, int bytes) {
+        synchronized (this) {
+            committed += count;
+            waitingBytes -= bytes;
+        }
+        progressed.run();
+    }
+
+    /** All reads up to a number are confirmed. */
+    void confirm(long number) {
+        confirmed = number;
+        progressed.run();
+    }
+
+    void end() {
+        isOver = true;
+        progressed.run();
+    }
+}

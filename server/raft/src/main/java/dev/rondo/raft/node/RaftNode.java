@@ -1,0 +1,427 @@
+package dev.rondo.raft.node;
+
+import dev.rondo.raft.core.GroupMessage;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.Members;
+import dev.rondo.raft.core.Message;
+import dev.rondo.raft.core.RaftGroup;
+import dev.rondo.raft.core.StoredState;
+import dev.rondo.raft.wal.GroupStore;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * All Raft groups of a node. One thread, the <em>raft thread</em>, calls {@link #run} again and again, and does all the
+ * work. {@link RaftThread} is such a thread. All other methods can be called on any thread and do not block. Their
+ * answers come on the raft thread.
+ *
+ * <p>If anything fails, such as a write to the disk, the whole node stops for good: nobody knows what it has promised.
+ * It sends nothing more, all terms are over, and all open answers become errors.
+ */
+public final class RaftNode {
+    private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
+    /** The number of tasks between two looks at the clock. */
+    private static final int MAX_TASKS = 10_000;
+    /** The size of received messages that wait for the raft thread. Further ones are lost, which Raft can bear. */
+    private static final long MAX_RECEIVED_BYTES = 64L << 20;
+
+    private final IntFunction<MemberId> identities;
+    private final NodeOptions options;
+    private final Environment outside;
+    private final StateMachine machine;
+    private final Set<NodeInvariant> duties;
+    private final StoreWriter writer;
+    private final Mailbox mailbox = new Mailbox();
+    private final AtomicLong receivedBytes = new AtomicLong();
+    /** Questions of other threads without an answer yet. */
+    private final Map<Object, CompletableFuture<?>> open = new ConcurrentHashMap<>();
+
+    // The raft thread's
+    private final @Nullable GroupDriver[] groups;
+    private final ArrayDeque<GroupDriver> touched = new ArrayDeque<>();
+    private final Map<MemberId, List<GroupMessage>> outgoing = new LinkedHashMap<>();
+    private long nextTickNs;
+    private long ticks;
+    private boolean hasProgressed;
+    /** The groups that this node is leaving. It can join them again when that is on disk. */
+    private final BitSet leaving = new BitSet();
+
+    private volatile boolean isStopping;
+    private volatile boolean isStopped;
+
+    /**
+     * Continues all groups that are in the store.
+     *
+     * @param identities the identity of this node and its store in each group
+     */
+    public RaftNode(IntFunction<MemberId> identities, NodeOptions options, Environment outside, StateMachine machine) {
+        this(identities, options, outside, machine, EnumSet.allOf(NodeInvariant.class));
+    }
+
+    /** For tests, which leave out duties. */
+    RaftNode(
+            IntFunction<MemberId> identities,
+            NodeOptions options,
+            Environment outside,
+            StateMachine machine,
+            Set<NodeInvariant> duties) {
+        this.identities = identities;
+        this.options = options;
+        this.outside = outside;
+        this.machine = machine;
+        this.duties = duties;
+        this.writer = new StoreWriter(outside.store(), outside.writer(), this::later);
+        this.groups = new @Nullable GroupDriver[options.groups()];
+        this.nextTickNs = nowNs() + options.tick().toNanos();
+        outside.store().groups().forEach(this::host);
+        for (int group = 0; group < groups.length; group++) {
+            if (groups[group] == null) {
+                machine.leave(group); // a crash can have interrupted that
+            }
+        }
+    }
+
+    private void host(int group, StoredState stored) {
+        if (group >= groups.length) {
+            throw new IllegalArgumentException("The Raft log has group " + group
+                    + ", but the cluster has only groups 0 to " + (groups.length - 1));
+        }
+        RaftGroup member = new RaftGroup(identities.apply(group), stored, options.raft(), outside.random());
+        GroupDriver driver = new GroupDriver(group, this, member, stored.snapshot());
+        groups[group] = driver;
+        touch(driver);
+    }
+
+    // ---- for any thread ----
+
+    /** Messages of other nodes have arrived. */
+    public void receive(List<GroupMessage> messages) {
+        long bytes = GroupMessage.sizeBytes(messages);
+        if (receivedBytes.get() < MAX_RECEIVED_BYTES) {
+            receivedBytes.addAndGet(bytes);
+            later(() -> {
+                receivedBytes.addAndGet(-bytes);
+                messages.forEach(this::deliver);
+            });
+        }
+    }
+
+    /**
+     * Starts a new group. All its first members must start it with equal lists.
+     *
+     * @return whether this node has started it. False if it has the group already
+     */
+    public CompletableFuture<Boolean> found(int group, Members members) {
+        Objects.checkIndex(group, groups.length);
+        return ask(answer -> {
+            if (groups[group] != null) {
+                answer.complete(false);
+                return;
+            }
+            StoredState initial = StoredState.ofNewGroup(members);
+            writer.add(new GroupStore.Checkpoint(group, initial.snapshot()), () -> answer.complete(true));
+            host(group, initial);
+        });
+    }
+
+    /**
+     * Leaves a group. The removal of this member must be committed before. The node can return, but not as the same
+     * member: it must have another identity for this group already, also after a restart. Otherwise the node stops.
+     *
+     * @return complete when that is on disk, and the machine knows it
+     */
+    public CompletableFuture<?> forget(int group) {
+        return this.<Boolean>ask(group, (driver, answer) -> {
+            if (identities.apply(group).equals(driver.group().self())) {
+                throw new IllegalStateException("This node leaves group " + group + " and keeps its identity there");
+            }
+            driver.end();
+            driver.checkpoints().abandon();
+            groups[group] = null;
+            leaving.set(group);
+            writer.add(new GroupStore.Forget(group), () -> {
+                leaving.clear(group);
+                machine.leave(group);
+                answer.complete(true);
+            });
+        });
+    }
+
+    /**
+     * Lets another voter lead a group. Until it does, or for an election timeout, nobody serves the group.
+     *
+     * @return whether this node has begun to hand over
+     */
+    public CompletableFuture<Boolean> transfer(int group, MemberId successor) {
+        return ask(group, (driver, answer) -> answer.complete(driver.transfer(successor)));
+    }
+
+    /**
+     * Runs an action with a group, for example to change its members or to read its figures. Use {@link #transfer} to
+     * transfer the leadership. If the action throws, the node stops, because a rule of Raft may be broken.
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> execute(int group, Function<RaftGroup, T> action) {
+        return ask(group, (driver, answer) -> answer.complete(action.apply(driver.group())));
+    }
+
+    /**
+     * The size of each group's log in bytes; 0 for groups that this node does not have. Unlike {@link #execute}, this
+     * does not wake the groups.
+     */
+    public CompletableFuture<long[]> logBytes() {
+        return ask(answer -> {
+            long[] sizes = new long[groups.length];
+            Arrays.setAll(
+                    sizes,
+                    group -> groups[group] == null ? 0 : groups[group].group().logBytes());
+            answer.complete(sizes);
+        });
+    }
+
+    /**
+     * Begins a checkpoint of a group. The machine then writes the state, part by part, while commands go on. It must
+     * make one checkpoint of a group at a time.
+     *
+     * @return null if the node has left the group, if the machine has no state, or if nothing was committed since the
+     *     last checkpoint
+     */
+    public CompletableFuture<@Nullable Checkpoint> beginCheckpoint(int group) {
+        Objects.checkIndex(group, groups.length);
+        return ask(answer -> {
+            GroupDriver driver = groups[group];
+            answer.complete(driver == null ? null : driver.checkpoints().begin());
+        });
+    }
+
+    /**
+     * Ends a checkpoint whose content is on disk.
+     *
+     * @return true as soon as the checkpoint counts. False if it never will, for example because the node has left the
+     *     group, so that its content can be deleted. An error if the node stops before that is known, and cancelled
+     *     if it leaves the group. A restart may then need the content
+     */
+    public CompletableFuture<Boolean> endCheckpoint(Checkpoint checkpoint) {
+        return ask(answer -> {
+            GroupDriver driver = groups[checkpoint.group()];
+            if (driver == null) {
+                answer.complete(false);
+            } else {
+                driver.checkpoints().end(checkpoint, answer);
+                touch(driver);
+            }
+        });
+    }
+
+    /** Lets the raft thread stop the node. */
+    public void stop() {
+        isStopping = true;
+        later(() -> {}); // wakes the thread
+    }
+
+    public boolean isStopped() {
+        return isStopped;
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> ask(
+            int group, BiConsumer<GroupDriver, CompletableFuture<T>> question) {
+        Objects.checkIndex(group, groups.length);
+        return ask(answer -> {
+            GroupDriver driver = groups[group];
+            if (driver == null) {
+                answer.completeExceptionally(new IllegalArgumentException("this node does not have group " + group));
+            } else {
+                question.accept(driver, answer);
+                touch(driver);
+            }
+        });
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> question) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        Object key = new Object();
+        open.put(key, answer);
+        answer.whenComplete((value, failure) -> open.remove(key));
+        later(() -> question.accept(answer));
+        if (isStopped) {
+            refuse(answer);
+        }
+        return answer;
+    }
+
+    private static void refuse(CompletableFuture<?> answer) {
+        answer.completeExceptionally(new IllegalStateException("the Raft node has stopped"));
+    }
+
+    // ---- for the raft thread ----
+
+    /** Does what can be done now. Returns false if there was nothing to do. */
+    public boolean run() {
+        if (isStopped) {
+            return false;
+        }
+        if (isStopping) {
+            end(null);
+            return false;
+        }
+        try {
+            boolean wasBusy = mailbox.run(MAX_TASKS);
+            wasBusy |= tick();
+            wasBusy |= stepGroups();
+            writer.start();
+            outgoing.forEach(outside.network()::send);
+            outgoing.clear();
+            if (hasProgressed) {
+                hasProgressed = false;
+                machine.progressed();
+            }
+            return wasBusy;
+        } catch (RuntimeException | Error e) {
+            end(e);
+            return true;
+        }
+    }
+
+    /** Waits until there may be something to do. */
+    public void await() {
+        mailbox.await(nextTickNs - nowNs());
+    }
+
+    /** Time in which the thread has not run does not count. Otherwise it would miss messages that wait for it. */
+    private boolean tick() {
+        long nowNs = nowNs();
+        if (nowNs - nextTickNs < 0) {
+            return false;
+        }
+        nextTickNs = nowNs + options.tick().toNanos();
+        ticks++;
+        boolean isHeartbeatTick = ticks % options.raft().heartbeatTicks() == 0;
+        for (GroupDriver driver : groups) {
+            if (driver != null && driver.tick(isHeartbeatTick)) {
+                touch(driver);
+            }
+        }
+        return true;
+    }
+
+    private boolean stepGroups() {
+        int count = touched.size();
+        for (int i = 0; i < count; i++) {
+            GroupDriver driver = touched.remove();
+            driver.isTouched = false;
+            if (driver == groups[driver.number()] && driver.step()) {
+                touch(driver);
+            }
+        }
+        return count > 0;
+    }
+
+    private void deliver(GroupMessage received) {
+        int group = received.group();
+        Message message = received.message();
+        if (group < 0 || group >= groups.length || !message.to().equals(identities.apply(group))) {
+            return;
+        }
+        if (groups[group] == null && !leaving.get(group) && isFromLeader(message)) {
+            host(group, StoredState.ofNewcomer());
+        }
+        GroupDriver driver = groups[group];
+        if (driver != null) {
+            driver.receive(message);
+            touch(driver);
+        }
+    }
+
+    private static boolean isFromLeader(Message message) {
+        return message instanceof Message.AppendRequest
+                || message instanceof Message.Heartbeat
+                || message instanceof Message.InstallSnapshot;
+    }
+
+    private void end(@Nullable Throwable cause) {
+        isStopped = true;
+        for (GroupDriver driver : groups) {
+            if (driver != null) {
+                tryTo(driver::end);
+            }
+        }
+        open.values().forEach(RaftNode::refuse);
+        tryTo(machine::progressed);
+        if (cause != null) {
+            log.error("The Raft node has stopped, since it can't keep its promises any more", cause);
+            machine.failed(cause);
+        }
+    }
+
+    private static void tryTo(Runnable end) {
+        try {
+            end.run();
+        } catch (RuntimeException | Error e) { // the others must end too
+            log.error("A part of the Raft node has not ended in order", e);
+        }
+    }
+
+    // ---- for the parts of the node ----
+
+    /** Runs a task on the raft thread. Called on any thread. */
+    public void later(Runnable task) {
+        if (!isStopped) {
+            mailbox.add(task);
+        }
+    }
+
+    /** Lets {@link #run} step a group. */
+    void touch(GroupDriver driver) {
+        if (!driver.isTouched) {
+            driver.isTouched = true;
+            touched.add(driver);
+        }
+    }
+
+    private long nowNs() {
+        return outside.nanoTime().getAsLong();
+    }
+
+    /** Sends a message together with the others of this run. */
+    void send(MemberId to, GroupMessage message) {
+        outgoing.computeIfAbsent(to, any -> new ArrayList<>()).add(message);
+    }
+
+    /** Lets {@link #run} tell the machine that a {@link LeaderTerm} has progressed. */
+    void progressed() {
+        hasProgressed = true;
+    }
+
+    NodeOptions options() {
+        return options;
+    }
+
+    StateMachine machine() {
+        return machine;
+    }
+
+    StoreWriter writer() {
+        return writer;
+    }
+
+    Set<NodeInvariant> duties() {
+        return duties;
+    }
+}

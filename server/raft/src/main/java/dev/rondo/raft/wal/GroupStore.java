@@ -1,0 +1,42 @@
+package dev.rondo.raft.wal;
+
+import dev.rondo.raft.core.Output;
+import dev.rondo.raft.core.Snapshot;
+import dev.rondo.raft.core.StoredState;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps what the Raft groups of a node must remember. One thread at a time may call {@link #write}.
+ *
+ * <p>If a method fails, the node must stop: nobody knows what is on the disk, and a second attempt proves nothing.
+ */
+public interface GroupStore extends AutoCloseable {
+
+    /** What to write. The records of a group take effect in the order in which they were written. */
+    sealed interface Change permits Step, Checkpoint, Forget {
+        int group();
+    }
+
+    /** The parts of an output that must be stored: hard state, restored checkpoint and entries, in this order. */
+    record Step(int group, Output output) implements Change {}
+
+    /**
+     * A checkpoint counts from now on. The entries up to its index are no longer needed. The caller keeps the content
+     * of the checkpoint, which must be on disk before.
+     */
+    record Checkpoint(int group, Snapshot snapshot) implements Change {}
+
+    /** The node is no longer a member of the group, and forgets everything about it. */
+    record Forget(int group) implements Change {}
+
+    /** What was stored when the store was opened, by group. Groups that were never stored are not in the map. */
+    Map<Integer, StoredState> groups();
+
+    /** Writes the records, and returns when they are on disk. One call costs one fsync, however many records it has. */
+    void write(List<Change> records) throws IOException;
+
+    @Override
+    void close() throws IOException;
+}

@@ -1,0 +1,197 @@
+package dev.rondo.raft.wal;
+
+import dev.rondo.raft.core.Entry;
+import dev.rondo.raft.core.GroupMessage;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.Message;
+import dev.rondo.raft.core.Message.Ballot;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The byte form of a packet: many messages of many groups. Stateless; any thread.
+ *
+ * <p>A packet begins with its version. Each message has its kind, the group, the sender and the receiver, the term, and
+ * its own fields. Sender and receiver are left out if they are those of the message before.
+ */
+public final class PacketCodec {
+    private static final int VERSION = 1;
+    /** Added to the kind if the sender and the receiver follow. */
+    private static final int WITH_MEMBERS = 0x80;
+
+    private static final int MIN_ENTRY_BYTES = 3;
+
+    private static final Ballot[] BALLOTS = Ballot.values();
+
+    private static final int APPEND_REQUEST = 1;
+    private static final int APPENDED = 2;
+    private static final int APPEND_REJECTED = 3;
+    private static final int HEARTBEAT = 4;
+    private static final int HEARTBEAT_ANSWER = 5;
+    private static final int VOTE_REQUEST = 6;
+    private static final int VOTE_ANSWER = 7;
+    private static final int INSTALL_SNAPSHOT = 8;
+    private static final int TIMEOUT_NOW = 9;
+    private static final int LATER_TERM = 10;
+    private static final int NEWER_LOG = 11;
+
+    private PacketCodec() {}
+
+    /** Returns the packet with these messages. */
+    public static ByteBuffer encode(List<GroupMessage> messages) {
+        ByteWriter out = new ByteWriter(GroupMessage.sizeBytes(messages));
+        out.writeByte(VERSION);
+        Message previous = null;
+        for (GroupMessage each : messages) {
+            Message message = each.message();
+            boolean isSamePair = previous != null
+                    && message.from().equals(previous.from())
+                    && message.to().equals(previous.to());
+            out.writeByte(kind(message) | (isSamePair ? 0 : WITH_MEMBERS));
+            out.writeVarint(each.group());
+            if (!isSamePair) {
+                RaftCodec.writeMember(out, message.from());
+                RaftCodec.writeMember(out, message.to());
+            }
+            out.writeVarint(message.term());
+            writeFields(out, message);
+            previous = message;
+        }
+        return ByteBuffer.wrap(out.array(), 0, out.size());
+    }
+
+    /**
+     * Returns the messages of the packet in a part of a buffer. They do not refer to the buffer.
+     *
+     * @throws IOException if the bytes are not a packet of this version. No bytes do more harm than that
+     */
+    public static List<GroupMessage> decode(byte[] buffer, int offset, int length) throws IOException {
+        ByteReader in = new ByteReader(buffer, offset, offset + length);
+        int version = in.readByte();
+        if (version != VERSION) {
+            throw new IOException("a Raft packet has version " + version + ", but this node knows only " + VERSION);
+        }
+        List<GroupMessage> messages = new ArrayList<>();
+        MemberId from = null;
+        MemberId to = null;
+        while (in.remaining() > 0) {
+            int kind = in.readByte();
+            int group = in.readIntVarint();
+            if ((kind & WITH_MEMBERS) != 0) {
+                from = RaftCodec.readMember(in);
+                to = RaftCodec.readMember(in);
+            }
+            if (from == null || to == null) {
+                throw new IOException("the first message of a Raft packet has no sender");
+            }
+            messages.add(new GroupMessage(group, readMessage(in, kind & ~WITH_MEMBERS, from, to)));
+        }
+        return messages;
+    }
+
+    private static int kind(Message message) {
+        if (message instanceof Message.AppendRequest) {
+            return APPEND_REQUEST;
+        } else if (message instanceof Message.Appended) {
+            return APPENDED;
+        } else if (message instanceof Message.AppendRejected) {
+            return APPEND_REJECTED;
+        } else if (message instanceof Message.Heartbeat) {
+            return HEARTBEAT;
+        } else if (message instanceof Message.HeartbeatAnswer) {
+            return HEARTBEAT_ANSWER;
+        } else if (message instanceof Message.VoteRequest) {
+            return VOTE_REQUEST;
+        } else if (message instanceof Message.VoteAnswer) {
+            return VOTE_ANSWER;
+        } else if (message instanceof Message.InstallSnapshot) {
+            return INSTALL_SNAPSHOT;
+        } else if (message instanceof Message.NewerLog) {
+            return NEWER_LOG;
+        }
+        return message instanceof Message.TimeoutNow ? TIMEOUT_NOW : LATER_TERM;
+    }
+
+    private static void writeFields(ByteWriter out, Message message) {
+        if (message instanceof Message.AppendRequest request) {
+            RaftCodec.writePosition(out, request.previous());
+            writeEntries(out, request.entries());
+            out.writeVarint(request.commitIndex());
+        } else if (message instanceof Message.Appended answer) {
+            out.writeVarint(answer.index());
+        } else if (message instanceof Message.AppendRejected answer) {
+            out.writeVarint(answer.previousIndex());
+            RaftCodec.writePosition(out, answer.hint());
+        } else if (message instanceof Message.Heartbeat heartbeat) {
+            out.writeVarint(heartbeat.commitIndex());
+            out.writeVarint(heartbeat.round());
+        } else if (message instanceof Message.HeartbeatAnswer answer) {
+            out.writeVarint(answer.round());
+        } else if (message instanceof Message.VoteRequest request) {
+            out.writeByte(request.ballot().ordinal());
+            RaftCodec.writePosition(out, request.last());
+        } else if (message instanceof Message.VoteAnswer answer) {
+            out.writeByte(answer.ballot().ordinal());
+            RaftCodec.writeBoolean(out, answer.isGranted());
+        } else if (message instanceof Message.InstallSnapshot request) {
+            RaftCodec.writeSnapshot(out, request.snapshot());
+        } else if (message instanceof Message.NewerLog newer) {
+            RaftCodec.writePosition(out, newer.last());
+            RaftCodec.writeSnapshot(out, newer.start());
+            RaftCodec.writePosition(out, newer.previous());
+            writeEntries(out, newer.entries());
+        }
+    }
+
+    private static void writeEntries(ByteWriter out, List<Entry> entries) {
+        out.writeVarint(entries.size());
+        entries.forEach(entry -> RaftCodec.writeEntry(out, entry));
+    }
+
+    private static Message readMessage(ByteReader in, int kind, MemberId from, MemberId to) throws IOException {
+        long term = in.readVarint();
+        return switch (kind) {
+            case APPEND_REQUEST ->
+                new Message.AppendRequest(from, to, term, RaftCodec.readPosition(in), readEntries(in), in.readVarint());
+            case APPENDED -> new Message.Appended(from, to, term, in.readVarint());
+            case APPEND_REJECTED ->
+                new Message.AppendRejected(from, to, term, in.readVarint(), RaftCodec.readPosition(in));
+            case HEARTBEAT -> new Message.Heartbeat(from, to, term, in.readVarint(), in.readVarint());
+            case HEARTBEAT_ANSWER -> new Message.HeartbeatAnswer(from, to, term, in.readVarint());
+            case VOTE_REQUEST -> new Message.VoteRequest(from, to, term, readBallot(in), RaftCodec.readPosition(in));
+            case VOTE_ANSWER -> new Message.VoteAnswer(from, to, term, readBallot(in), RaftCodec.readBoolean(in));
+            case INSTALL_SNAPSHOT -> new Message.InstallSnapshot(from, to, term, RaftCodec.readSnapshot(in));
+            case TIMEOUT_NOW -> new Message.TimeoutNow(from, to, term);
+            case LATER_TERM -> new Message.LaterTerm(from, to, term);
+            case NEWER_LOG ->
+                new Message.NewerLog(
+                        from,
+                        to,
+                        term,
+                        RaftCodec.readPosition(in),
+                        RaftCodec.readSnapshot(in),
+                        RaftCodec.readPosition(in),
+                        readEntries(in));
+            default -> throw new IOException("a Raft message has the unknown kind " + kind);
+        };
+    }
+
+    private static List<Entry> readEntries(ByteReader in) throws IOException {
+        int count = in.readCount(MIN_ENTRY_BYTES);
+        List<Entry> entries = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            entries.add(RaftCodec.readEntry(in));
+        }
+        return entries;
+    }
+
+    private static Ballot readBallot(ByteReader in) throws IOException {
+        int number = in.readByte();
+        if (number >= BALLOTS.length) {
+            throw new IOException("a Raft message has the unknown ballot " + number);
+        }
+        return BALLOTS[number];
+    }
+}

@@ -1,0 +1,145 @@
+package dev.rondo.raft.wal;
+
+import dev.rondo.raft.core.Entry;
+import dev.rondo.raft.core.HardState;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.Members;
+import dev.rondo.raft.core.Position;
+import dev.rondo.raft.core.Snapshot;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The byte forms of the data of a Raft group, the same on disk and in the network. They have no version: the files and
+ * packets around them do. Stateless; any thread.
+ */
+public final class RaftCodec {
+    private static final int MEMBER_BYTES = 2 * Long.BYTES;
+
+    private static final int COMMAND = 0;
+    private static final int TERM_START = 1;
+    private static final int MEMBERS = 2;
+
+    private RaftCodec() {}
+
+    /** The description of a checkpoint as bytes. */
+    public static byte[] toBytes(Snapshot snapshot) {
+        ByteWriter out = new ByteWriter();
+        writeSnapshot(out, snapshot);
+        return out.toArray();
+    }
+
+    /**
+     * Reads what {@link #toBytes} has written.
+     *
+     * @throws IOException if the bytes are something else
+     */
+    public static Snapshot snapshot(byte[] bytes) throws IOException {
+        return readSnapshot(new ByteReader(bytes, 0, bytes.length));
+    }
+
+    static void writeEntry(ByteWriter out, Entry entry) {
+        out.writeVarint(entry.index());
+        out.writeVarint(entry.term());
+        if (entry.content() instanceof Entry.Command command) {
+            byte[] bytes = command.bytes();
+            out.writeByte(COMMAND);
+            out.writeVarint(bytes.length);
+            out.write(bytes, 0, bytes.length);
+        } else if (entry.content() instanceof Members members) {
+            out.writeByte(MEMBERS);
+            writeMembers(out, members);
+        } else {
+            out.writeByte(TERM_START);
+        }
+    }
+
+    static Entry readEntry(ByteReader in) throws IOException {
+        long index = in.readVarint();
+        long term = in.readVarint();
+        int kind = in.readByte();
+        Entry.Content content =
+                switch (kind) {
+                    case COMMAND -> new Entry.Command(in.readBytes(in.readCount(1)));
+                    case TERM_START -> new Entry.TermStart();
+                    case MEMBERS -> readMembers(in);
+                    default -> throw new IOException("an entry has the unknown kind " + kind);
+                };
+        return new Entry(index, term, content);
+    }
+
+    static void writeHardState(ByteWriter out, HardState state) {
+        MemberId vote = state.vote();
+        out.writeVarint(state.term());
+        writeBoolean(out, vote != null);
+        if (vote != null) {
+            writeMember(out, vote);
+        }
+    }
+
+    static HardState readHardState(ByteReader in) throws IOException {
+        long term = in.readVarint();
+        return new HardState(term, readBoolean(in) ? readMember(in) : null);
+    }
+
+    static void writeSnapshot(ByteWriter out, Snapshot snapshot) {
+        out.writeVarint(snapshot.index());
+        out.writeVarint(snapshot.term());
+        writeMembers(out, snapshot.members());
+    }
+
+    static Snapshot readSnapshot(ByteReader in) throws IOException {
+        return new Snapshot(in.readVarint(), in.readVarint(), readMembers(in));
+    }
+
+    static void writePosition(ByteWriter out, Position position) {
+        out.writeVarint(position.index());
+        out.writeVarint(position.term());
+    }
+
+    static Position readPosition(ByteReader in) throws IOException {
+        return new Position(in.readVarint(), in.readVarint());
+    }
+
+    static void writeMember(ByteWriter out, MemberId member) {
+        out.writeLong(member.node());
+        out.writeLong(member.incarnation());
+    }
+
+    static MemberId readMember(ByteReader in) throws IOException {
+        return new MemberId(in.readLong(), in.readLong());
+    }
+
+    private static void writeMembers(ByteWriter out, Members members) {
+        for (List<MemberId> each : List.of(members.voters(), members.learners())) {
+            out.writeVarint(each.size());
+            each.forEach(member -> writeMember(out, member));
+        }
+    }
+
+    private static Members readMembers(ByteReader in) throws IOException {
+        return new Members(readMemberList(in), readMemberList(in));
+    }
+
+    private static List<MemberId> readMemberList(ByteReader in) throws IOException {
+        int count = in.readCount(MEMBER_BYTES);
+        List<MemberId> members = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            members.add(readMember(in));
+        }
+        return members;
+    }
+
+    static void writeBoolean(ByteWriter out, boolean value) {
+        out.writeByte(value ? 1 : 0);
+    }
+
+    static boolean readBoolean(ByteReader in) throws IOException {
+        int value = in.readByte();
+        if (value > 1) {
+            throw new IOException("neither yes nor no: " + value);
+        }
+        return value == 1;
+    }
+}

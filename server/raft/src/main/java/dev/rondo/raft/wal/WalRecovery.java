@@ -1,0 +1,212 @@
+package dev.rondo.raft.wal;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.raft.core.Entry;
+import dev.rondo.raft.core.StoredState;
+import dev.rondo.raft.wal.WalFolder.LogFile;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a log when its node starts. Used by one thread.
+ *
+ * <p>A crash can tear only the last write, which nobody relies on. Any other damage is an error:
+ *
+ * <ul>
+ *   <li>in a segment that is not the newest. The next one was created when this one was on disk up to that place;
+ *   <li>in the newest segment, if a write began after the damage. Each write waits until the one before is on disk;
+ *   <li>if an entry or the state of a group is missing.
+ * </ul>
+ */
+final class WalRecovery {
+    private static final Logger log = LoggerFactory.getLogger(WalRecovery.class);
+
+    private final WalFolder folder;
+    private final WalIndex index = new WalIndex();
+    private @Nullable SegmentHeader newest;
+    private long end;
+
+    private WalRecovery(WalFolder folder) {
+        this.folder = folder;
+    }
+
+    /**
+     * Reads all segments. What was read is on disk afterwards, even if the last write was not.
+     *
+     * @throws CorruptWalException if the log lacks data that was on disk once
+     */
+    static WalRecovery read(WalFolder folder) throws IOException {
+        WalRecovery recovery = new WalRecovery(folder);
+        recovery.deleteUnfinishedSegment();
+        long[] starts = recovery.starts();
+        for (int i = 0; i < starts.length; i++) {
+            recovery.readSegment(starts[i], i == starts.length - 1 ? WalIndex.NONE : starts[i + 1]);
+        }
+        if (starts.length > 0) {
+            recovery.checkThatAllIsThere(starts[0]);
+            folder.force(); // a killed process leaves names that are not on disk yet
+        }
+        return recovery;
+    }
+
+    /** Which records are needed. */
+    WalIndex index() {
+        return index;
+    }
+
+    /** The header of the newest segment; null if the folder has no log. */
+    @Nullable SegmentHeader newest() {
+        return newest;
+    }
+
+    /** The log position after the last readable record. */
+    long end() {
+        return end;
+    }
+
+    private long[] starts() throws IOException {
+        return folder.names().stream()
+                .filter(Segment::isSegment)
+                .mapToLong(Segment::start)
+                .sorted()
+                .toArray();
+    }
+
+    /** A crash can leave a new segment without its header. Nothing else was written to it. */
+    private void deleteUnfinishedSegment() throws IOException {
+        long[] starts = starts();
+        if (starts.length == 0) {
+            return;
+        }
+        String newest = Segment.fileName(starts[starts.length - 1]);
+        try (LogFile file = folder.open(newest)) {
+            if (file.size() > SegmentHeader.BYTES || SegmentHeader.read(folder, file) != null) {
+                return;
+            }
+        }
+        folder.delete(newest);
+        log.info("Deleted {} in {}, which a crash has left without content", newest, folder);
+    }
+
+    // ---- first reading: which records count ----
+
+    private void readSegment(long start, long next) throws IOException {
+        index.beginSegment(start);
+        try (SegmentReader reader = SegmentReader.open(folder, start, next)) {
+            if (reader == null) {
+                throw damaged(start, 0, "its header is not valid");
+            }
+            check(reader.header());
+            while (reader.nextFrame()) {
+                while (reader.nextRecord()) {
+                    apply(reader, start);
+                }
+            }
+            end = start + reader.offset();
+            if (next == WalIndex.NONE) {
+                acceptTornEnd(reader, start);
+                reader.force(); // a killed process leaves records that are not on disk yet
+            } else if (end != next) {
+                throw damaged(start, reader.offset(), "data is missing before " + Segment.fileName(next));
+            }
+        }
+    }
+
+    private void check(SegmentHeader header) throws CorruptWalException {
+        if (newest != null && !newest.identity().equals(header.identity())) {
+            throw damaged(header.start(), 0, "it belongs to another log than the file before");
+        }
+        newest = header;
+    }
+
+    private void apply(SegmentReader reader, long start) throws IOException {
+        try {
+            index.apply(reader.recordPosition(), reader.record());
+        } catch (IOException e) {
+            throw damaged(start, reader.recordPosition() - start, e.getMessage());
+        }
+    }
+
+    private void acceptTornEnd(SegmentReader reader, long start) throws IOException {
+        long offset = reader.offset();
+        if (reader.hasLaterWrite()) {
+            throw damaged(start, offset, "there are valid records after this place");
+        }
+        if (reader.isTorn()) {
+            log.warn(
+                    "The end of {} in {} is ignored from offset {}: a crash has interrupted its write",
+                    Segment.fileName(start),
+                    folder,
+                    offset);
+        }
+    }
+
+    private CorruptWalException damaged(long start, long offset, @Nullable String reason) {
+        return new CorruptWalException(
+                folder, Segment.fileName(start) + " in " + folder + " is damaged at offset " + offset + ": " + reason);
+    }
+
+    private void checkThatAllIsThere(long firstStart) throws CorruptWalException {
+        if (firstStart != 0 && !index.hasAllStates()) {
+            throw new CorruptWalException(folder, "The log in " + folder + " does not have the states of its groups");
+        }
+        for (Map.Entry<Integer, GroupIndex> each : index.groups().entrySet()) {
+            long missing = each.getValue().firstMissing();
+            if (missing != GroupIndex.MISSING) {
+                throw new CorruptWalException(
+                        folder, "The log in " + folder + " lacks entry " + missing + " of group " + each.getKey());
+            }
+        }
+    }
+
+    // ---- second reading: the entries ----
+
+    /** Reads the groups. */
+    Map<Integer, StoredState> groups() throws IOException {
+        Map<Integer, Entry[]> entries = new HashMap<>();
+        index.groups().forEach((group, each) -> entries.put(group, new Entry[each.entries()]));
+        for (Segment each : index.segments()) {
+            if (each.liveBytes > 0) {
+                readEntries(each.start, Math.min(end, index.endOf(each)), entries);
+            }
+        }
+        return index.groups().entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey,
+                        each -> stored(each.getValue().state(), requireNonNull(entries.get(each.getKey())))));
+    }
+
+    private void readEntries(long start, long next, Map<Integer, Entry[]> entries) throws IOException {
+        try (SegmentReader reader = SegmentReader.open(folder, start, next)) {
+            while (reader != null && reader.nextFrame()) {
+                while (reader.nextRecord()) {
+                    if (index.isLiveEntry(reader.recordPosition(), reader.record())) {
+                        readEntry(reader.record(), entries);
+                    }
+                }
+            }
+            if (reader == null || reader.remaining() > 0) {
+                throw new IOException(Segment.fileName(start) + " in " + folder + " has changed while it was read");
+            }
+        }
+    }
+
+    private void readEntry(ByteReader record, Map<Integer, Entry[]> entries) throws IOException {
+        record.readByte();
+        int group = record.readIntVarint();
+        Entry entry = RaftCodec.readEntry(record);
+        int slot = (int) requireNonNull(index.groups().get(group)).slot(entry.index());
+        requireNonNull(entries.get(group))[slot] = entry;
+    }
+
+    private static StoredState stored(GroupState state, Entry[] entries) {
+        return new StoredState(state.hardState(), state.snapshot(), List.of(entries));
+    }
+}

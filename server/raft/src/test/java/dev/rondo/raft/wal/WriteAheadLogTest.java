@@ -1,0 +1,284 @@
+package dev.rondo.raft.wal;
+
+import static dev.rondo.raft.wal.Groups.checkpoint;
+import static dev.rondo.raft.wal.Groups.entry;
+import static dev.rondo.raft.wal.Groups.founded;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.raft.core.Entry;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.StoredState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WriteAheadLogTest {
+    private static final int SEGMENT_BYTES = 4096;
+
+    private final Random random = new Random(1);
+    private final SimulatedFolder folder = new SimulatedFolder();
+
+    private WriteAheadLog open() throws IOException {
+        return WriteAheadLog.open(folder, "cluster", 7, SEGMENT_BYTES, random);
+    }
+
+    private static List<GroupStore.Change> entries(int group, int from, int to) {
+        return IntStream.rangeClosed(from, to)
+                .mapToObj(index -> entry(group, index, "command " + index))
+                .toList();
+    }
+
+    private Map<Integer, StoredState> reopen() throws IOException {
+        try (WriteAheadLog log = open()) {
+            return log.groups();
+        }
+    }
+
+    @Test
+    void aRestartFindsWhatWasWritten(@TempDir Path parent) throws IOException {
+        Path path = parent.resolve("raft");
+        List<GroupStore.Change> records = new ArrayList<>(List.of(founded(3), founded(4)));
+        records.addAll(entries(3, 1, 100));
+        MemberId self;
+        try (WriteAheadLog log = WriteAheadLog.open(path, "cluster", 7)) {
+            self = log.self();
+            assertEquals(Map.of(), log.groups());
+            log.write(records);
+            log.write(List.of(checkpoint(3, 90), entry(4, 1, "x".repeat(3_000_000))));
+        }
+        try (WriteAheadLog log = WriteAheadLog.open(path, "cluster", 7)) {
+            assertEquals(self, log.self());
+            Map<Integer, StoredState> groups = log.groups();
+            assertEquals(10, groups.get(3).entries().size());
+            List<GroupStore.Change> all = new ArrayList<>(records);
+            all.addAll(List.of(checkpoint(3, 90), entry(4, 1, "x".repeat(3_000_000))));
+            assertEquals(expected(all), Groups.text(groups));
+        }
+    }
+
+    private static String expected(List<GroupStore.Change> records) {
+        List<Map<Integer, StoredState>> states = Groups.during(Map.of(), records);
+        return Groups.text(states.get(states.size() - 1));
+    }
+
+    @Test
+    void aNodeWithAnEmptyFolderIsANewMember() throws IOException {
+        MemberId first = open().self();
+        assertEquals(7, first.node());
+        assertEquals(first, open().self());
+        for (String name : folder.names()) {
+            folder.delete(name);
+        }
+        assertNotEquals(first, open().self());
+    }
+
+    @Test
+    void theLogOfAnotherNodeOrClusterIsRefused() throws IOException {
+        open().close();
+        IOException node =
+                assertThrows(IOException.class, () -> WriteAheadLog.open(folder, "cluster", 8, SEGMENT_BYTES, random));
+        assertEquals(
+                "The Raft log in simulated belongs to node 7 of cluster cluster, not to node 8 of cluster cluster",
+                node.getMessage());
+        assertThrows(IOException.class, () -> WriteAheadLog.open(folder, "other", 7, SEGMENT_BYTES, random));
+        open().close();
+    }
+
+    @Test
+    void theIdOfAClusterHasALimit() throws IOException {
+        WriteAheadLog.open(new SimulatedFolder(), "x".repeat(256), 7, SEGMENT_BYTES, random)
+                .close();
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> WriteAheadLog.open(folder, "x".repeat(257), 7, SEGMENT_BYTES, random));
+        assertEquals(List.of(), folder.names());
+    }
+
+    @Test
+    void aLogOfAnotherVersionIsRefused() throws IOException {
+        open().close();
+        String name = folder.names().get(0);
+        byte[] header = new byte[SegmentHeader.BYTES];
+        int checksumOffset = header.length - Integer.BYTES;
+        folder.open(name).read(0, header, 0, header.length);
+        header["#rondo-format wal ".length()] = '2';
+        CRC32C checksum = new CRC32C();
+        checksum.update(header, 0, checksumOffset);
+        ByteBuffer.wrap(header).putInt(checksumOffset, (int) checksum.getValue());
+        folder.open(name).write(0, header, 0, header.length);
+        IOException refusal = assertThrows(IOException.class, this::open);
+        assertEquals(
+                "simulated has format version 2, but this release reads only version 1;"
+                        + " start the release that wrote it",
+                refusal.getMessage());
+    }
+
+    @Test
+    void eachWriteNeedsOneForce() throws IOException {
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1), founded(2)));
+        int before = folder.forces();
+        log.write(List.of(entry(1, 1, "a"), entry(2, 1, "b"), entry(1, 2, "c")));
+        assertEquals(before + 1, folder.forces());
+        log.write(List.of());
+        assertEquals(before + 1, folder.forces());
+    }
+
+    @Test
+    void storedGroupsAreTakenOnce() throws IOException {
+        WriteAheadLog log = open();
+        log.groups();
+        assertThrows(IllegalStateException.class, log::groups);
+    }
+
+    @Test
+    void aForgottenGroupCanBeFoundedAgain() throws IOException {
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1), entry(1, 1, "old"), entry(1, 2, "old"), founded(2)));
+        log.write(List.of(new GroupStore.Forget(1), new GroupStore.Forget(9)));
+        assertEquals(expected(List.of(founded(2))), Groups.text(reopen()));
+        log = open();
+        log.write(List.of(founded(1), entry(1, 1, "new")));
+        assertEquals(expected(List.of(founded(1), entry(1, 1, "new"), founded(2))), Groups.text(reopen()));
+    }
+
+    @Test
+    void entriesThatACheckpointCoversAreIgnored() throws IOException {
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1), checkpoint(1, 8)));
+        log.write(entries(1, 5, 10));
+        List<Entry> left = reopen().get(1).entries();
+        assertEquals(List.of(9L, 10L), left.stream().map(Entry::index).toList());
+    }
+
+    @Test
+    void entriesWithoutTheOnesBeforeAreRefused() throws IOException {
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1)));
+        IOException gap = assertThrows(IOException.class, () -> log.write(List.of(entry(1, 2, "a"))));
+        assertTrue(gap.getMessage().contains("entry 2"), gap.getMessage());
+        assertEquals(expected(List.of(founded(1))), Groups.text(reopen()));
+    }
+
+    // ---- failures ----
+
+    @Test
+    void afterAFailureEveryWriteFailsWithTheSameMessage() throws IOException {
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1)));
+        folder.failAfter(2); // the force after the write
+        IOException first = assertThrows(IOException.class, () -> log.write(entries(1, 1, 1)));
+        folder.heal();
+        IOException second = assertThrows(IOException.class, () -> log.write(entries(1, 1, 1)));
+        assertTrue(first.getMessage().contains("Input/output error"), first.getMessage());
+        assertEquals(first.getMessage(), second.getMessage());
+        log.close();
+        assertTrue(reopen().containsKey(1));
+    }
+
+    @Test
+    void aFullDiskLosesNothingThatWasWritten() throws IOException {
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1)));
+        folder.capacity(folder.sizeBytes() + 1000);
+        List<GroupStore.Change> written = new ArrayList<>(List.of(founded(1)));
+        IOException full = assertThrows(IOException.class, () -> {
+            for (int i = 1; i < 1000; i++) {
+                log.write(entries(1, i, i));
+                written.addAll(entries(1, i, i));
+            }
+        });
+        assertTrue(full.getMessage().contains("No space left"), full.getMessage());
+        assertTrue(written.size() > 5, "only " + written.size());
+        folder.capacity(Long.MAX_VALUE);
+        List<GroupStore.Change> withLast = new ArrayList<>(written);
+        withLast.addAll(entries(1, written.size(), written.size())); // its write has failed, but may be in the file
+        String found = Groups.text(reopen());
+        assertTrue(Set.of(expected(written), expected(withLast)).contains(found), found);
+    }
+
+    @Test
+    void aClosedLogIsNotWritten() throws IOException {
+        WriteAheadLog log = open();
+        log.close();
+        log.close();
+        assertThrows(IOException.class, () -> log.write(List.of(founded(1))));
+    }
+
+    /** Some file systems show the old content of blocks that were not written before a power failure. */
+    @Test
+    void theRemainsOfADeletedFileAreNotRead() throws IOException {
+        open().close();
+        SimulatedFolder deleted = folder.copy();
+        WriteAheadLog old = WriteAheadLog.open(deleted, "cluster", 7, SEGMENT_BYTES, random);
+        old.write(List.of(founded(1)));
+        old.write(List.of(entry(1, 1, "old")));
+        old.write(List.of(entry(1, 2, "old")));
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1)));
+        log.write(List.of(entry(1, 1, "new")));
+        folder.leaveRemains(folder.names().get(folder.names().size() - 1), deleted);
+        assertEquals(expected(List.of(founded(1), entry(1, 1, "new"))), Groups.text(reopen()));
+    }
+
+    // ---- segments ----
+
+    /** Group 1 keeps its entries, and is seldom written. Group 2 writes much, and makes checkpoints. */
+    private void writeMuch(WriteAheadLog log, Runnable afterEachWrite) throws IOException {
+        log.write(List.of(founded(1), founded(2)));
+        log.write(entries(1, 1, 20));
+        for (int i = 1; i <= 10_000; i++) {
+            log.write(entries(2, i, i));
+            if (i % 50 == 0) {
+                log.write(List.of(checkpoint(2, i - 5)));
+            }
+            afterEachWrite.run();
+        }
+    }
+
+    @Test
+    void theLogIsBoundedByTheEntriesThatAreNeeded() throws IOException {
+        long[] max = new long[1];
+        writeMuch(open(), () -> max[0] = Math.max(max[0], folder.sizeBytes()));
+        // The needed entries are smaller than a segment. A segment ends after the write that fills it.
+        assertTrue(max[0] <= 7L * SEGMENT_BYTES, "it had " + max[0] + " bytes");
+        Map<Integer, StoredState> groups = reopen();
+        assertEquals(expected(withFounding(1, entries(1, 1, 20))), Groups.text(Map.of(1, groups.get(1))));
+        assertEquals(5, groups.get(2).entries().size());
+    }
+
+    private static List<GroupStore.Change> withFounding(int group, List<GroupStore.Change> records) {
+        List<GroupStore.Change> all = new ArrayList<>(List.of(founded(group)));
+        all.addAll(records);
+        return all;
+    }
+
+    @Test
+    void aMissingSegmentIsNoticed() throws IOException {
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1)));
+        log.write(entries(1, 1, 300));
+        log.write(entries(1, 301, 600));
+        log.write(entries(1, 601, 601));
+        assertEquals(3, folder.names().size());
+        for (String name : folder.names()) {
+            SimulatedFolder damaged = folder.copy();
+            damaged.delete(name);
+            CorruptWalException refusal = assertThrows(
+                    CorruptWalException.class, () -> WriteAheadLog.open(damaged, "cluster", 7, SEGMENT_BYTES, random));
+            assertTrue(refusal.getMessage().contains("new member"), refusal.getMessage());
+        }
+    }
+}

@@ -1,3 +1,0 @@
-/** The sections of INFO about the node as a whole. */
-@org.jspecify.annotations.NullMarked
-package dev.rondo.server.info;

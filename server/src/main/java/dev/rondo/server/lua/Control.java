@@ -1,9 +1,0 @@
-package dev.rondo.server.lua;
-
-/** Functions that change which code runs next. The machine implements them itself. */
-enum Control {
-    PCALL,
-    XPCALL,
-    RESUME,
-    YIELD
-}

@@ -1,7 +1,0 @@
-package dev.rondo.server.lua;
-
-/** A value that scripts can only pass on and compare. */
-public enum LightUserdata {
-    /** The null of JSON: unlike nil, a table can hold it. */
-    NULL
-}

@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.rondo</groupId>
+    <artifactId>rondo-server-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>rondo-types</artifactId>
+  <name>Rondo data types</name>
+  <description>Redis's data types, each with its value, commands, codec and documentation</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-core</artifactId>
+      <type>test-jar</type>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,295 @@
+package dev.rondo.server.types.string;
+
+import static dev.rondo.server.command.CommandSpec.command;
+
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Category;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.EventClass;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.KeyExpiry;
+import dev.rondo.server.datatype.StringType;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Commands on whole strings: GET and SET in all variants, and the commands for several keys. */
+final class StringCommands {
+    private static final byte[] SET = Ascii.bytes("SET");
+    private static final byte[] MSET = Ascii.bytes("MSET");
+    private static final byte[] PXAT = Ascii.bytes("PXAT");
+    private static final byte[] KEEPTTL = Ascii.bytes("KEEPTTL");
+
+    private StringCommands() {}
+
+    static List<CommandSpec> commands() {
+        return List.of(
+                command("get", 2)
+                        .flags(Flag.READONLY, Flag.FAST)
+                        .acl(Category.STRING)
+                        .keys(1, 1, 1, "RO", "access")
+                        .runs(StringCommands::get),
+                command("set", -3)
+                        .flags(Flag.WRITE, Flag.DENYOOM)
+                        .acl(Category.STRING)
+                        .keys(1, 1, 1, "RW", "access", "update", "variable_flags")
+                        .keyFlags(StringCommands::setFlags)
+                        .runs(StringCommands::set),
+                command("setnx", 3)
+                        .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
+                        .acl(Category.STRING)
+                        .keys(1, 1, 1, "OW", "insert")
+                        .runs(StringCommands::setNx),
+                command("setex", 4)
+                        .flags(Flag.WRITE, Flag.DENYOOM)
+                        .acl(Category.STRING)
+                        .keys(1, 1, 1, "OW", "update")
+                        .runs(call -> setEx(call, true)),
+                command("psetex", 4)
+                        .flags(Flag.WRITE, Flag.DENYOOM)
+                        .acl(Category.STRING)
+                        .keys(1, 1, 1, "OW", "update")
+                        .runs(call -> setEx(call, false)),
+                command("getset", 3)
+                        .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
+                        .acl(Category.STRING)
+                        .keys(1, 1, 1, "RW", "access", "update")
+                        .runs(StringCommands::getSet),
+                command("getdel", 2)
+                        .flags(Flag.WRITE, Flag.FAST)
+                        .acl(Category.STRING)
+                        .keys(1, 1, 1, "RW", "access", "delete")
+                        .runs(StringCommands::getDel),
+                command("getex", -2)
+                        .flags(Flag.WRITE, Flag.FAST)
+                        .acl(Category.STRING)
+                        .keys(1, 1, 1, "RW", "access", "update")
+                        .runs(StringCommands::getEx),
+                command("mget", -2)
+                        .flags(Flag.READONLY, Flag.FAST)
+                        .acl(Category.STRING)
+                        .keys(1, -1, 1, "RO", "access")
+                        .tips("request_policy:multi_shard")
+                        .runs(StringCommands::mGet),
+                command("mset", -3)
+                        .flags(Flag.WRITE, Flag.DENYOOM)
+                        .acl(Category.STRING)
+                        .keys(1, -1, 2, "OW", "update")
+                        .tips("request_policy:multi_shard", "response_policy:all_succeeded")
+                        .runs(StringCommands::mSet),
+                command("msetnx", -3)
+                        .flags(Flag.WRITE, Flag.DENYOOM)
+                        .acl(Category.STRING)
+                        .keys(1, -1, 2, "OW", "insert")
+                        .runs(StringCommands::mSetNx));
+    }
+
+    private static void get(Call call) {
+        replyWithValue(call.reply(), call.read(call.argument(1)));
+    }
+
+    /** SET returns the value of the key only with the option GET, and needs it also for a condition. */
+    private static List<String> setFlags(byte[][] arguments) {
+        boolean compares = false;
+        for (int i = 3; i < arguments.length; i++) {
+            if (Arguments.is(arguments[i], "get")) {
+                return List.of("RW", "access", "update");
+            }
+            compares |= ValueCondition.Comparison.named(arguments[i]) != null;
+        }
+        return List.of(compares ? "RW" : "OW", "update");
+    }
+
+    private static void set(Call call) {
+        if (call.count() == 3) {
+            set(call, call.argument(1), call.argument(2));
+            call.reply().ok();
+        } else {
+            setWithOptions(call, StringOptions.ofSet(call.arguments()));
+        }
+    }
+
+    /** Sets a key to a string and removes its expiry. */
+    private static Entry set(Call call, byte[] key, byte[] value) {
+        Entry entry = call.set(key, StringValue.of(value));
+        call.event(EventClass.STRING, "set", key);
+        return entry;
+    }
+
+    private static void expireAt(Call call, Entry entry, long atMs) {
+        call.expireAt(entry, atMs);
+        call.event(EventClass.GENERIC, "expire", entry);
+    }
+
+    /** The new expiry replaces the old one. Removing that first would write counters that all event loops share. */
+    private static void setExpiring(Call call, byte[] key, @Nullable Entry present, byte[] value, long atMs) {
+        Entry entry = call.set(key, present, StringValue.of(value), /* keepExpiry= */ true);
+        call.event(EventClass.STRING, "set", key);
+        expireAt(call, entry, atMs);
+        call.propagate(SET, key, value, PXAT, Ascii.decimal(atMs));
+    }
+
+    private static void setWithOptions(Call call, StringOptions options) {
+        byte[] key = call.argument(1);
+        byte[] value = call.argument(2);
+        long expireAtMs = options.expireAtMs(call);
+        Entry present = options.get() ? call.read(key) : call.write(key);
+        boolean allowed = options.allow(present);
+        if (options.get()) {
+            replyWithValue(call.reply(), present);
+            call.requireWholeReply();
+        }
+        if (!allowed) {
+            if (!options.get()) {
+                call.reply().nullBulk();
+            }
+            return;
+        }
+        if (options.hasExpiry()) {
+            setExpiring(call, key, present, value, expireAtMs);
+        } else {
+            call.set(key, present, StringValue.of(value), options.keepTtl());
+            call.event(EventClass.STRING, "set", key);
+            if (options.keepTtl()) {
+                call.propagate(SET, key, value, KEEPTTL);
+            } else {
+                call.propagate(SET, key, value);
+            }
+        }
+        if (!options.get()) {
+            call.reply().ok();
+        }
+    }
+
+    private static void setNx(Call call) {
+        byte[] key = call.argument(1);
+        byte[] value = call.argument(2);
+        if (call.write(key) != null) {
+            call.reply().integer(0);
+            return;
+        }
+        set(call, key, value);
+        call.propagate(SET, key, value);
+        call.reply().integer(1);
+    }
+
+    private static void setEx(Call call, boolean seconds) {
+        byte[] key = call.argument(1);
+        byte[] value = call.argument(3);
+        long expireAtMs = KeyExpiry.toUnixMs(call, call.longArgument(2), seconds, false);
+        setExpiring(call, key, call.write(key), value, expireAtMs);
+        call.reply().ok();
+    }
+
+    private static void getSet(Call call) {
+        byte[] key = call.argument(1);
+        byte[] value = call.argument(2);
+        Entry present = call.read(key);
+        replyWithValue(call.reply(), present);
+        call.requireWholeReply();
+        call.set(key, present, StringValue.of(value), false);
+        call.event(EventClass.STRING, "set", key);
+        call.propagate(SET, key, value);
+    }
+
+    private static void getDel(Call call) {
+        byte[] key = call.argument(1);
+        Object value = call.readString(key);
+        reply(call.reply(), value);
+        call.requireWholeReply();
+        if (call.delete(key)) {
+            call.propagate(KeyExpiry.DEL, key);
+        }
+    }
+
+    private static void getEx(Call call) {
+        byte[] key = call.argument(1);
+        StringOptions options = StringOptions.ofGetEx(call.arguments());
+        Entry entry = call.read(key);
+        if (entry == null) {
+            call.reply().nullBulk();
+            return;
+        }
+        Object value = Call.stringOf(entry);
+        long expireAtMs = options.expireAtMs(call);
+        reply(call.reply(), value);
+        call.requireWholeReply();
+        if (options.isAbsolute() && call.isPast(expireAtMs)) {
+            call.delete(key);
+            call.propagate(KeyExpiry.DEL, key);
+        } else if (options.hasExpiry()) {
+            KeyExpiry.set(call, entry, expireAtMs);
+        } else if (options.persist()) {
+            KeyExpiry.remove(call, entry);
+        }
+    }
+
+    private static void mGet(Call call) {
+        ReplyWriter reply = call.reply();
+        reply.array(call.count() - 1);
+        for (int i = 1; i < call.count(); i++) {
+            Entry entry = call.read(call.argument(i));
+            replyWithValue(reply, entry != null && entry.type() == StringType.STRING ? entry : null);
+        }
+    }
+
+    private static void mSet(Call call) {
+        requirePairs(call);
+        setPairs(call);
+        call.reply().ok();
+    }
+
+    private static void mSetNx(Call call) {
+        requirePairs(call);
+        for (int i = 1; i < call.count(); i += 2) {
+            if (call.write(call.argument(i)) != null) {
+                call.reply().integer(0);
+                return;
+            }
+        }
+        setPairs(call);
+        byte[][] effect = call.arguments().clone();
+        effect[0] = MSET;
+        call.propagate(effect);
+        call.reply().integer(1);
+    }
+
+    private static void requirePairs(Call call) {
+        if (call.count() % 2 == 0) {
+            throw CommandException.wrongArity(call.spec().fullName());
+        }
+    }
+
+    private static void setPairs(Call call) {
+        for (int i = 1; i < call.count(); i += 2) {
+            set(call, call.argument(i), call.argument(i + 1));
+        }
+    }
+
+    /** Replies with the value of an entry, which must be a string. */
+    private static void replyWithValue(ReplyWriter reply, @Nullable Entry entry) {
+        if (entry != null && entry.isPackedString()) {
+            reply.bulk(entry.array(), entry.keyEnd(), entry.array().length - entry.keyEnd());
+        } else {
+            reply(reply, entry == null ? null : Call.stringOf(entry));
+        }
+    }
+
+    static void reply(ReplyWriter reply, @Nullable Object string) {
+        if (string == null) {
+            reply.nullBulk();
+        } else if (string instanceof byte[] bytes) {
+            reply.bulk(bytes);
+        } else if (string instanceof Long number) {
+            reply.bulkLong(number);
+        } else {
+            StringValue.RawString raw = (StringValue.RawString) string;
+            reply.bulk(raw.array(), 0, raw.length());
+        }
+    }
+}

@@ -1,6 +1,7 @@
 package dev.rondo.server.transport;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.rondo.membership.security.Agreement;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.server.proto.TransportProtos.ConnectRequest;
 import dev.rondo.server.proto.TransportProtos.ConnectResponse;
@@ -29,7 +30,10 @@ import java.util.function.Consumer;
 final class Acceptor extends ChannelInitializer<Channel> {
     static final long HANDSHAKE_TIMEOUT_MS = 5000;
 
-    /** With more unfinished handshakes, the oldest is closed. So silent strangers keep no node out. */
+    /**
+     * Maximum number of callers without an accepted hello, and of those with one. If there is one more of a kind, the
+     * oldest of that kind is closed. So silent strangers can't push out a node during its TLS handshake.
+     */
     static final int MAX_HANDSHAKES = 128;
 
     /** What becomes of a call from a node of this cluster. */
@@ -48,7 +52,8 @@ final class Acceptor extends ChannelInitializer<Channel> {
     private final ClusterSecurity security;
     private final Policy policy;
     private final TransportStats stats;
-    private final Set<Handshake> unfinished = new LinkedHashSet<>();
+    private final Set<Handshake> beforeHello = new LinkedHashSet<>();
+    private final Set<Handshake> afterHello = new LinkedHashSet<>();
 
     Acceptor(ClusterSecurity security, Policy policy, TransportStats stats) {
         this.security = security;
@@ -58,12 +63,16 @@ final class Acceptor extends ChannelInitializer<Channel> {
 
     @Override
     protected void initChannel(Channel channel) {
+        Handshake handshake = new Handshake(channel);
+        admit(handshake, beforeHello);
+        Transport.prepare(channel, new HelloExchange(security, false), handshake);
+    }
+
+    private static void admit(Handshake handshake, Set<Handshake> unfinished) {
         if (unfinished.size() >= MAX_HANDSHAKES) {
             unfinished.iterator().next().fail(new IOException("too many callers have not finished their handshakes"));
         }
-        Handshake handshake = new Handshake(channel);
         unfinished.add(handshake);
-        Transport.prepare(channel, new HelloExchange(security, false), handshake);
     }
 
     private final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
@@ -78,6 +87,13 @@ final class Acceptor extends ChannelInitializer<Channel> {
                             () -> fail(new IOException("it has not finished the handshake in time")),
                             HANDSHAKE_TIMEOUT_MS,
                             TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof Agreement && beforeHello.remove(this)) {
+                admit(this, afterHello);
+            }
         }
 
         @Override
@@ -135,7 +151,8 @@ final class Acceptor extends ChannelInitializer<Channel> {
         private void finish() {
             if (!isFinished) {
                 isFinished = true;
-                unfinished.remove(this);
+                beforeHello.remove(this);
+                afterHello.remove(this);
                 timeout.cancel(false);
             }
         }

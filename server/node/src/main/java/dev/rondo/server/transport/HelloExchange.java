@@ -36,7 +36,7 @@ final class HelloExchange extends ByteToMessageDecoder {
         this.isCaller = isCaller;
     }
 
-    /** Describes why a handshake has failed, in one sentence. */
+    /** Describes why a handshake has failed, in one sentence that is safe to log. */
     static String describe(SocketAddress peer, Throwable failure) {
         Throwable cause =
                 failure instanceof DecoderException ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
@@ -48,7 +48,8 @@ final class HelloExchange extends ByteToMessageDecoder {
         if (cause instanceof NotSslRecordException) { // its message has all the bytes
             return "no connection with " + address + ": it does not speak TLS";
         }
-        return "no connection with " + address + ": " + Objects.requireNonNullElse(cause.getMessage(), cause);
+        String reason = Objects.requireNonNullElse(cause.getMessage(), cause.toString()); // TLS errors quote the peer
+        return "no connection with " + address + ": " + reason.replaceAll("\\p{C}", "?");
     }
 
     @Override

@@ -29,6 +29,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLProtocolException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -240,6 +242,40 @@ class TransportHandshakeTest {
         awaitEnd(openSession(open, 1));
         present.getOutputStream().write(frame(number(7)));
         eventually(() -> atOpen.equals(List.of(7)));
+    }
+
+    @Test
+    void aStrangerCannotForgeALineOfTheLog() {
+        Throwable failure = new DecoderException(new SSLProtocolException("Illegal server name, name=x\r\nWARN\033"));
+        String sentence = HelloExchange.describe(called.address, failure);
+        assertTrue(sentence.endsWith("name=x??WARN?"), sentence);
+    }
+
+    @Test
+    void silentStrangersDoNotPushOutANodeThatHasSaidHello() throws IOException {
+        Node open = nodes.start(OPEN);
+        open.collect(REPLICATION);
+        byte[] request = request(open, 1);
+        Socket node = send(open, HelloCodec.encode(OPEN.hello()));
+        HelloCodec.read(node.getInputStream());
+        Socket firstStranger = send(open);
+        for (int i = 0; i < Acceptor.MAX_HANDSHAKES; i++) {
+            send(open);
+        }
+        awaitEnd(firstStranger);
+
+        node.getOutputStream().write(request);
+        assertArrayEquals(number(0), node.getInputStream().readNBytes(Integer.BYTES));
+    }
+
+    @Test
+    void strangersWithACopiedHelloAreFewAndKeepNobodyOut() throws IOException {
+        for (int i = 0; i < Acceptor.MAX_HANDSHAKES + 10; i++) {
+            HelloCodec.read(send(called, HelloCodec.encode(SECRET.hello())).getInputStream());
+        }
+        caller.send(called, REPLICATION, 1);
+        eventually(() -> arrived.size() == 1);
+        assertTrue(called.stats().refusedCalls() > 10);
     }
 
     @Test

@@ -355,6 +355,16 @@ class GatewayRequestsTest {
         }
     }
 
+    @Test
+    void watchInsideMultiIsRefusedAsInRedisWhereverItsKeyIs() {
+        client.call("MULTI");
+        for (int i = 0; i < KEYS; i++) {
+            assertEquals(new Err("ERR WATCH inside MULTI is not allowed"), client.call("WATCH", "key" + i));
+        }
+        client.call("SET", "a", "1");
+        assertEquals(List.of("OK"), client.call("EXEC"));
+    }
+
     /** The connections between nodes serve many users, so no client may change what they are. */
     @Test
     void aTransactionCannotChangeTheConnectionsBetweenNodes() {

@@ -10,6 +10,7 @@ public final class Errors {
     public static final String READ_ONLY_REPLICA = "READONLY You can't write against a read only replica.";
 
     public static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
+    public static final String WATCH_INSIDE_MULTI = "ERR WATCH inside MULTI is not allowed";
     public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
     public static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
     public static final String SLOT_NOT_SERVED = "CLUSTERDOWN Hash slot not served";

@@ -339,7 +339,7 @@ final class CrossSlotRunner {
     private void watch(Request request, Keyspace copies, ReplyWriter reply) {
         Transaction transaction = request.client.transaction();
         if (transaction.isOpen()) {
-            reply.error("ERR WATCH inside MULTI is not allowed");
+            reply.error(Errors.WATCH_INSIDE_MULTI);
             return;
         }
         request.keys.forEach(key -> transaction.watch(key.bytes(), version(request, copies, key)));

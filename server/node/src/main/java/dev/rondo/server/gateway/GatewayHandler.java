@@ -242,7 +242,7 @@ final class GatewayHandler implements RequestHandler {
         if (!spec.acceptsArity(arguments.length) || isListening && route != Route.SUBSCRIBE) {
             return Route.LOCAL; // the dispatcher refuses it, if necessary
         }
-        if (client.isInTransaction() && route != Route.EXEC && route != Route.UNWATCH) {
+        if (client.isInTransaction() && route != Route.EXEC && route != Route.WATCH && route != Route.UNWATCH) {
             return spec.isNotQueued() || Route.mayBeQueued(spec) ? Route.LOCAL : Route.UNSUPPORTED;
         }
         return route;

@@ -36,6 +36,10 @@ final class TransactionForwarder {
 
     /** Runs WATCH, on the connection that watches keys already if there is one. */
     void watch(ProxySession session, byte[][] arguments, Consumer<byte[]> onReply) {
+        if (session.client().isInTransaction()) {
+            onReply.accept(ForwardedRequest.error(Errors.WATCH_INSIDE_MULTI));
+            return;
+        }
         Link present = session.watchLink();
         List<byte[][]> commands = router.mayCrossSlots()
                 ? List.<byte[][]>of(acrossSlots(session, arguments))

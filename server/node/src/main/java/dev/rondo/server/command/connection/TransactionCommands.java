@@ -9,6 +9,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandSpec.TransactionRole;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import java.util.List;
@@ -78,7 +79,7 @@ public final class TransactionCommands {
     private static void watch(Call call) {
         Transaction transaction = Client.of(call).transaction();
         if (transaction.isOpen()) {
-            throw new CommandException("ERR WATCH inside MULTI is not allowed");
+            throw new CommandException(Errors.WATCH_INSIDE_MULTI);
         }
         for (int i = 1; i < call.count(); i++) {
             byte[] key = call.argument(i);

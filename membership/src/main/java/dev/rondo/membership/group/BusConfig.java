@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * @param busPort the port of the bus; the transport listens on {@code busPort + }{@value #TRANSPORT_PORT_OFFSET}
  * @param seeds bus addresses {@code host:busPort} of nodes to look for; this node may be among them; empty = found a
  *     cluster
- * @param replicas copies of each slot besides the primary, 0 to {@value SlotTable#MAX_REPLICAS}; this value and the
+ * @param replicas owners of each slot besides the primary, 0 to {@value SlotTable#MAX_REPLICAS}; this value and the
  *     next two belong to the cluster, see {@link ClusterSettings}
  * @param lostSlots what happens to a slot when all its holders are gone
  * @param maxMovingSlots maximum number of slots that change owners for balance at the same time

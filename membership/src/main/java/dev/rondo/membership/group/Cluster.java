@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>How slots change hands.</b> All nodes follow these rules:
  *
  * <ul>
- *   <li>An owner of a slot that has no copy requests one from the primary, and then reports the slot as in sync.
+ *   <li>An owner of a slot that has no replica requests one from the primary, and then reports the slot as in sync.
  *   <li>When {@code target[0]} is another member and is in sync, the primary hands the slot over to it on its own. From
  *       then on the new primary reports the slot as its own, and the next table says so.
  *   <li>A table may be older than a handover. An old primary does not take the slot back because a table still names
@@ -123,11 +123,11 @@ public final class Cluster implements AutoCloseable {
      * Notes that the slots held by this node have changed. The next report covers all changes until then. It is sent
      * within 100 ms.
      */
-    public void holdingsChanged() {
-        membership.holdingsChanged();
+    public void inventoryChanged() {
+        membership.inventoryChanged();
     }
 
-    /** As {@link #holdingsChanged}, but the report may follow the last one closely. */
+    /** As {@link #inventoryChanged}, but the report may follow the last one closely. */
     public void reportSoon() {
         membership.reportSoon();
     }
@@ -219,7 +219,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Makes the coordinator plan again with the slots that this node holds. */
     public void replan() {
-        holdingsChanged();
+        inventoryChanged();
     }
 
     /** Notifies the other nodes and stops. They react at once. */

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /**
  * The clusters that the members of a view come from. Protects the data on a node's disk from a cluster that was founded
- * without it: a slot that is served replaces every copy from a disk. Immutable.
+ * without it: a slot that is served replaces every replica from a disk. Immutable.
  */
 final class ClusterIds {
     /** Why a node with {@linkplain #isForeign foreign} data is refused. */
@@ -31,9 +31,9 @@ final class ClusterIds {
     private final Map<Long, BitSet> served = new HashMap<>();
 
     private final Map<Long, Integer> running = new HashMap<>();
-    /** For each of these clusters: the slots that its members serve, or could serve from a copy in memory. */
+    /** For each of these clusters: the slots that its members serve, or could serve from a replica in memory. */
     private final Map<Long, BitSet> held = new HashMap<>();
-    /** The clusters that wait with copies from disk for slots that another cluster holds. */
+    /** The clusters that wait with replicas from disk for slots that another cluster holds. */
     private final Set<Long> endangered = new HashSet<>();
 
     ClusterIds(List<SlotReport> reports, SlotTable newest) {
@@ -89,7 +89,7 @@ final class ClusterIds {
         return awaited(report).anyMatch(ofOthers::get);
     }
 
-    /** The slots of which a node has a copy from disk, and which no other node of its own cluster serves. */
+    /** The slots of which a node has a replica from disk, and which no other node of its own cluster serves. */
     private IntStream awaited(SlotReport report) {
         RestoredReplicas copies = report.slotInventory().restored();
         BitSet merged = served.getOrDefault(idOf(report), new BitSet());

@@ -18,7 +18,7 @@ import java.util.Set;
 public interface ClusterListener {
 
     /**
-     * The slots that this node serves now, and those that it has complete copies of. Called only after
+     * The slots that this node serves now, and those that it has complete replicas of. Called only after
      * {@link #tableChanged} has returned for the newest table. The result must include what that table gave this node,
      * such as promotions and slots that start empty.
      */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps input from the bus until the membership thread takes it. Only the newest input of each kind is kept, so the
- * mailbox cannot grow, however fast the other nodes send. Thread-safe: the threads of the bus put, the
+ * inbox cannot grow, however fast the other nodes send. Thread-safe: the threads of the bus put, the
  * membership thread takes.
  */
 final class ControlInbox implements Bus.Listener {
@@ -34,7 +34,7 @@ final class ControlInbox implements Bus.Listener {
     private final Map<Identity, Boolean> closedSockets = new ConcurrentHashMap<>();
 
     /**
-     * Creates an empty mailbox.
+     * Creates an empty inbox.
      *
      * @param membershipCheck receives messages about who is still a member
      * @param wake wakes up the membership thread

@@ -54,9 +54,9 @@ final class ControlSender implements AutoCloseable {
         KindCase kind = message.getKindCase();
         Lane lane = new Lane(to, !ControlCodec.isForOutsiders(message));
         boolean[] first = new boolean[1];
-        waiting.compute(lane, (same, mail) -> {
-            first[0] = mail == null;
-            EnumMap<KindCase, ControlMessage> result = mail == null ? new EnumMap<>(KindCase.class) : mail;
+        waiting.compute(lane, (same, queued) -> {
+            first[0] = queued == null;
+            EnumMap<KindCase, ControlMessage> result = queued == null ? new EnumMap<>(KindCase.class) : queued;
             result.put(kind, message);
             return result;
         });
@@ -85,10 +85,10 @@ final class ControlSender implements AutoCloseable {
     private void deliverAll(Lane lane) {
         while (true) {
             EnumMap<KindCase, ControlMessage> batch = new EnumMap<>(KindCase.class);
-            waiting.computeIfPresent(lane, (same, mail) -> {
-                batch.putAll(mail);
-                mail.clear();
-                return batch.isEmpty() ? null : mail;
+            waiting.computeIfPresent(lane, (same, queued) -> {
+                batch.putAll(queued);
+                queued.clear();
+                return batch.isEmpty() ? null : queued;
             });
             if (batch.isEmpty()) {
                 return;

@@ -60,7 +60,7 @@ final class Membership implements AutoCloseable {
     private final AtomicBoolean rejoining = new AtomicBoolean();
     private final Bus bus;
     private final MembershipCheck membershipCheck;
-    private final ControlInbox mailbox;
+    private final ControlInbox inbox;
     private final Debounce nextReport = new Debounce(REPORT_INTERVAL_NS);
 
     // Read by all threads.
@@ -114,7 +114,7 @@ final class Membership implements AutoCloseable {
         this.coordinator = new Coordinator(config, knownTable, new SplittableRandom());
         long aloneNs = config.heartbeatTimeoutMs() * ALONE_PER_HEARTBEAT_TIMEOUT_NS;
         this.membershipCheck = new MembershipCheck(identity, this::post, listener, this::apply, aloneNs);
-        this.mailbox = new ControlInbox(membershipCheck, this::wake);
+        this.inbox = new ControlInbox(membershipCheck, this::wake);
         this.executor = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, "rondo-membership-" + config.busPort());
             thread.setDaemon(true);
@@ -123,7 +123,7 @@ final class Membership implements AutoCloseable {
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         try {
-            this.bus = new Bus(config, identity, mailbox);
+            this.bus = new Bus(config, identity, inbox);
         } catch (IOException e) {
             executor.shutdownNow();
             throw e;
@@ -166,7 +166,7 @@ final class Membership implements AutoCloseable {
         return closed;
     }
 
-    void holdingsChanged() {
+    void inventoryChanged() {
         if (nextReport.request(System.nanoTime())) {
             wake();
         }
@@ -312,7 +312,7 @@ final class Membership implements AutoCloseable {
     }
 
     private void takeView() {
-        Bus.ViewOfBus next = mailbox.view();
+        Bus.ViewOfBus next = inbox.view();
         if (next == null) {
             return;
         }
@@ -326,15 +326,15 @@ final class Membership implements AutoCloseable {
             coordinator.withdrawn(next.withdrawn());
         } else {
             coordinator.rest();
-            mailbox.takeReports();
+            inbox.takeReports();
         }
         tellReachable();
-        mailbox.isTaken(next);
+        inbox.isTaken(next);
     }
 
     /** Runs after {@link #takeView}, so that a member that has left never counts as present in between. */
     private long takeSuspicions() {
-        mailbox.takeClosedSockets().forEach((member, answered) -> {
+        inbox.takeClosedSockets().forEach((member, answered) -> {
             if (answered) {
                 suspicions.answered(member, nowNs);
             } else {
@@ -350,7 +350,7 @@ final class Membership implements AutoCloseable {
     }
 
     private void takeTable() {
-        SlotTable next = mailbox.takeTable();
+        SlotTable next = inbox.takeTable();
         if (next != null && isForAnotherIncarnation(next)) {
             coordinator.adopt(next);
         } else if (next != null) {
@@ -426,15 +426,15 @@ final class Membership implements AutoCloseable {
     }
 
     private void takeReports() {
-        mailbox.takeReports().forEach((from, mail) -> {
+        inbox.takeReports().forEach((from, received) -> {
             if (view.members().contains(from)) {
-                coordinator.report(from, mail.report(), mail.round(), mail.number(), nowNs);
+                coordinator.report(from, received.report(), received.round(), received.number(), nowNs);
             }
         });
     }
 
     private void takeRefusal() {
-        String sentence = mailbox.takeRefusal();
+        String sentence = inbox.takeRefusal();
         if (sentence != null) {
             refused(sentence);
         }
@@ -448,7 +448,7 @@ final class Membership implements AutoCloseable {
     }
 
     private void takeFarewell() {
-        Identity through = mailbox.takeFarewell();
+        Identity through = inbox.takeFarewell();
         if (through != null) {
             listener.askedToLeave(through.id());
         }
@@ -464,10 +464,10 @@ final class Membership implements AutoCloseable {
 
     /** Sends a report if one was requested or if there is news. */
     private void report() {
-        ControlInbox.Question question = mailbox.takeQuestion();
+        ControlInbox.Question question = inbox.takeQuestion();
         if (question != null && !view.members().contains(question.from())) {
             // The sender has a view that this node will get soon, or that does not contain this node.
-            mailbox.putBack(question);
+            inbox.putBack(question);
             question = null;
         }
         if (question != null) {
@@ -507,7 +507,7 @@ final class Membership implements AutoCloseable {
         if (!coordinator.leads() || !membershipCheck.isSure()) {
             return NOT_DUE; // other nodes may have excluded this one, so what it knows about them may be old
         }
-        if (mailbox.view() != null) {
+        if (inbox.view() != null) {
             return 0; // another node may have become the coordinator while this thread was stuck
         }
         Coordinator.Step step = coordinator.step(nowNs);

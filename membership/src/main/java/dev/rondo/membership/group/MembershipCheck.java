@@ -78,11 +78,11 @@ final class MembershipCheck {
         questions.put(from, question);
     }
 
-    void told(Identity from, ControlCodec.MembershipStatus news) {
-        if (news.member() && isWithdrawn.get()) {
+    void told(Identity from, ControlCodec.MembershipStatus received) {
+        if (received.member() && isWithdrawn.get()) {
             return; // the sender has not heard of the withdrawal yet
         }
-        (news.asked() ? answers : words).put(from, news);
+        (received.asked() ? answers : words).put(from, received);
     }
 
     // ---- the membership thread ----
@@ -157,12 +157,12 @@ final class MembershipCheck {
     }
 
     private static Map<Identity, ControlCodec.MembershipStatus> take(
-            Map<Identity, ControlCodec.MembershipStatus> mail) {
+            Map<Identity, ControlCodec.MembershipStatus> inbox) {
         Map<Identity, ControlCodec.MembershipStatus> taken = new HashMap<>();
-        for (Identity from : List.copyOf(mail.keySet())) {
-            ControlCodec.MembershipStatus news = mail.remove(from);
-            if (news != null) {
-                taken.put(from, news);
+        for (Identity from : List.copyOf(inbox.keySet())) {
+            ControlCodec.MembershipStatus received = inbox.remove(from);
+            if (received != null) {
+                taken.put(from, received);
             }
         }
         return taken;

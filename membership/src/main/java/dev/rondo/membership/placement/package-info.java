@@ -1,13 +1,9 @@
 /**
- * Decides which nodes are in the cluster and which of them own which slots. This package uses no network.
+ * Decides which nodes own which slots. This package uses no network.
  *
- * <p>{@link dev.rondo.membership.placement.ring.HashRing} computes the ideal owners, and {@link
- * dev.rondo.membership.placement.TablePlanner} makes the next {@link dev.rondo.membership.placement.table.SlotTable}
- * from the reports of the nodes ({@link dev.rondo.membership.placement.report.SlotReport}). {@link
- * dev.rondo.membership.group.Cluster} connects the nodes and runs the planner.
- *
- * <p>Reading order: {@code NodeId}, {@code Member}, {@code SlotTable}, {@code Assignment}, {@code HashRing},
- * {@code SlotInventory}, {@code SlotReport}, {@code FailoverPolicy}, {@code MoveRules}, {@code TablePlanner}.
+ * <p>{@code TablePlanner} makes the next {@code SlotTable} from the reports of the nodes, and {@code MoveRules} says
+ * how slots move. Read the subpackages first, in this order: {@code table}, {@code ring}, {@code report},
+ * {@code failover}.
  */
 @NullMarked
 package dev.rondo.membership.placement;

@@ -99,7 +99,7 @@ class BusParsersTest {
     }
 
     @Property(tries = TRIES / 4)
-    void damagedMailDoesNoHarm(@ForAll("changes") long seed) {
+    void damagedControlMessagesDoNoHarm(@ForAll("changes") long seed) {
         Member member = Samples.member(1);
         SlotTable table = SlotTable.ofOne(1, member);
         BitSet slots = new BitSet();

@@ -158,7 +158,7 @@ final class LocalCluster implements AutoCloseable {
             for (FakeServer server : touched) {
                 Cluster cluster = server.cluster;
                 if (cluster != null) {
-                    cluster.holdingsChanged();
+                    cluster.inventoryChanged();
                 }
             }
         }

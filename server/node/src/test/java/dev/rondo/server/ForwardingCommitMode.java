@@ -28,8 +28,8 @@ interface ForwardingCommitMode extends CommitMode {
     }
 
     @Override
-    default CommitStats figures() {
-        return inner().figures();
+    default CommitStats stats() {
+        return inner().stats();
     }
 
     @Override

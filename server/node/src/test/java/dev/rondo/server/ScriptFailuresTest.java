@@ -75,12 +75,12 @@ class ScriptFailuresTest {
         }
 
         @Override
-        public Parcel handOver(int kept) {
+        public PendingCommits handOver(int kept) {
             throw new OutOfMemoryError("as the test wants");
         }
 
         @Override
-        public void adopt(Parcel commits) {}
+        public void adopt(PendingCommits commits) {}
 
         @Override
         public Condition take() {

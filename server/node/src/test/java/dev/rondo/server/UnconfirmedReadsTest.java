@@ -32,7 +32,7 @@ class UnconfirmedReadsTest {
         }
     }
 
-    private record Slots(List<Integer> indexes) implements CommitLedger.Parcel, Condition {
+    private record Slots(List<Integer> indexes) implements CommitLedger.PendingCommits, Condition {
         @Override
         public boolean decide() {
             return true;
@@ -76,14 +76,14 @@ class UnconfirmedReadsTest {
         }
 
         @Override
-        public Parcel handOver(int kept) {
-            Slots parcel = new Slots(List.copyOf(slots.subList(kept, slots.size())));
+        public PendingCommits handOver(int kept) {
+            Slots pendingCommits = new Slots(List.copyOf(slots.subList(kept, slots.size())));
             truncate(kept);
-            return parcel;
+            return pendingCommits;
         }
 
         @Override
-        public void adopt(Parcel commits) {
+        public void adopt(PendingCommits commits) {
             slots.addAll(((Slots) commits).indexes);
         }
 

@@ -11,7 +11,7 @@ class StageTest {
     private static final String LOOP = "io/netty/channel/SingleThreadIoEventLoop.run";
     private static final String GATE = "dev/rondo/server/dispatch/Dispatcher.request";
     private static final String SLOT = "dev/rondo/server/keyspace/Slot.find";
-    private static final String REPLICA = "dev/rondo/server/replication/Inbound.received";
+    private static final String REPLICA = "dev/rondo/server/replication/ReplicationReceiver.received";
     private static final String BUS = "org/jgroups/JChannel.up";
 
     @Test

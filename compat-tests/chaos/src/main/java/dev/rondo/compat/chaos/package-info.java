@@ -1,5 +1,5 @@
 /**
- * Chaos tests that a seed controls, and measurements of a cluster under load. {@link compat.chaos.Chaos} is
+ * Chaos tests that a seed controls, and measurements of a cluster under load. {@link dev.rondo.compat.chaos.Chaos} is
  * the command line, and every other command has a class of its own. A {@code ChaosRun} starts a cluster and its
  * clients, lets one fault after another happen, and checks the data after each. The package {@code fault} has the
  * cluster and its faults, {@code check} the clients and the checkers of a {@code ChaosRun}, and {@code load} the

@@ -19,8 +19,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the copies of every slot on the nodes of a cluster. Ignores nodes that do not answer, and copies of a
- * primary that does not answer. Waits for incomplete copies, but not for long. The nodes must allow RONDO to local
+ * Compares the replicas of every slot on the nodes of a cluster. Ignores nodes that do not answer, and replicas of a
+ * primary that does not answer. Waits for incomplete replicas, but not for long. The nodes must allow RONDO to local
  * clients. For one thread at a time.
  */
 public final class ReplicaCheck implements AutoCloseable {
@@ -42,7 +42,7 @@ public final class ReplicaCheck implements AutoCloseable {
                 RespConnection connection = node.connect(TIMEOUT_MS);
                 holders.put(connection.command("CLUSTER", "MYID").asText(), new Holder(node, connection));
             } catch (UncheckedIOException hangsOrHasEnded) {
-                // its copies do not count
+                // its replicas do not count
             }
         }
     }
@@ -50,15 +50,15 @@ public final class ReplicaCheck implements AutoCloseable {
     /**
      * Describes which keys differ. Returns null if none differ, or if none could be compared.
      *
-     * @param patience how long to wait for copies that are incomplete or behind their primary
+     * @param patience how long to wait for replicas that are incomplete or behind their primary
      */
     public @Nullable String difference(Duration patience) {
         return difference(0, patience);
     }
 
     /**
-     * Like {@link #difference(Duration)}, but also reports if fewer than {@code least} copies are complete and equal in
-     * the end. If there are enough, no data may be missing after the loss of a primary.
+     * Like {@link #difference(Duration)}, but also reports if fewer than {@code least} replicas are complete and equal
+     * in the end. If there are enough, no data may be missing after the loss of a primary.
      */
     public @Nullable String difference(int least, Duration patience) {
         long deadlineNs = System.nanoTime() + patience.toNanos();

@@ -47,8 +47,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>7</td><td>{@link Claim#UNMERGED}: the one with the highest sequence number</td></tr>
  *   <tr><td>8</td><td>{@link Claim#RESTORED}: the one with the newest position</td></tr>
  *   <tr><td>9</td><td>Nobody. The slot starts empty if no member knows any table, or if {@link LostSlotPolicy#RESET}
- *   gives
- *       it up. Otherwise it waits without a primary until a member with its data returns.</td></tr>
+ *       gives it up. Otherwise it waits without a primary until a member with its data returns.</td></tr>
  * </table>
  *
  * <p>If writes need a confirmation, a member that was cut off must not win against acknowledged writes:
@@ -61,10 +60,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>Rule 1 may not apply to a member that {@linkplain #yieldsDataFromDisk serves a replica from its disk}.
  * </ul>
  *
- * <p>Rules 5 to 8 wait until all members have reported, unless the replica is in sync. If members write an append-only
- * log, a slot without a replica in sync also waits for its last owners, but not forever. One of them may have newer
- * data on its disk, so the best outdated replica is then compared with the replicas of rule 8. A slot without a replica
- * in sync always waits for a last owner that has withdrawn because it is stuck.
+ * <p>Rules 5 to 8 wait until all members have reported, unless the replica is in sync. If members write an AOF, a slot
+ * without a replica in sync also waits for its last owners, but not forever. One of them may have newer data on its
+ * disk, so the best outdated replica is then compared with the replicas of rule 8. A slot without a replica in sync
+ * always waits for a last owner that has withdrawn because it is stuck.
  */
 public final class FailoverPolicy {
     /** The index that stands for no member. */
@@ -117,7 +116,7 @@ public final class FailoverPolicy {
     private final Set<NodeId> withdrawn;
     private final List<SlotReport> reports;
     private final List<Member> members;
-    private final SlotInventory[] holdings;
+    private final SlotInventory[] inventory;
     private final Identity[] incarnations;
     private final Map<NodeId, Integer> indexes = new HashMap<>();
     /** Whether the newest table contains the member in its current incarnation. */
@@ -164,7 +163,7 @@ public final class FailoverPolicy {
                 .sorted(Comparator.comparing(report -> report.member().id()))
                 .toList();
         this.members = this.reports.stream().map(SlotReport::member).toList();
-        this.holdings = this.reports.stream().map(SlotReport::slotInventory).toArray(SlotInventory[]::new);
+        this.inventory = this.reports.stream().map(SlotReport::slotInventory).toArray(SlotInventory[]::new);
         this.incarnations = members.stream().map(Identity::of).toArray(Identity[]::new);
         this.isKnown = new boolean[members.size()];
         this.alone = new int[members.size()][];
@@ -212,7 +211,7 @@ public final class FailoverPolicy {
 
     /** What a member holds. */
     public SlotInventory slotInventory(int index) {
-        return holdings[index];
+        return inventory[index];
     }
 
     /** Whether a member has reported that it follows a slot table. */
@@ -241,7 +240,7 @@ public final class FailoverPolicy {
     /** Splits runs until no rule of this class can tell the slots of a run apart. */
     public void split(SlotRuns runs) {
         newest.split(runs);
-        for (SlotInventory each : holdings) {
+        for (SlotInventory each : inventory) {
             each.split(runs);
         }
         int first = 0;
@@ -259,17 +258,17 @@ public final class FailoverPolicy {
     /** Whether members compete for a slot. Only then can the positions of their replicas matter. */
     private boolean isContested(int slot) {
         int servers = 0;
-        for (SlotInventory each : holdings) {
+        for (SlotInventory each : inventory) {
             servers += each.isPrimary(slot) ? 1 : 0;
         }
         int claims = 0;
-        int claimants = server(slot) == NOBODY ? holdings.length : 0; // claims are costly, and only count then
+        int claimants = server(slot) == NOBODY ? inventory.length : 0; // claims are costly, and only count then
         for (int i = 0; i < claimants; i++) {
             claims += claim(i, slot) == Claim.NONE ? 0 : 1;
         }
         return servers > 1
                 || claims > 1
-                || IntStream.range(0, holdings.length).anyMatch(i -> isLoneTable && wasComplete(i, slot));
+                || IntStream.range(0, inventory.length).anyMatch(i -> isLoneTable && wasComplete(i, slot));
     }
 
     /**
@@ -280,7 +279,7 @@ public final class FailoverPolicy {
         int server = server(slot);
         if (server != NOBODY) {
             int chosen = server;
-            for (int i = 0; i < holdings.length; i++) {
+            for (int i = 0; i < inventory.length; i++) {
                 if (overtakesLoneServer(i, server, slot) && (chosen == server || bySequence(i, chosen, slot) > 0)) {
                     chosen = i;
                 }
@@ -296,10 +295,10 @@ public final class FailoverPolicy {
         if (best.length == 0 || claim(best[0], slot).compareTo(Claim.REPLICA_OF_LINE) < 0) {
             return best;
         }
-        if (holdings[best[0]].restored().has(slot) && !hasCurrentReplica(slot)) {
+        if (inventory[best[0]].restored().has(slot) && !hasCurrentReplica(slot)) {
             return areAllReplicasKnown(slot) && !isAwaited(slot) ? withReplicasFromDisk(best, slot) : NONE;
         }
-        return areAllReplicasKnown(slot) || holdings[best[0]].isInSync(slot) ? best : NONE;
+        return areAllReplicasKnown(slot) || inventory[best[0]].isInSync(slot) ? best : NONE;
     }
 
     /** The best members after comparing one more with them; {@code order} is positive if that one is better. */
@@ -322,7 +321,7 @@ public final class FailoverPolicy {
      * while it was handing the slot over to that origin, or while the origin was the primary in an earlier term.
      */
     private boolean isFromEarlierTerm(int i, int slot) {
-        Identity origin = holdings[i].origin(slot);
+        Identity origin = inventory[i].origin(slot);
         return anyReplicaHasLaterTerm(origin, i, slot) || isFromBeforeHandover(i, origin, slot);
     }
 
@@ -346,8 +345,8 @@ public final class FailoverPolicy {
 
     /** Whether any replica from {@code origin} has a later term than the data of member {@code i}. */
     private boolean anyReplicaHasLaterTerm(@Nullable Identity origin, int i, int slot) {
-        for (int other = 0; other < holdings.length; other++) {
-            if (hasLaterTermThan(other, i, slot) && Objects.equals(holdings[other].origin(slot), origin)) {
+        for (int other = 0; other < inventory.length; other++) {
+            if (hasLaterTermThan(other, i, slot) && Objects.equals(inventory[other].origin(slot), origin)) {
                 return true;
             }
         }
@@ -356,14 +355,14 @@ public final class FailoverPolicy {
 
     /** False if the term of {@code than} is unknown. */
     private boolean hasLaterTermThan(int member, int than, int slot) {
-        long term = holdings[than].term(slot);
-        return term != 0 && holdings[member].term(slot) > term;
+        long term = inventory[than].term(slot);
+        return term != 0 && inventory[member].term(slot) > term;
     }
 
     /** Whether any member has a replica that was in sync with the last primary until the end. */
     private boolean hasCurrentReplica(int slot) {
-        return IntStream.range(0, holdings.length)
-                .anyMatch(i -> holdings[i].isInSync(slot) && isReplicaOfLine(i, slot) && !isFromEarlierTerm(i, slot));
+        return IntStream.range(0, inventory.length)
+                .anyMatch(i -> inventory[i].isInSync(slot) && isReplicaOfLine(i, slot) && !isFromEarlierTerm(i, slot));
     }
 
     /** Compares the best outdated replicas with the replicas that restarted members have loaded, which may be newer. */
@@ -372,7 +371,7 @@ public final class FailoverPolicy {
             return freshest; // they were compared already
         }
         int[] best = freshest;
-        for (int i = 0; i < holdings.length; i++) {
+        for (int i = 0; i < inventory.length; i++) {
             if (claim(i, slot) == Claim.RESTORED) {
                 best = better(best, i, compareReplicas(i, best[0], slot));
             }
@@ -396,7 +395,7 @@ public final class FailoverPolicy {
 
     private Claim claim(int i, int slot) {
         int named = sameIncarnation(newest.primary(slot));
-        boolean isInSync = holdings[i].isInSync(slot);
+        boolean isInSync = inventory[i].isInSync(slot);
         if (i == named && (!hasSeenNewest(i) || isInSync)) {
             return Claim.NAMED;
         } else if (i == handedTo(slot) && named != NOBODY && i != named) {
@@ -406,15 +405,15 @@ public final class FailoverPolicy {
                     ? Claim.REPLICA_OF_LINE
                     : Claim.REPLICA;
         }
-        if (holdings[i].isUnmerged(slot)) {
+        if (inventory[i].isUnmerged(slot)) {
             return Claim.UNMERGED;
         }
-        return holdings[i].restored().has(slot) ? Claim.RESTORED : Claim.NONE;
+        return inventory[i].restored().has(slot) ? Claim.RESTORED : Claim.NONE;
     }
 
     /** Whether a member has a replica that is complete or outdated. Both kinds can hold confirmed writes. */
     private boolean wasComplete(int i, int slot) {
-        return holdings[i].isInSync(slot) || holdings[i].isOutdated(slot);
+        return inventory[i].isInSync(slot) || inventory[i].isOutdated(slot);
     }
 
     /**
@@ -422,7 +421,7 @@ public final class FailoverPolicy {
      * For a lost slot, the last table with a primary counts.
      */
     private boolean isReplicaOfLine(int i, int slot) {
-        Identity origin = holdings[i].origin(slot);
+        Identity origin = inventory[i].origin(slot);
         if (origin == null) {
             return false;
         }
@@ -436,11 +435,11 @@ public final class FailoverPolicy {
      * equal.
      */
     private int compareReplicas(int i, int other, int slot) {
-        if (holdings[i].restored().has(slot) && holdings[other].restored().has(slot)) {
-            return holdings[i].restored().compare(holdings[other].restored(), slot);
+        if (inventory[i].restored().has(slot) && inventory[other].restored().has(slot)) {
+            return inventory[i].restored().compare(inventory[other].restored(), slot);
         }
         int order = bySequence(i, other, slot);
-        return order == 0 ? Boolean.compare(holdings[i].isInSync(slot), holdings[other].isInSync(slot)) : order;
+        return order == 0 ? Boolean.compare(inventory[i].isInSync(slot), inventory[other].isInSync(slot)) : order;
     }
 
     /** Whether the slot starts empty with these {@link #primaries}, or with any member if there are none. */
@@ -451,14 +450,14 @@ public final class FailoverPolicy {
         }
         int named = sameIncarnation(newest.primary(slot)); // may not know yet that the slot starts empty with it
         boolean isUnaware = newest.isBorn(slot) && primaries[0] == named && !hasSeenNewest(named);
-        return isUnaware && !holdings[named].isPrimary(slot);
+        return isUnaware && !inventory[named].isPrimary(slot);
     }
 
     /** The member that serves the slot, by rules 1 and 2; {@link #NOBODY} if there is none. */
     private int server(int slot) {
         int best = NOBODY;
         for (int i = 0; i < reports.size(); i++) {
-            if (holdings[i].isPrimary(slot)
+            if (inventory[i].isPrimary(slot)
                     && !yieldsDataFromDisk(i, slot)
                     && (best == NOBODY || outranks(i, best, slot))) {
                 best = i;
@@ -472,10 +471,10 @@ public final class FailoverPolicy {
      * position can't be compared with theirs, because its log may end with writes that were never acknowledged.
      */
     private boolean yieldsDataFromDisk(int server, int slot) {
-        if (!holdings[server].restored().has(slot)) {
+        if (!inventory[server].restored().has(slot)) {
             return false;
         }
-        List<SlotInventory> otherSide = IntStream.range(0, holdings.length)
+        List<SlotInventory> otherSide = IntStream.range(0, inventory.length)
                 .filter(i -> isKnown[i] != isKnown[server] && hasTable(i))
                 .mapToObj(this::slotInventory)
                 .toList();
@@ -508,13 +507,13 @@ public final class FailoverPolicy {
      */
     private int byAcknowledgedWrites(int i, int other, int slot) {
         if (isKnown[i] == isKnown[other]
-                || !holdings[i].countsOnlyAcknowledged()
-                || !holdings[other].countsOnlyAcknowledged()) {
+                || !inventory[i].countsOnlyAcknowledged()
+                || !inventory[other].countsOnlyAcknowledged()) {
             return 0;
         }
         int order = Boolean.compare(
-                incarnations[i].equals(holdings[other].inheritedFrom(slot)),
-                incarnations[other].equals(holdings[i].inheritedFrom(slot)));
+                incarnations[i].equals(inventory[other].inheritedFrom(slot)),
+                incarnations[other].equals(inventory[i].inheritedFrom(slot)));
         order = order == 0 ? bySequence(i, other, slot) : order;
         return order == 0 ? Boolean.compare(wasAlone(other), wasAlone(i)) : order;
     }
@@ -531,8 +530,8 @@ public final class FailoverPolicy {
     private boolean overtakesLoneServer(int i, int server, int slot) {
         return wasAlone(server)
                 && wasComplete(i, slot)
-                && !incarnations[server].equals(holdings[i].origin(slot))
-                && bySequence(i, server, slot) >= (holdings[i].isInSync(slot) ? 0 : 1);
+                && !incarnations[server].equals(inventory[i].origin(slot))
+                && bySequence(i, server, slot) >= (inventory[i].isInSync(slot) ? 0 : 1);
     }
 
     /** The report of a member that has not seen the newest table may come from the other side of a split. */
@@ -548,7 +547,7 @@ public final class FailoverPolicy {
     }
 
     private int bySequence(int i, int other, int slot) {
-        return Long.compare(holdings[i].seq(slot), holdings[other].seq(slot));
+        return Long.compare(inventory[i].seq(slot), inventory[other].seq(slot));
     }
 
     /** Whether rule 2 applies: the newest table gave the slot to another member than the server. */
@@ -561,10 +560,10 @@ public final class FailoverPolicy {
         boolean isPlanned =
                 isLost ? newest.lastOwners(slot).primaries().contains(incarnations[server]) : server == handedTo(slot);
         boolean hasTakenOver = (hasSeenTable || isPlanned) && !isFromBeforeHandover(server, incarnations[server], slot);
-        if (hasTakenOver || named != NOBODY && holdings[named].isPrimary(slot)) {
+        if (hasTakenOver || named != NOBODY && inventory[named].isPrimary(slot)) {
             return false;
         }
-        if (holdings[server].countsOnlyAcknowledged() && hasSilentRival(server, slot)) {
+        if (inventory[server].countsOnlyAcknowledged() && hasSilentRival(server, slot)) {
             return true;
         }
         int replicaCount = 0;
@@ -583,7 +582,7 @@ public final class FailoverPolicy {
 
     /** An outdated replica of a member that the newest table does not know may be from before a split. */
     private boolean isReplicaOfSuccessor(int i, int named, int slot) {
-        boolean isReplica = isKnown[i] ? wasComplete(i, slot) : holdings[i].isInSync(slot);
+        boolean isReplica = isKnown[i] ? wasComplete(i, slot) : inventory[i].isInSync(slot);
         return isReplica && (i == named || isReplicaOfLine(i, slot));
     }
 
@@ -591,7 +590,7 @@ public final class FailoverPolicy {
     private boolean isWaitingReplica(int i, int server, int slot) {
         return isKnown[i]
                 && wasComplete(i, slot)
-                && !incarnations[server].equals(holdings[i].origin(slot))
+                && !incarnations[server].equals(inventory[i].origin(slot))
                 && (!wasAlone(i) || bySequence(i, server, slot) > 0);
     }
 
@@ -615,10 +614,10 @@ public final class FailoverPolicy {
 
     /** Whether a member has a complete replica that a server keeps up to date. Both must say so. */
     public boolean follows(int index, int server, int slot) {
-        Identity origin = holdings[index].origin(slot);
-        return holdings[index].isInSync(slot)
+        Identity origin = inventory[index].origin(slot);
+        return inventory[index].isInSync(slot)
                 && (origin == null || isIncarnation(members.get(server), origin))
-                && holdings[server].isFollowedBy(incarnations[index], slot);
+                && inventory[server].isFollowedBy(incarnations[index], slot);
     }
 
     /** The member that the newest table hands the slot over to; {@link #NOBODY} if there is none. */

@@ -75,14 +75,14 @@ public final class SlotInventory {
         this.positions = positions;
     }
 
-    /** Creates holdings without outdated or unmerged slots, and with unknown origins. */
+    /** Creates an inventory without outdated or unmerged slots, and with unknown origins. */
     @SuppressWarnings("NullAway") // it does not see the @Nullable of a type argument
     public static SlotInventory of(BitSet primary, BitSet inSync, IntToLongFunction seqOf) {
         return of(primary, inSync, new BitSet(), new BitSet(), seqOf, SlotMap.all(null));
     }
 
     /**
-     * Creates holdings from copies of the sets. A slot in several sets counts for the first one.
+     * Creates an inventory from copies of the sets. A slot in several sets counts for the first one.
      *
      * @param primary slots that the node serves
      * @param inSync slots with a complete in-sync replica

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyspacePass {
     private final long beganAtNs = System.nanoTime();
     private final BitSet changed = new BitSet(0);
-    private CommitLedger.@Nullable Parcel commits;
+    private CommitLedger.@Nullable PendingCommits commits;
 
     /** The {@link System#nanoTime} of the first start. The command need not see writes that were acknowledged later. */
     public long beganAtNs() {

@@ -1,3 +1,6 @@
-/** The declaration of commands, and the context in which they run. The commands themselves are in the subpackages. */
+/**
+ * The declaration of commands ({@code CommandSpec}), and the context in which they run ({@code Call}). The commands on
+ * keys are in the module {@code types}. The others are in the module {@code node}.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.command;

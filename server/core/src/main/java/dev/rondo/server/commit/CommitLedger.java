@@ -31,13 +31,13 @@ public interface CommitLedger extends CommitPath {
      * Removes and returns the commits after the first {@code kept}. They were made for a client of another event loop,
      * and the reply to that client must wait for them.
      */
-    Parcel handOver(int kept);
+    PendingCommits handOver(int kept);
 
     /** Adds commits that another event loop made for a client of this one. */
-    void adopt(Parcel commits);
+    void adopt(PendingCommits commits);
 
     /** Commits that move from one ledger to another of the same commit mode. Immutable. */
-    interface Parcel {}
+    interface PendingCommits {}
 
     /**
      * Removes all recorded commits, and sends their effects to the replicas without delay. The caller must not hold a

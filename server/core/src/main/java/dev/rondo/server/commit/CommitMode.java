@@ -31,7 +31,7 @@ public interface CommitMode {
 
     CommitRules rules();
 
-    /** The number of replicas that have a complete copy of the (locked) slot and receive every effect. */
+    /** The number of complete replicas of the (locked) slot that receive every effect. */
     int replicas(Slot slot);
 
     /**
@@ -48,7 +48,7 @@ public interface CommitMode {
     }
 
     /** The counters for INFO. */
-    CommitStats figures();
+    CommitStats stats();
 
     /** Runs requests with keys of several slots; null if such requests are not allowed. */
     default @Nullable SlotTransactions transactions() {
@@ -96,16 +96,16 @@ public interface CommitMode {
      */
     default @Nullable String unconfirmed(boolean lost) {
         if (rules().withoutReplicas() == CommitRules.WithoutReplicas.CONTINUE) {
-            figures().unconfirmed.increment();
+            stats().unconfirmed.increment();
             return null;
         }
-        figures().refused.increment();
+        stats().refused.increment();
         return lost ? LOST_TO_ANOTHER : NOT_REPLICATED;
     }
 
     /** Creates a mode that does not wait for replicas. A write is committed as soon as {@code path} has received it. */
     static CommitMode async(CommitPath path, ToIntFunction<Slot> replicas, CommitRules rules) {
-        CommitStats figures = new CommitStats();
+        CommitStats stats = new CommitStats();
         return new CommitMode() {
             @Override
             public CommitPath path() {
@@ -128,8 +128,8 @@ public interface CommitMode {
             }
 
             @Override
-            public CommitStats figures() {
-                return figures;
+            public CommitStats stats() {
+                return stats;
             }
         };
     }

@@ -12,8 +12,8 @@ public interface CommitPath {
      * the thread that applied the write, under the slot's lock. The method must not block, keep {@code effects}, or
      * fail. If it can't pass the effects on, it treats them as {@linkplain Effects#isIncomplete incomplete}.
      *
-     * @param effects not empty, unless they are incomplete. Incomplete effects make all copies of the slot invalid
-     *     until the copies are compared with it
+     * @param effects not empty, unless they are incomplete. Incomplete effects make all replicas of the slot invalid
+     *     until the replicas are compared with it
      * @param nowMs the time at which the commands ran
      */
     void commit(Effects effects, long nowMs);

@@ -4,7 +4,7 @@ import dev.rondo.server.keyspace.Slot;
 import java.util.List;
 
 /**
- * Receives every change of a slot's contents, whatever caused it: clients, a primary, a copy, a merge or the slot
+ * Receives every change of a slot's contents, whatever caused it: clients, a primary, a full sync, a merge or the slot
  * table. An observer that repeats these changes has the same contents at any time. The methods are called under the
  * slot's lock, in the order of the changes. The slot already has the sequence number and version of the change. The
  * methods must neither block nor fail.
@@ -28,7 +28,7 @@ public interface Journal {
     /**
      * Called after commands have changed the slot.
      *
-     * @param effects commands that make the same changes to a copy. The object is reused after the call. If it is
+     * @param effects commands that make the same changes to a replica. The object is reused after the call. If it is
      *     {@linkplain Effects#isIncomplete incomplete}, any key of the slot may have changed
      * @param nowMs the time at which the commands ran
      */

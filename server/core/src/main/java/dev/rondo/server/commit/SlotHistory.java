@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which state of a slot a cluster node has. The history of a slot consists of terms, in each of which one node
- * was the primary. Two copies with the same term and sequence number are equal. The caller must hold the slot's lock.
+ * was the primary. Two replicas with the same term and sequence number are equal. The caller must hold the slot's lock.
  */
 public interface SlotHistory {
     /** Returns the term of the contents as a text without spaces; null if the slot never had exactly these contents. */

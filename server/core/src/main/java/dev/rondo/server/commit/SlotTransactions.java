@@ -39,7 +39,7 @@ public interface SlotTransactions {
          *
          * @param commits what the reply must wait for; null if it may be sent at once
          */
-        void ended(CommitLedger.@Nullable Parcel commits);
+        void ended(CommitLedger.@Nullable PendingCommits commits);
 
         /**
          * The request has ended with an error. Called on any thread.

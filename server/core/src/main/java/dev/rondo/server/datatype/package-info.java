@@ -1,3 +1,3 @@
-/** What the server knows of any data type. Start with {@link datatype.DataType}. */
+/** What the server knows of any data type. Start with {@link dev.rondo.server.datatype.DataType}. */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.datatype;

@@ -7,7 +7,7 @@ import dev.rondo.server.datatype.Value;
  * under the slot's lock, before each change.
  */
 public interface CopyOnWriteView {
-    /** The image of a single value. It learns of changes from the value, and from the slot only which lock it needs. */
+    /** The view of a single value. It learns of changes from the value, and from the slot only which lock it needs. */
     interface OfValue extends CopyOnWriteView, Value.MemberObserver {
         /** Called when the value is stored under another key. Its old slot and its new one are locked. */
         void follow(Slot newHome);

@@ -75,7 +75,7 @@ public final class Entry extends HashTable.Node<Entry> {
     // ---- value ----
 
     /**
-     * A string in one of the forms of {@link encoding.StringValue}, or a {@link Value}. It may be a
+     * A string in one of the forms of {@link dev.rondo.server.encoding.StringValue}, or a {@link Value}. It may be a
      * copy, unless {@link Slot#changing} was called before.
      */
     public Object value() {

@@ -8,7 +8,7 @@ package dev.rondo.server.keyspace;
  * @param tenacity maxmemory-eviction-tenacity: how long evictions may delay one request, from 0 to 100
  * @param lfuLogFactor lfu-log-factor: how slowly the counters of frequently used keys grow
  * @param lfuDecayMinutes lfu-decay-time: minutes without a use after which a counter drops by one; 0 = never
- * @param leavesCopiesOut whether copies of slots that other nodes serve don't count towards the limit
+ * @param leavesCopiesOut whether replicas of slots that other nodes serve don't count towards the limit
  */
 public record EvictionRules(
         long maxBytes,

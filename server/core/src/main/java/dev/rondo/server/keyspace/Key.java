@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * Bytes chosen by a client, such as a key, a key prefix or a channel name, compared by content. Look-ups by such bytes
- * use maps of this type or a {@link encoding.HashTable}. Both have a seeded hash, so no client can
+ * use maps of this type or a {@link dev.rondo.server.encoding.HashTable}. Both have a seeded hash, so no client can
  * choose bytes that make look-ups slow. The array must not change.
  */
 public record Key(byte[] bytes) {

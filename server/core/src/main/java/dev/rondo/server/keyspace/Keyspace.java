@@ -169,7 +169,7 @@ public final class Keyspace {
         return contents.tally.servedPublishedKeys();
     }
 
-    /** The number of keys in all slots, including copies of slots that other nodes serve. */
+    /** The number of keys in all slots, including replicas of slots that other nodes serve. */
     public long keysAndCopies() {
         return contents.tally.allKeys();
     }

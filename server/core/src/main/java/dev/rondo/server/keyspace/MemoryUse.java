@@ -59,7 +59,7 @@ public final class MemoryUse implements MemoryBudget {
     /**
      * Called when the entries of a slot grow by {@code bytes}.
      *
-     * @param isServed whether this node serves the slot, instead of keeping a copy
+     * @param isServed whether this node serves the slot, instead of keeping a replica
      */
     void resized(boolean isServed, long bytes) {
         if (bytes != 0) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Removes a selection of keys from a slot, to bring the slot in line with the copy of another node. The keys leave no
- * tombstones. The caller must hold the slot's lock.
+ * Removes a selection of keys from a slot, to bring the slot in line with the replica of another node. The keys leave
+ * no tombstones. The caller must hold the slot's lock.
  */
 public final class SelectiveRemoval {
     private SelectiveRemoval() {}

@@ -30,11 +30,11 @@ import org.slf4j.LoggerFactory;
 public final class Slot {
     /** The role of this node for the slot. */
     public enum Role {
-        /** The node has no usable copy. Requests are sent elsewhere. */
+        /** The node has no usable replica. Requests are sent elsewhere. */
         ABSENT,
         /** The node has the data and serves it. */
         PRIMARY,
-        /** The node has a copy that follows the primary. The copy is complete if {@link Slot#isInSync}. */
+        /** The node has a replica that follows the primary. The replica is complete if {@link Slot#isInSync}. */
         REPLICA,
         /** The node is handing the slot over. Requests wait for the outcome. */
         PARKED
@@ -158,14 +158,16 @@ public final class Slot {
         return role == Role.PRIMARY;
     }
 
-    /** Whether the copy is complete: true for a primary, and for a replica that has applied everything it was sent. */
+    /**
+     * Whether the replica is complete: true for a primary, and for a replica that has applied everything it was sent.
+     */
     public boolean isInSync() {
         return inSync;
     }
 
     /**
-     * Whether the entries are a state that the slot once had. This is true if the copy was complete at some moment and
-     * nothing of it was discarded since.
+     * Whether the entries are a state that the slot once had. This is true if the replica was complete at some moment
+     * and nothing of it was discarded since.
      */
     public boolean wasComplete() {
         return whole;
@@ -186,7 +188,7 @@ public final class Slot {
     /**
      * Sets the role of this node for the slot. Parked requests continue, unless the new role is {@link Role#PARKED}.
      *
-     * @param complete whether the entries are a complete copy
+     * @param complete whether the entries are a complete replica
      */
     public void become(Role newRole, boolean complete) {
         assert isLockedByMe();
@@ -218,7 +220,7 @@ public final class Slot {
         return role == Role.PRIMARY || role == Role.PARKED || role == Role.REPLICA && inSync;
     }
 
-    /** Whether the keys count as this node's own, not as a copy. They do until a handover is complete. */
+    /** Whether the keys count as this node's own, not as a replica. They do until a handover is complete. */
     public boolean isServed() {
         Role present = role;
         return present == Role.PRIMARY || present == Role.PARKED;
@@ -260,12 +262,12 @@ public final class Slot {
     // ---- reservation ----
 
     /** Reserves the slot for a script. */
-    public void occupy(SlotReservation newOccupant) {
+    public void occupy(SlotReservation reservation) {
         assert isLockedByMe();
         if (slotReservation == null) {
             publishSize();
         }
-        slotReservation = newOccupant;
+        slotReservation = reservation;
         contents.occupied.add(index);
     }
 
@@ -467,8 +469,8 @@ public final class Slot {
     private void announceMove(Object value) {
         if (value instanceof Value collection && collection.isObserved()) {
             for (Value.MemberObserver observer : collection.observers()) {
-                if (observer instanceof CopyOnWriteView.OfValue image) {
-                    image.follow(this);
+                if (observer instanceof CopyOnWriteView.OfValue view) {
+                    view.follow(this);
                 }
             }
         }
@@ -656,7 +658,7 @@ public final class Slot {
         other.views.movedTo(other);
     }
 
-    /** Gives up the copy: removes all entries and everything that is known about them. */
+    /** Gives up the replica: removes all entries and everything that is known about them. */
     public void clear() {
         assert isLockedByMe();
         markInconsistent();

@@ -3,7 +3,7 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.server.cluster.table.SlotDisk;
 import dev.rondo.server.persistence.aof.Aof;
 
-/** The append-only log of a node, as its cluster sees it. */
+/** The AOF of a node, as its cluster sees it. */
 record AofSlotDisk(Aof log) implements SlotDisk {
     @Override
     public boolean isOn() {

@@ -3,8 +3,8 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.server.cluster.commands.ReplicationCommands;
 import dev.rondo.server.persistence.Storage;
 
-/** The append-only log of a node, as WAITAOF sees it. */
-record AofSyncState(Storage storage) implements ReplicationCommands.LocalLog {
+/** The AOF of a node, as WAITAOF sees it. */
+record AofSyncState(Storage storage) implements ReplicationCommands.LocalAof {
     @Override
     public boolean isOn() {
         return storage.aof().isOn() || storage.aof().isBeginning();

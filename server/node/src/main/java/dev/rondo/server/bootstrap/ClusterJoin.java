@@ -54,7 +54,7 @@ record ClusterJoin(
         } else {
             ScriptLanes scripts = node.scripts();
             raft.libraries()
-                    .open(scripts.functions()::news, scripts.libraryChanges()::follow)
+                    .open(scripts.functions()::announcements, scripts.libraryChanges()::follow)
                     .forEach(scripts.libraryChanges()::restore);
             raft.resume();
         }

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
  */
 record ClusterMessages(Broker broker, Supplier<ScriptLanes> scripts, Consumer<LibraryAnnouncement> libraryLog)
         implements Replication.MessageSink {
-    static Replication.Library library(LibraryAnnouncement news) {
-        return new Replication.Library(Ascii.bytes(news.name()), news.version(), news.code());
+    static Replication.Library library(LibraryAnnouncement announced) {
+        return new Replication.Library(Ascii.bytes(announced.name()), announced.version(), announced.code());
     }
 
     @Override
@@ -33,15 +33,15 @@ record ClusterMessages(Broker broker, Supplier<ScriptLanes> scripts, Consumer<Li
 
     @Override
     public void libraryChanged(Replication.Library library) {
-        LibraryAnnouncement news =
+        LibraryAnnouncement announced =
                 new LibraryAnnouncement(Ascii.string(library.name()), library.version(), library.code(), true);
-        scripts.get().libraryChanges().follow(news);
-        libraryLog.accept(news);
+        scripts.get().libraryChanges().follow(announced);
+        libraryLog.accept(announced);
     }
 
     @Override
     public List<Replication.Library> libraries() {
-        return scripts.get().functions().news().stream()
+        return scripts.get().functions().announcements().stream()
                 .map(ClusterMessages::library)
                 .toList();
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code /metrics} has all metrics. They are collected at most once a second, however many programs ask.
  *   <li>{@code /live} fails while an event loop is stuck, so that only a restart may help.
- *   <li>{@code /ready} fails while the node does not serve, or while one of its slots lacks a copy.
+ *   <li>{@code /ready} fails while the node does not serve, or while one of its slots lacks a replica.
  * </ul>
  */
 final class Monitoring implements AutoCloseable {

@@ -230,7 +230,7 @@ final class NodeAssembly {
 
     /** See {@link NodeLifecycle#ownJvm}. */
     void ownJvm() {
-        heap.steerHeap(newLull());
+        heap.steerHeap(newIdleDetector());
     }
 
     private NodeParts nodeParts(Info info, NetworkStats network, ConfiguredTls tls) {
@@ -285,7 +285,7 @@ final class NodeAssembly {
         return rollback.add(new Monitoring(metrics(), health::stalledLoops, health::obstacle), Monitoring::close);
     }
 
-    private IdleDetector newLull() {
+    private IdleDetector newIdleDetector() {
         return new IdleDetector(
                 () -> node().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
     }
@@ -317,7 +317,7 @@ final class NodeAssembly {
         parts.add(new NodeMetrics(node(), config, watchdog)::addTo);
         if (cluster != null) {
             parts.add(new ClusterMetrics(
-                    cluster, node().databases().get(0), node().commitMode().figures())::addTo);
+                    cluster, node().databases().get(0), node().commitMode().stats())::addTo);
         }
         if (raft != null) {
             parts.add(raft::addTo);
@@ -369,7 +369,7 @@ final class NodeAssembly {
                         node().databases().get(0),
                         () -> gracefulLeave != null && gracefulLeave.isUnderWay(),
                         () -> config.get(Config.COMMIT_MODE),
-                        node().commitMode().figures())
+                        node().commitMode().stats())
                 .addTo(info);
         if (raft != null) {
             raft.addTo(info);
@@ -444,7 +444,7 @@ final class NodeAssembly {
     private ClusterService clusterService(Databases databases) throws StartException {
         Journal journal = ConfiguredCommits.isRaft(config)
                 ? Journal.NONE
-                : storage.slotLog(command -> node().commands().keysOf(command), history);
+                : storage.aofJournal(command -> node().commands().keysOf(command), history);
         return new ClusterService(
                 address.member(directory),
                 databases.get(0),

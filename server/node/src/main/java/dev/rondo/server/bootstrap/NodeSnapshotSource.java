@@ -34,10 +34,10 @@ record NodeSnapshotSource(Supplier<ScriptLanes> scripts, @Nullable SlotHistory h
 
     @Override
     public String libraryVersions(List<byte[]> libraries) {
-        return scripts.get().functions().news().stream()
-                .filter(news ->
-                        news.isDeletion() || libraries.stream().anyMatch(code -> Arrays.equals(code, news.code())))
-                .map(news -> news.version() + " " + news.name() + "\n")
+        return scripts.get().functions().announcements().stream()
+                .filter(announced -> announced.isDeletion()
+                        || libraries.stream().anyMatch(code -> Arrays.equals(code, announced.code())))
+                .map(announced -> announced.version() + " " + announced.name() + "\n")
                 .collect(Collectors.joining());
     }
 

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * Hooks between the parts of a node. Tests use them to break the node on purpose, and to verify that their checks
  * notice it. Only this package can use hooks other than {@link #NONE}.
  *
- * @param effects between the stream of a primary and this node's copies
+ * @param effects between the stream of a primary and this node's replicas
  * @param tables between the membership and this node's roles
  * @param commits between the configured commit mode and the dispatcher
  * @param tombstoneBudget the memory limit for tombstones

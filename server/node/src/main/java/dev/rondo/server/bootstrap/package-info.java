@@ -1,4 +1,7 @@
-/** Puts the parts of a node together, starts them and stops them. */
+/**
+ * {@code NodeAssembly} puts the parts of a node together, {@code StartSequence} starts them, and {@code StopSequence}
+ * stops them.
+ */
 @NullMarked
 package dev.rondo.server.bootstrap;
 

@@ -632,8 +632,8 @@ public final class ClusterService implements AutoCloseable {
     private final class SlotEvents implements ReplicationListener {
         /** Never waits, because a slot may be locked. Events from before the start of the bus are reported after it. */
         @Override
-        public void holdingsChanged() {
-            cluster.thenAccept(Cluster::holdingsChanged);
+        public void inventoryChanged() {
+            cluster.thenAccept(Cluster::inventoryChanged);
         }
 
         @Override

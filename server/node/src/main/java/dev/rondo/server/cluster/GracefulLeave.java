@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The orderly departure of a node from its cluster:
+ * Takes a node out of its cluster gracefully:
  *
  * <ol>
  *   <li>The node announces that it takes no more slots.

@@ -3,7 +3,7 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 
 /**
- * A node that receives this node's stream.
+ * How far another node is behind this node's replication stream.
  *
  * @param backlogBytes bytes of the stream that the node has not applied yet
  * @param lagSeconds seconds since the node last acknowledged anything; 0 if it has nothing to acknowledge

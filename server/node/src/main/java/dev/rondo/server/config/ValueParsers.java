@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Formats that several directives share. The error messages are those of Redis. */
+/** Parsers that several directives share. The error messages are those of Redis. */
 final class ValueParsers {
     /** As in Redis, numbers must not have blanks, leading zeros or plus signs. */
     private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,18}");

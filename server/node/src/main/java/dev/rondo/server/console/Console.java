@@ -34,7 +34,7 @@ public final class Console implements AutoCloseable {
 
     private static final int MAX_CONNECTIONS = 64;
     private static final int MAX_CONNECTION_S = 30;
-    private static final int MAX_FEEDS = 16;
+    private static final int MAX_EVENT_STREAMS = 16;
     private static final int MAX_LINE_BYTES = 1024;
     private static final int MAX_HEADER_BYTES = 8 * 1024;
 
@@ -51,7 +51,7 @@ public final class Console implements AutoCloseable {
     // These belong to the event loop.
     private final Sessions sessions = new Sessions(System::nanoTime);
     private final Deque<Channel> connections = new ArrayDeque<>(); // oldest first, without those of feeds
-    private int feeds;
+    private int eventStreams;
 
     /**
      * Prepares the console.
@@ -141,13 +141,13 @@ public final class Console implements AutoCloseable {
     }
 
     /** Exempts the connection from the limits for others. Returns false if too many pages follow the cluster. */
-    boolean becomesFeed(Channel channel) {
-        if (feeds >= MAX_FEEDS) {
+    boolean becomesEventStream(Channel channel) {
+        if (eventStreams >= MAX_EVENT_STREAMS) {
             return false;
         }
-        feeds++;
+        eventStreams++;
         connections.remove(channel);
-        channel.closeFuture().addListener(closed -> feeds--);
+        channel.closeFuture().addListener(closed -> eventStreams--);
         return true;
     }
 

@@ -272,7 +272,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
 
     private void follow(ChannelHandlerContext context, @Nullable String session) throws RefusedException {
         Login login = admitted(login(session));
-        if (!console.becomesFeed(context.channel())) {
+        if (!console.becomesEventStream(context.channel())) {
             throw new RefusedException(
                     HttpResponseStatus.SERVICE_UNAVAILABLE, "Too many pages are open. Close one of them.");
         }

@@ -108,7 +108,7 @@ final class NodePoller implements Upstream.Events {
         }
     }
 
-    /** A node shows that it measures the load of slots by the figures in its latest reply. */
+    /** A node shows that it measures the load of slots by the stats in its latest reply. */
     private boolean isAskedByLoad(String topic) {
         byte[] reply = latest.get(topic);
         return topic.equals(SLOT_STATS) && reply != null && Ascii.string(reply).contains("cpu-usec");

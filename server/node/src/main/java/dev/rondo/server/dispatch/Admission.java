@@ -293,7 +293,9 @@ final class Admission {
         return client.isShared() ? sendBack(reply) : reject(client, spec, reply, CommitMode.LOG_FULL);
     }
 
-    /** Whether the client may use this node's copy of the slot. The replica port promises more than READONLY alone. */
+    /**
+     * Whether the client may use this node's replica of the slot. The replica port promises more than READONLY alone.
+     */
     private boolean mayUseCopy(Client client, SlotUse use, Slot slot) {
         return slot.role() == Slot.Role.REPLICA
                 && slot.isInSync()

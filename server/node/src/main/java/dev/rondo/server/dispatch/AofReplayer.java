@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the commands of an append-only log when a server without a cluster starts. Nothing expires meanwhile, since the
- * log has the deletions too. Used by one thread.
+ * Runs the commands of an AOF when a server without a cluster starts. Nothing expires meanwhile, since the
+ * AOF has the deletions too. Used by one thread.
  */
 public final class AofReplayer implements Storage.Replay {
     private static final Logger log = LoggerFactory.getLogger(AofReplayer.class);

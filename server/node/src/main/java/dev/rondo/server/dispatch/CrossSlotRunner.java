@@ -45,7 +45,10 @@ final class CrossSlotRunner {
     @FunctionalInterface
     interface LateReply {
         void write(
-                Client client, ReplyWriter reply, CommitLedger.@Nullable Parcel commits, Consumer<ReplyWriter> answer);
+                Client client,
+                ReplyWriter reply,
+                CommitLedger.@Nullable PendingCommits commits,
+                Consumer<ReplyWriter> answer);
     }
 
     private final Node node;
@@ -247,7 +250,7 @@ final class CrossSlotRunner {
         }
 
         @Override
-        public void ended(CommitLedger.@Nullable Parcel commits) {
+        public void ended(CommitLedger.@Nullable PendingCommits commits) {
             answer(commits, writer -> pieces.forEach(writer::raw));
         }
 
@@ -263,7 +266,7 @@ final class CrossSlotRunner {
             reply.error(error);
         }
 
-        private void answer(CommitLedger.@Nullable Parcel commits, Consumer<ReplyWriter> answer) {
+        private void answer(CommitLedger.@Nullable PendingCommits commits, Consumer<ReplyWriter> answer) {
             submit(() -> client.connection().resumeAnswered(late -> lateReply.write(client, late, commits, answer)));
         }
 

@@ -302,7 +302,10 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
      * @param commits commits that another thread made for the request; null if there are none
      */
     void answerLate(
-            Client client, ReplyWriter reply, CommitLedger.@Nullable Parcel commits, Consumer<ReplyWriter> answer) {
+            Client client,
+            ReplyWriter reply,
+            CommitLedger.@Nullable PendingCommits commits,
+            Consumer<ReplyWriter> answer) {
         int start = reply.size();
         int firstCommit = held == null ? 0 : held.ledger().size();
         if (held != null && commits != null) {
@@ -323,7 +326,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     void answerLate(
             DeferredCommand late,
             ReplyWriter reply,
-            CommitLedger.@Nullable Parcel commits,
+            CommitLedger.@Nullable PendingCommits commits,
             Consumer<ReplyWriter> answer) {
         answerLate(Client.of(late.caller()), reply, commits, writer -> {
             int start = writer.size();
@@ -451,7 +454,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
      * @param pieces the reply; null if the lane has not answered the request
      * @param commits commits made for the request; null if there are none
      */
-    void leftLane(ScriptRequest request, @Nullable List<byte[]> pieces, CommitLedger.@Nullable Parcel commits) {
+    void leftLane(ScriptRequest request, @Nullable List<byte[]> pieces, CommitLedger.@Nullable PendingCommits commits) {
         Client client = request.client();
         waits.schedule(client, () -> {
             client.leavesLane(request);

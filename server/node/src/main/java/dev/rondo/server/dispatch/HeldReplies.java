@@ -42,7 +42,7 @@ final class HeldReplies {
 
     private final CommitLedger ledger;
     private final CommitRules rules;
-    private final CommitStats figures;
+    private final CommitStats stats;
     private final LongSupplier nanoTime;
     private final Consumer<String> errors;
     /** The requests of the current batch that have commits. */
@@ -58,14 +58,10 @@ final class HeldReplies {
     private volatile @Nullable ScheduledExecutorService loop;
 
     private HeldReplies(
-            CommitLedger ledger,
-            CommitRules rules,
-            CommitStats figures,
-            LongSupplier nanoTime,
-            Consumer<String> errors) {
+            CommitLedger ledger, CommitRules rules, CommitStats stats, LongSupplier nanoTime, Consumer<String> errors) {
         this.ledger = ledger;
         this.rules = rules;
-        this.figures = figures;
+        this.stats = stats;
         this.nanoTime = nanoTime;
         this.errors = errors;
     }
@@ -84,7 +80,7 @@ final class HeldReplies {
             }
         });
         if (ledger != null) {
-            self.set(new HeldReplies(ledger, mode.rules(), mode.figures(), nanoTime, errors));
+            self.set(new HeldReplies(ledger, mode.rules(), mode.stats(), nanoTime, errors));
         }
         return self.get();
     }
@@ -137,7 +133,7 @@ final class HeldReplies {
         Batch batch = new Batch(connection, condition, commits, written, reply.pieces(), deadlineNs);
         isWaiting = true; // set before the check, so that progress() reacts to later acknowledgements
         if (!condition.reconsider() || batch.waitsForOrder()) {
-            figures.held.increment();
+            stats.held.increment();
             waiting.add(batch);
             alarm();
             return batch;
@@ -213,7 +209,7 @@ final class HeldReplies {
                 batch.connection.close();
             }
         }
-        figures.held.add(waiting.size() - before.size());
+        stats.held.add(waiting.size() - before.size());
         isWaiting = !waiting.isEmpty();
         free.forEach(Connection::releaseHeld);
         if (isWaiting) {

@@ -56,7 +56,7 @@ final class KeyWaits {
         void write(
                 DeferredCommand late,
                 ReplyWriter reply,
-                CommitLedger.@Nullable Parcel commits,
+                CommitLedger.@Nullable PendingCommits commits,
                 Consumer<ReplyWriter> answer);
     }
 
@@ -141,7 +141,8 @@ final class KeyWaits {
     }
 
     /** Writes the reply of a claimed client on its event loop. */
-    private void answer(BlockedClient blocked, CommitLedger.@Nullable Parcel commits, Consumer<ReplyWriter> answer) {
+    private void answer(
+            BlockedClient blocked, CommitLedger.@Nullable PendingCommits commits, Consumer<ReplyWriter> answer) {
         blocked.client().connection().resumeAnswered(late -> {
             blocked.leave();
             lateAnswer.write(blocked.late(), late, commits, answer);
@@ -292,7 +293,7 @@ final class KeyWaits {
         blocked.late().took(System.nanoTime() - startNs);
         Consumer<ReplyWriter> answer = Faults.replyOf(blocked.arguments(), this::copyOfReply);
         reply.reset(); // a large reply must not stay in memory until the next client is served
-        CommitLedger.Parcel commits = ledger == null ? null : ledger.handOver(kept);
+        CommitLedger.PendingCommits commits = ledger == null ? null : ledger.handOver(kept);
         blocked.home().answer(blocked, commits, answer);
     }
 
@@ -329,8 +330,8 @@ final class KeyWaits {
     }
 
     /**
-     * Serves the clients of a slot after a change that could not serve them itself: a merge, a copy, an expiry, or a
-     * command that could not lock the slot of a target key.
+     * Serves the clients of a slot after a change that could not serve them itself: a merge, a full sync, an expiry, or
+     * a command that could not lock the slot of a target key.
      *
      * @param via any client of this event loop
      */

@@ -24,8 +24,8 @@ public final class LibraryChanges {
     }
 
     /** Called when another node has loaded, replaced or deleted a library. */
-    public void follow(LibraryAnnouncement news) {
-        firstLane.accept(new ChangeElsewhere(news));
+    public void follow(LibraryAnnouncement announced) {
+        firstLane.accept(new ChangeElsewhere(announced));
     }
 
     /**
@@ -33,17 +33,17 @@ public final class LibraryChanges {
      * for lack of memory, is repeated.
      */
     private final class ChangeElsewhere implements LaneTask {
-        private final LibraryAnnouncement news;
+        private final LibraryAnnouncement announced;
         private int attempts;
 
-        ChangeElsewhere(LibraryAnnouncement news) {
-            this.news = news;
+        ChangeElsewhere(LibraryAnnouncement announced) {
+            this.announced = announced;
         }
 
         @Override
         public void runOn(ScriptRunner runner) {
             attempts++;
-            libraries.take(news);
+            libraries.take(announced);
         }
 
         @Override
@@ -55,9 +55,9 @@ public final class LibraryChanges {
     }
 
     /** Applies a change that this node has kept on disk. Returns when that is done. */
-    public void restore(LibraryAnnouncement news) {
+    public void restore(LibraryAnnouncement announced) {
         try {
-            run(all -> all.take(news));
+            run(all -> all.take(announced));
         } catch (ScriptException e) {
             throw new IllegalStateException(e);
         }

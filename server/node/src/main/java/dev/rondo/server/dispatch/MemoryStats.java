@@ -20,7 +20,7 @@ public record MemoryStats(long data, long tables, long clients, long scripts) {
     /** As in Redis, a node without keys uses some memory. So {@code maxmemory 1} refuses all writes. */
     private static final long EMPTY_NODE_BYTES = 1024;
 
-    /** Collects the present figures. Thread-safe. */
+    /** Collects the present stats. Thread-safe. */
     public static MemoryStats of(Node node) {
         return new MemoryStats(
                 node.databases().memory().dataBytes(),

@@ -21,7 +21,7 @@ public interface Ownership {
         return refusal(slot, client.connection().usesTls());
     }
 
-    /** Whether this node's copy of the (locked) slot is complete and follows a primary that this node can hear. */
+    /** Whether this node's replica of the (locked) slot is complete and follows a primary that this node can hear. */
     default boolean isFollowing(Slot slot) {
         return false;
     }
@@ -41,7 +41,7 @@ public interface Ownership {
     /** The lease of this node, which may serve its slots only while the lease is valid. */
     ServingLease lease();
 
-    /** Whether the other nodes go on without this one. Its copies get no more changes then. */
+    /** Whether the other nodes go on without this one. Its replicas get no more changes then. */
     default boolean isReplaced() {
         return false;
     }

@@ -18,7 +18,7 @@ public final class PauseGate {
         CLIENT_PAUSE,
         DEBUG_SLEEP,
         SHUTDOWN,
-        /** The append-only log is too far behind. */
+        /** The AOF is too far behind. */
         DISK
     }
 

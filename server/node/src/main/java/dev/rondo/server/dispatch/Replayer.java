@@ -46,7 +46,7 @@ public final class Replayer {
      *
      * @param version version for the keys that the command writes
      * @param nowMs time at which the primary ran the command
-     * @return false if the command failed, for example because the copy does not have the key yet
+     * @return false if the command failed, for example because the replica does not have the key yet
      */
     public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
         Tools own = tools.get();

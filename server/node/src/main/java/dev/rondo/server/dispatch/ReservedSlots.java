@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The slots that a script has occupied, also those that were taken from it. Confined to the thread of the script. */
+/** The slots that a script has reserved, also those that were taken from it. Confined to the thread of the script. */
 final class ReservedSlots {
     private final SlotReservation script;
     private final SlotLocks all = new SlotLocks();
@@ -46,8 +46,8 @@ final class ReservedSlots {
     /**
      * The slots in which the script has perhaps seen or made changes that were undone. All slots must be locked.
      *
-     * <p>They were taken from the script when this node stopped serving them. A copy is only taken because it changes:
-     * what the script has read there was valid.
+     * <p>They were taken from the script when this node stopped serving them. A replica is only taken because it
+     * changes: what the script has read there was valid.
      */
     List<Slot> lost() {
         return present().size() == all.count()

@@ -73,7 +73,7 @@ public final class ScriptRequest implements LaneTask {
      *
      * @param pieces the reply; null if the lane has not answered the request
      */
-    void leftLane(@Nullable List<byte[]> pieces, CommitLedger.@Nullable Parcel commits) {
+    void leftLane(@Nullable List<byte[]> pieces, CommitLedger.@Nullable PendingCommits commits) {
         if (copies == null) {
             Dispatcher.of(client).leftLane(this, pieces, commits);
         } else {

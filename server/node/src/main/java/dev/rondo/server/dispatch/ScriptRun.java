@@ -480,7 +480,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         try {
             SlotReservation slotReservation =
                     slot.slotReservation(); // perhaps this script, which has read a replica that is due now
-            return (slotReservation == this || !isAwaitedBy(slotReservation)) && awaitOccupant(slot);
+            return (slotReservation == this || !isAwaitedBy(slotReservation)) && awaitRelease(slot);
         } finally {
             awaited = null;
         }
@@ -496,7 +496,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         return next == this;
     }
 
-    private boolean awaitOccupant(Slot slot) {
+    private boolean awaitRelease(Slot slot) {
         CountDownLatch vacant = new CountDownLatch(1);
         Runnable told = vacant::countDown;
         Consumer<Runnable> giveUp;

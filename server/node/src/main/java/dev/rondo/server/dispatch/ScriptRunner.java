@@ -246,7 +246,7 @@ public final class ScriptRunner {
     }
 
     /** Takes the commits of the last request, for the event loop of its client; null if there are none. */
-    CommitLedger.@Nullable Parcel takeCommits() {
+    CommitLedger.@Nullable PendingCommits takeCommits() {
         return ledger == null || ledger.size() == 0 ? null : ledger.handOver(0);
     }
 

@@ -60,7 +60,7 @@ final class ScriptStarter {
     }
 
     private void adoptCommits() {
-        CommitLedger.Parcel commits = requireNonNull(runner).takeCommits();
+        CommitLedger.PendingCommits commits = requireNonNull(runner).takeCommits();
         if (held != null && commits != null) {
             held.ledger().adopt(commits);
         }

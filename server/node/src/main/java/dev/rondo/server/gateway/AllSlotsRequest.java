@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /**
  * A command on all keys, such as KEYS or FLUSHALL. It covers each slot exactly once, or fails. Each node is asked for
  * the slots that it seems to serve, and tells which of them it has covered: see {@link
- * command.SlotScope}. The next round asks for the rest. A node that covers nothing refuses, so each
+ * dev.rondo.server.command.SlotScope}. The next round asks for the rest. A node that covers nothing refuses, so each
  * round makes progress or ends the command. Confined to one event loop.
  */
 final class AllSlotsRequest {

@@ -40,9 +40,9 @@ final class KeyspaceEventRelay {
     private final Broker broker;
     private final Map<Client, Boolean> listeners = new HashMap<>(); // this field and the next ones are guarded by this
     private final List<Waiting> waiting = new ArrayList<>();
-    private @Nullable Connection near; // its event loop runs the feed; null while nobody listens
+    private @Nullable Connection near; // its event loop runs the relay; null while nobody listens
 
-    /** The connections, and whether the node sends its events. Confined to the event loop of the feed. */
+    /** The connections, and whether the node sends its events. Confined to the event loop of the relay. */
     private final Map<NodeId, Source> sources = new HashMap<>();
 
     KeyspaceEventRelay(Topology topology, GatewayStats stats, Broker broker) {
@@ -82,10 +82,10 @@ final class KeyspaceEventRelay {
         listeners.remove(client);
     }
 
-    // ---- the event loop of the feed ----
+    // ---- the event loop of the relay ----
 
     private void tick() {
-        // Close the sources before the feed ends. Afterwards, another event loop may restart it.
+        // Close the sources before the relay ends. Afterwards, another event loop may restart it.
         if (!hasListeners()) {
             sources.values().forEach(source -> source.link.close("nobody listens"));
             sources.clear();
@@ -102,7 +102,7 @@ final class KeyspaceEventRelay {
         return !listeners.isEmpty();
     }
 
-    /** Returns {@link #near}. Ends the feed first if it has no listeners and no sources, and then returns null. */
+    /** Returns {@link #near}. Ends the relay first if it has no listeners and no sources, and then returns null. */
     private synchronized @Nullable Connection home() {
         if (listeners.isEmpty() && sources.isEmpty()) {
             near = null;

@@ -65,7 +65,7 @@ final class Router {
         return stats;
     }
 
-    /** A number that no other turn on these links has; see {@link client.LinkHeaders}. */
+    /** A number that no other turn on these links has; see {@link dev.rondo.server.client.LinkHeaders}. */
     long nextTurn() {
         return turns++;
     }

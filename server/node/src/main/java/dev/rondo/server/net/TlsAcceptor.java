@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entrance for clients with TLS. It lets a client in when the handshake has succeeded. Threads of its own compute
+ * Accepts clients with TLS. It lets a client in when the handshake has succeeded. Threads of its own compute
  * the handshakes, so that the clients of an event loop need not wait for them. Each connection has at most one step in
  * their queue. Thread-safe.
  */

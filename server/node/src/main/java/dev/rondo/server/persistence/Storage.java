@@ -46,7 +46,7 @@ public final class Storage {
         /** Loads the function libraries of a snapshot. */
         void load(List<byte[]> libraries) throws LoadException;
 
-        /** Runs a command of the append-only log. */
+        /** Runs a command of the AOF. */
         void run(int database, byte[][] command, long nowMs) throws LoadException;
     }
 
@@ -154,7 +154,7 @@ public final class Storage {
         return commits(CommitMode.async((effects, nowMs) -> aof.append(effects), slot -> 0, rules));
     }
 
-    /** The commit mode of a cluster node. All changes must also go to {@link #slotLog}. */
+    /** The commit mode of a cluster node. All changes must also go to {@link #aofJournal}. */
     public CommitMode commits(CommitMode ofCluster) {
         return new AofCommits(aof, ofCluster);
     }
@@ -164,7 +164,7 @@ public final class Storage {
      *
      * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
      */
-    public Journal slotLog(UnaryOperator<byte[][]> keysOf, SlotHistory history) {
+    public Journal aofJournal(UnaryOperator<byte[][]> keysOf, SlotHistory history) {
         return new AofJournal(aof, databases.get(0), keysOf, history);
     }
 
@@ -205,7 +205,7 @@ public final class Storage {
     }
 
     /**
-     * Loads the append-only log if the configuration asks for one, and otherwise the snapshot. Then starts the log. The
+     * Loads the AOF if the configuration asks for one, and otherwise the snapshot. Then starts the AOF. The
      * databases must be empty.
      *
      * @throws StartException if a file is damaged, or contains something unknown
@@ -249,7 +249,7 @@ public final class Storage {
         }
     }
 
-    /** Returns the offset at which the snapshot ends. Only the file of an old log goes on after it. */
+    /** Returns the offset at which the snapshot ends. Only the file of an old AOF goes on after it. */
     private long loadSnapshot(Path path, LoadedContent content, long nowMs) throws StartException, IOException {
         long startNs = System.nanoTime();
         FileFormat.SNAPSHOT.checkVersion(path);
@@ -347,7 +347,7 @@ public final class Storage {
 
     // ---- the end ----
 
-    /** Saves the keys when no client can change them any more, if the node saves its keys at all. Ends the log. */
+    /** Saves the keys when no client can change them any more, if the node saves its keys at all. Ends the AOF. */
     public void close() throws IOException {
         snapshots.end();
         writer.cancel();
@@ -360,7 +360,7 @@ public final class Storage {
         }
     }
 
-    /** Completes a log that was just switched on, since the next start would load an older one, or none. */
+    /** Completes an AOF that was just switched on, since the next start would load an older one, or none. */
     private void endLog() throws IOException {
         try {
             while (savesAtEnd() && aof.isBeginning() && !aof.rewrites().run()) {
@@ -371,7 +371,7 @@ public final class Storage {
         }
     }
 
-    /** Whether {@link #close} saves the keys: to a snapshot, or to the first base file of a log. */
+    /** Whether {@link #close} saves the keys: to a snapshot, or to the first base file of an AOF. */
     public boolean savesAtEnd() {
         return !isLoading && savesAtEnd && (config.savesKeys() || aof.isBeginning());
     }

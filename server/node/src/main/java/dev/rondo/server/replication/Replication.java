@@ -150,7 +150,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         this.listener = listener;
         this.table = table;
         this.states = new SlotStates(keyspace);
-        this.inSyncReplicas = new InSyncReplicas(states, table, this::life, listener::holdingsChanged);
+        this.inSyncReplicas = new InSyncReplicas(states, table, this::life, listener::inventoryChanged);
         this.journal = Journal.both(new EffectPublisher(inSyncReplicas, keysOf), settings.journal());
         this.commitPath = (effects, nowMs) -> {
             effects.slot().position().nextSequence();
@@ -278,18 +278,19 @@ public final class Replication implements SlotHistory, AutoCloseable {
     }
 
     private void acknowledge(PeerStream stream, Acknowledgement message) {
-        message.getDroppedMap().forEach((slot, behind) -> endFeed(stream, slot, behind));
-        stream.acknowledge(message.getOffset()); // after endFeed, so that ended feeds don't count
+        message.getDroppedMap().forEach((slot, behind) -> endSubscription(stream, slot, behind));
+        stream.acknowledge(message.getOffset()); // after endFeed, so that ended subscriptions don't count
         acknowledged.forEach(Runnable::run);
         if (stream.hasReachedAwaited()) {
-            listener.holdingsChanged();
+            listener.inventoryChanged();
         }
     }
 
     /**
-     * Ends a feed, because the peer did not apply a record of the slot that ends at the stream offset {@code behind}.
+     * Ends a subscription, because the peer did not apply a record of the slot that ends at the stream offset {@code
+     * behind}.
      */
-    private void endFeed(PeerStream stream, int index, long behind) {
+    private void endSubscription(PeerStream stream, int index, long behind) {
         Slot slot = keyspace.slot(index);
         slot.lock();
         try {
@@ -310,7 +311,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         streams.reachable(peers);
     }
 
-    /** Stops the feeds over a broken stream, and forgets the requests that were sent over it. */
+    /** Stops the subscriptions over a broken stream, and forgets the requests that were sent over it. */
     private void broken(PeerStream stream) {
         states.forEachLocked(state -> {
             inSyncReplicas.stop(state.slot().index(), stream);
@@ -420,7 +421,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         journal.cleared(slot);
     }
 
-    /** Ends the feeds of the (locked) slot to all nodes except {@code owners}. */
+    /** Ends the subscriptions of the (locked) slot for all nodes except {@code owners}. */
     public void retainFollowers(Slot slot, List<Member> owners) {
         inSyncReplicas.retain(slot.index(), owners);
         if (!isAlone()) {
@@ -487,7 +488,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         acknowledged.add(action);
     }
 
-    // ---- figures ----
+    // ---- stats ----
 
     /** Bytes appended to all streams since the start. */
     public long offset() {
@@ -539,8 +540,8 @@ public final class Replication implements SlotHistory, AutoCloseable {
     }
 
     /** Statistics about the syncs that this node has sent to other nodes. */
-    public SyncStats syncFigures() {
-        return sync.fullSyncs.figures;
+    public SyncStats syncStats() {
+        return sync.fullSyncs.stats;
     }
 
     /** Slots handed over to other nodes since the start. */

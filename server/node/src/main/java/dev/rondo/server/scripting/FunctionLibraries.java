@@ -65,7 +65,7 @@ public final class FunctionLibraries {
     private static final int VERSION_COUNTER_BITS = 16;
 
     private final LongSupplier nowMs;
-    private volatile Consumer<LibraryAnnouncement> announcement = news -> {};
+    private volatile Consumer<LibraryAnnouncement> announcement = announced -> {};
     /** The latest change of each name. Changes, and reads by other threads, hold its lock. */
     private final Map<String, LibraryAnnouncement> history = new LinkedHashMap<>();
     /** The names of deleted libraries. The oldest deletion comes first. */
@@ -91,7 +91,7 @@ public final class FunctionLibraries {
     // ---- any thread ----
 
     /** Returns the latest change of each name, for a node that may have missed some. */
-    public List<LibraryAnnouncement> news() {
+    public List<LibraryAnnouncement> announcements() {
         synchronized (history) {
             return List.copyOf(history.values());
         }
@@ -146,7 +146,7 @@ public final class FunctionLibraries {
     /** Records that a client has requested the last changes of these libraries on this node, too. */
     private void confirm(Collection<String> names) {
         synchronized (history) {
-            names.forEach(name -> history.computeIfPresent(name, (same, news) -> news.asOwn()));
+            names.forEach(name -> history.computeIfPresent(name, (same, announced) -> announced.asOwn()));
         }
     }
 
@@ -174,29 +174,29 @@ public final class FunctionLibraries {
     }
 
     /** Applies a change that another node has announced, if it is newer than the last known one. */
-    public void take(LibraryAnnouncement news) {
-        LibraryAnnouncement last = history.get(news.name());
-        if (last != null && LibraryAnnouncement.LATEST_FIRST.compare(last, news) <= 0) {
+    public void take(LibraryAnnouncement announced) {
+        LibraryAnnouncement last = history.get(announced.name());
+        if (last != null && LibraryAnnouncement.LATEST_FIRST.compare(last, announced) <= 0) {
             return;
         }
-        boolean isSame = last != null && last.isSame(news.code());
+        boolean isSame = last != null && last.isSame(announced.code());
         FunctionLibrary library = null;
         try {
-            if (!news.isDeletion()) {
-                Known old = known.get(news.name());
-                library = isSame && old != null ? old.library : interpret(news.code(), MAX_TAKING_MS);
+            if (!announced.isDeletion()) {
+                Known old = known.get(announced.name());
+                library = isSame && old != null ? old.library : interpret(announced.code(), MAX_TAKING_MS);
             }
         } catch (ScriptException e) {
-            log.warn("The library {} of another node can't be loaded here: {}", news.name(), e.getMessage());
+            log.warn("The library {} of another node can't be loaded here: {}", announced.name(), e.getMessage());
             return;
         }
-        boolean isLatest = news.version() > lastVersion;
-        lastVersion = Math.max(lastVersion, news.version());
-        remember(last != null && isSame && !last.isForeign() ? news.asOwn() : news);
+        boolean isLatest = announced.version() > lastVersion;
+        lastVersion = Math.max(lastVersion, announced.version());
+        remember(last != null && isSame && !last.isForeign() ? announced.asOwn() : announced);
         Set<String> before = overruled();
-        know(news.name(), library);
+        know(announced.name(), library);
         if (before.isEmpty() && (library == null || isLatest && active.takenName(library) == null)) {
-            activate(news.name(), library);
+            activate(announced.name(), library);
         } else {
             selectActive();
         }
@@ -217,14 +217,14 @@ public final class FunctionLibraries {
         return names;
     }
 
-    private void remember(LibraryAnnouncement news) {
-        deleted.remove(news.name());
-        if (news.isDeletion()) {
-            deleted.add(news.name());
+    private void remember(LibraryAnnouncement announced) {
+        deleted.remove(announced.name());
+        if (announced.isDeletion()) {
+            deleted.add(announced.name());
         }
         synchronized (history) {
-            history.remove(news.name());
-            history.put(news.name(), news);
+            history.remove(announced.name());
+            history.put(announced.name(), announced);
             if (deleted.size() > MAX_DELETIONS) {
                 String oldest = deleted.iterator().next();
                 deleted.remove(oldest);
@@ -267,11 +267,11 @@ public final class FunctionLibraries {
     /** Records the change of a client, which is not active yet. Without a library, it is a deletion. */
     private LibraryAnnouncement change(String name, @Nullable FunctionLibrary library) {
         lastVersion = Math.max(lastVersion + 1, nowMs.getAsLong() << VERSION_COUNTER_BITS);
-        LibraryAnnouncement news =
+        LibraryAnnouncement announced =
                 new LibraryAnnouncement(name, lastVersion, library == null ? new byte[0] : library.code(), false);
         know(name, library);
-        remember(news);
-        return news;
+        remember(announced);
+        return announced;
     }
 
     private void know(String name, @Nullable FunctionLibrary library) {

@@ -1,6 +1,6 @@
 /**
  * Carries all data between nodes: replication, Raft, checkpoints and the links of gateways. Start with {@link
- * transport.Transport}.
+ * dev.rondo.server.transport.Transport}.
  *
  * <pre>
  * caller                                                  called node

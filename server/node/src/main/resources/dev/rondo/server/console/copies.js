@@ -1,4 +1,4 @@
-// Compares the copies of all slots by the replies to RONDO DIGEST, with the rules of the class CopyComparison.
+// Compares the copies of all slots by the replies to RONDO DIGEST, with the rules of the class ReplicaComparison.
 
 import { fields } from './resp.js';
 

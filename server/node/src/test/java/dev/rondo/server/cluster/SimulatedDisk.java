@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The append-only log of a simulated node. Everything is safe as soon as it is appended. */
+/** The AOF of a simulated node. Everything is safe as soon as it is appended. */
 public final class SimulatedDisk implements AofJournal.Target {
     private record Unit(SlotAnnotation note, List<AofCommand> commands) {}
 

@@ -132,7 +132,7 @@ class HeldRepliesTest {
     }
 
     private long held() {
-        return mode.figures().held.sum();
+        return mode.stats().held.sum();
     }
 
     /** Waits until all held replies have been checked again, and released if possible. */
@@ -217,7 +217,7 @@ class HeldRepliesTest {
             assertEquals(reply, client.read());
         }
         await().until(() -> held() == 0);
-        assertEquals(2, mode.figures().refused.sum());
+        assertEquals(2, mode.stats().refused.sum());
         assertEquals(List.of(CommitMode.NOT_REPLICATED, CommitMode.NOT_REPLICATED), List.copyOf(errors));
     }
 
@@ -232,7 +232,7 @@ class HeldRepliesTest {
         for (Object reply : List.of("a", TAKEN_OVER, TAKEN_OVER)) {
             assertEquals(reply, client.read());
         }
-        assertEquals(2, mode.figures().refused.sum());
+        assertEquals(2, mode.stats().refused.sum());
     }
 
     @Test
@@ -268,8 +268,8 @@ class HeldRepliesTest {
         pass(ScriptedCommits.TIMEOUT_MS);
         assertEquals("b", client.read());
         assertEquals("d", client.read());
-        assertEquals(2, mode.figures().unconfirmed.sum(), "requests");
-        assertEquals(0, mode.figures().refused.sum());
+        assertEquals(2, mode.stats().unconfirmed.sum(), "requests");
+        assertEquals(0, mode.stats().refused.sum());
         assertTrue(errors.isEmpty());
     }
 
@@ -345,7 +345,7 @@ class HeldRepliesTest {
         assertTrue(client.isClosedByServer());
         await().until(() -> held() == 0);
         assertTrue(errors.isEmpty(), "nobody was refused anything");
-        assertEquals(0, mode.figures().refused.sum());
+        assertEquals(0, mode.stats().refused.sum());
     }
 
     @Test

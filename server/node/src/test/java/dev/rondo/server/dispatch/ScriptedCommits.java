@@ -33,7 +33,7 @@ final class ScriptedCommits implements CommitMode, CommitRules {
     final AtomicInteger decided = new AtomicInteger();
 
     final AtomicInteger reconsidered = new AtomicInteger();
-    private final CommitStats figures = new CommitStats();
+    private final CommitStats stats = new CommitStats();
     private final Map<String, ReplicaCondition.State> outcomes = new ConcurrentHashMap<>();
     private final List<String> failing = new CopyOnWriteArrayList<>();
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
@@ -75,8 +75,8 @@ final class ScriptedCommits implements CommitMode, CommitRules {
     }
 
     @Override
-    public CommitStats figures() {
-        return figures;
+    public CommitStats stats() {
+        return stats;
     }
 
     @Override
@@ -118,12 +118,12 @@ final class ScriptedCommits implements CommitMode, CommitRules {
         }
 
         @Override
-        public Parcel handOver(int kept) {
+        public PendingCommits handOver(int kept) {
             throw new AssertionError("there is one event loop");
         }
 
         @Override
-        public void adopt(Parcel commits) {
+        public void adopt(PendingCommits commits) {
             throw new AssertionError("there is one event loop");
         }
 

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 final class IdleDetectorTest {
     private long work;
     private long nowNs;
-    private final IdleDetector lull = new IdleDetector(() -> work, () -> nowNs);
+    private final IdleDetector detector = new IdleDetector(() -> work, () -> nowNs);
 
     private boolean after(long ns, long moreWork) {
         nowNs += ns;
         work += moreWork;
-        return lull.getAsBoolean();
+        return detector.getAsBoolean();
     }
 
     @Test

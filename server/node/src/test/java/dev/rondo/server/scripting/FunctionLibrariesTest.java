@@ -31,7 +31,8 @@ class FunctionLibrariesTest {
     }
 
     private static void tell(FunctionLibraries from, FunctionLibraries to) {
-        from.news().forEach(news -> to.take(new LibraryAnnouncement(news.name(), news.version(), news.code(), true)));
+        from.announcements()
+                .forEach(news -> to.take(new LibraryAnnouncement(news.name(), news.version(), news.code(), true)));
     }
 
     private static Set<String> functions(FunctionLibraries of) {
@@ -83,7 +84,7 @@ class FunctionLibrariesTest {
             here.delete("l" + i);
         }
         assertEquals(List.of(), there.all());
-        assertEquals(FunctionLibraries.MAX_DELETIONS, there.news().size());
+        assertEquals(FunctionLibraries.MAX_DELETIONS, there.announcements().size());
     }
 
     @Test
@@ -190,7 +191,7 @@ class FunctionLibrariesTest {
     void whatCanNotBeLoadedIsLeftOut() {
         here.take(new LibraryAnnouncement("a", 1, Ascii.bytes("#!lua name=a\nno lua"), true));
         assertEquals(List.of(), names(here));
-        assertEquals(List.of(), here.news());
+        assertEquals(List.of(), here.announcements());
     }
 
     @Test
@@ -209,7 +210,7 @@ class FunctionLibrariesTest {
         for (byte[] code : codes) {
             FunctionLibraries node = new FunctionLibraries(nowMs::get);
             node.load(code, false);
-            LibraryAnnouncement own = node.news().get(0);
+            LibraryAnnouncement own = node.announcements().get(0);
             news.add(new LibraryAnnouncement(own.name(), own.version(), own.code(), true));
         }
         return news;

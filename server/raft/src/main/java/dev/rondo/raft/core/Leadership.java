@@ -148,7 +148,7 @@ final class Leadership {
         ticksToHeartbeat = 0;
     }
 
-    // ---- news ----
+    // ---- inputs ----
 
     void tick() {
         followers.values().forEach(Progress::tick);

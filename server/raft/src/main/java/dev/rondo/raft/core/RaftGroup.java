@@ -246,7 +246,7 @@ public final class RaftGroup {
         }
     }
 
-    // ---- news ----
+    // ---- inputs ----
 
     /** Some time has passed. Returns false if {@link #step} would have nothing new to do because of that. */
     public boolean tick() {

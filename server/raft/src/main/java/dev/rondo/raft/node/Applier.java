@@ -32,7 +32,7 @@ final class Applier {
     private final RaftGroup group;
     private final StateMachine machine;
     private final Consumer<Runnable> raftThread;
-    private final Set<NodeInvariant> duties;
+    private final Set<NodeInvariant> invariants;
     private final int maxBytesAtOnce;
 
     /** The newest checkpoint whose content this node has. */
@@ -65,13 +65,13 @@ final class Applier {
             Snapshot checkpoint,
             StateMachine machine,
             Consumer<Runnable> raftThread,
-            Set<NodeInvariant> duties,
+            Set<NodeInvariant> invariants,
             int maxBytesAtOnce) {
         this.number = number;
         this.group = group;
         this.machine = machine;
         this.raftThread = raftThread;
-        this.duties = duties;
+        this.invariants = invariants;
         this.maxBytesAtOnce = maxBytesAtOnce;
         this.checkpoint = checkpoint;
         this.stored = checkpoint;
@@ -232,12 +232,13 @@ final class Applier {
         Executed next = tail.element();
         boolean isSame = entry.position().equals(next.position);
         if (isSame
-                || (entry.index() == next.position.index() && !duties.contains(NodeInvariant.COMPARE_WITH_COMMITTED))) {
+                || (entry.index() == next.position.index()
+                        && !invariants.contains(NodeInvariant.COMPARE_WITH_COMMITTED))) {
             tail.remove();
             Objects.requireNonNull(tailTerm).commit(next.records, next.bytes);
             return true;
         }
-        return entry.term() == next.position.term() || !duties.contains(NodeInvariant.COMPARE_WITH_COMMITTED);
+        return entry.term() == next.position.term() || !invariants.contains(NodeInvariant.COMPARE_WITH_COMMITTED);
     }
 
     // ---- checkpoints ----

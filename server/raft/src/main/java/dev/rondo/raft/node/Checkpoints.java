@@ -27,7 +27,7 @@ final class Checkpoints {
     private final RaftGroup group;
     private final Applier applier;
     private final BiConsumer<GroupStore.Change, Runnable> writer;
-    private final Set<NodeInvariant> duties;
+    private final Set<NodeInvariant> invariants;
     private final long keptLogBytes;
     /** Written checkpoints since the last review. */
     private final List<Written> news = new ArrayList<>();
@@ -45,13 +45,13 @@ final class Checkpoints {
             RaftGroup group,
             Applier applier,
             BiConsumer<GroupStore.Change, Runnable> writer,
-            Set<NodeInvariant> duties,
+            Set<NodeInvariant> invariants,
             long keptLogBytes) {
         this.number = number;
         this.group = group;
         this.applier = applier;
         this.writer = writer;
-        this.duties = duties;
+        this.invariants = invariants;
         this.keptLogBytes = keptLogBytes;
     }
 
@@ -91,7 +91,7 @@ final class Checkpoints {
             if (isObsolete(each.checkpoint)) {
                 each.answer.complete(false);
             } else if (each.index <= applier.appliedIndex()
-                    || !duties.contains(NodeInvariant.COUNT_COMMITTED_CHECKPOINTS)) {
+                    || !invariants.contains(NodeInvariant.COUNT_COMMITTED_CHECKPOINTS)) {
                 store(each);
             } else {
                 undecided.add(each);
@@ -102,7 +102,7 @@ final class Checkpoints {
 
     private boolean isObsolete(Checkpoint checkpoint) {
         boolean isReplaced = checkpoint.source() != applier.source()
-                && duties.contains(NodeInvariant.ABANDON_CHECKPOINTS_OF_REPLACED_STATES);
+                && invariants.contains(NodeInvariant.ABANDON_CHECKPOINTS_OF_REPLACED_STATES);
         return isReplaced || !isNewer(checkpoint.snapshot().index());
     }
 

@@ -30,7 +30,7 @@ final class GroupDriver {
     private final RaftNode node;
     private final StateMachine machine;
     private final StoreWriter writer;
-    private final Set<NodeInvariant> duties;
+    private final Set<NodeInvariant> invariants;
     private final RaftGroup group;
     private final Applier applier;
     private final Checkpoints checkpoints;
@@ -67,12 +67,12 @@ final class GroupDriver {
         this.node = node;
         this.machine = node.machine();
         this.writer = node.writer();
-        this.duties = node.duties();
+        this.invariants = node.invariants();
         this.group = group;
         this.maxEntryBytes = node.options().raft().maxMessageBytes();
-        this.applier = new Applier(number, group, checkpoint, machine, this::later, duties, maxEntryBytes);
+        this.applier = new Applier(number, group, checkpoint, machine, this::later, invariants, maxEntryBytes);
         this.checkpoints = new Checkpoints(
-                number, group, applier, this::write, duties, node.options().keptLogBytes());
+                number, group, applier, this::write, invariants, node.options().keptLogBytes());
     }
 
     int number() {
@@ -134,7 +134,7 @@ final class GroupDriver {
     // ---- the order of things ----
 
     /**
-     * Does everything that the news since the last step makes possible. The order matters: the machine stops serving
+     * Does everything that the input since the last step makes possible. The order matters: the machine stops serving
      * before it gets records of other leaders, and it serves only with a current state.
      *
      * @return whether there is more to do at once
@@ -240,7 +240,7 @@ final class GroupDriver {
         return group.role() == RaftGroup.Role.LEADER && group.term() == term.term() && !group.isHandingOver();
     }
 
-    /** Tells the machine who leads, if that is news. */
+    /** Tells the machine who leads, if that has changed. */
     private void tellNews() {
         if (!Objects.equals(group.leader(), toldLeader) || (toldLeader != null && group.term() != toldTerm)) {
             tellLeader();
@@ -252,8 +252,8 @@ final class GroupDriver {
         boolean isReady = group.role() == RaftGroup.Role.LEADER
                 && !group.isHandingOver()
                 && (group.commitIndex() == group.lastIndex()
-                        || !duties.contains(NodeInvariant.SERVE_WITH_COMMITTED_LOG))
-                && (applier.isCurrent() || !duties.contains(NodeInvariant.SERVE_WITH_CURRENT_STATE));
+                        || !invariants.contains(NodeInvariant.SERVE_WITH_COMMITTED_LOG))
+                && (applier.isCurrent() || !invariants.contains(NodeInvariant.SERVE_WITH_CURRENT_STATE));
         if (isReady) {
             serve();
             return;
@@ -292,7 +292,7 @@ final class GroupDriver {
         tellLeader();
         term.end();
         boolean isInLog = log(term) && !term.hasDiverged();
-        if (!isInLog && duties.contains(NodeInvariant.REMOVE_UNLOGGED_RECORDS)) {
+        if (!isInLog && invariants.contains(NodeInvariant.REMOVE_UNLOGGED_RECORDS)) {
             applier.diverged();
         }
         serving = null;
@@ -366,11 +366,11 @@ final class GroupDriver {
 
     /** Returns whether other reads need another confirmation. */
     private boolean confirmReads(LeaderTerm term, Output output) {
-        if (ticket == null || (!ticket.isConfirmedBy(output) && duties.contains(NodeInvariant.CONFIRM_READS))) {
+        if (ticket == null || (!ticket.isConfirmedBy(output) && invariants.contains(NodeInvariant.CONFIRM_READS))) {
             return false;
         }
         ticket = null;
-        term.confirm(duties.contains(NodeInvariant.CONFIRM_EARLIER_READS) ? lastReadOfTicket : term.takeReads());
+        term.confirm(invariants.contains(NodeInvariant.CONFIRM_EARLIER_READS) ? lastReadOfTicket : term.takeReads());
         return term.hasReads();
     }
 

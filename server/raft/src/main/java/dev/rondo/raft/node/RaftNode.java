@@ -47,7 +47,7 @@ public final class RaftNode {
     private final NodeOptions options;
     private final Environment outside;
     private final StateMachine machine;
-    private final Set<NodeInvariant> duties;
+    private final Set<NodeInvariant> invariants;
     private final StoreWriter writer;
     private final Mailbox mailbox = new Mailbox();
     private final AtomicLong receivedBytes = new AtomicLong();
@@ -76,18 +76,18 @@ public final class RaftNode {
         this(identities, options, outside, machine, EnumSet.allOf(NodeInvariant.class));
     }
 
-    /** For tests, which leave out duties. */
+    /** For tests, which leave out invariants. */
     RaftNode(
             IntFunction<MemberId> identities,
             NodeOptions options,
             Environment outside,
             StateMachine machine,
-            Set<NodeInvariant> duties) {
+            Set<NodeInvariant> invariants) {
         this.identities = identities;
         this.options = options;
         this.outside = outside;
         this.machine = machine;
-        this.duties = duties;
+        this.invariants = invariants;
         this.writer = new StoreWriter(outside.store(), outside.writer(), this::later);
         this.groups = new @Nullable GroupDriver[options.groups()];
         this.nextTickNs = nowNs() + options.tick().toNanos();
@@ -175,7 +175,7 @@ public final class RaftNode {
     }
 
     /**
-     * Runs an action with a group, for example to change its members or to read its figures. Use {@link #transfer} to
+     * Runs an action with a group, for example to change its members or to read its stats. Use {@link #transfer} to
      * transfer the leadership. If the action throws, the node stops, because a rule of Raft may be broken.
      */
     public <T extends @Nullable Object> CompletableFuture<T> execute(int group, Function<RaftGroup, T> action) {
@@ -421,7 +421,7 @@ public final class RaftNode {
         return writer;
     }
 
-    Set<NodeInvariant> duties() {
-        return duties;
+    Set<NodeInvariant> invariants() {
+        return invariants;
     }
 }

@@ -3,7 +3,7 @@ package dev.rondo.raft.wal;
 import java.io.IOException;
 
 /**
- * A log has damage that no crash explains, so it may lack votes and entries that the member has promised to keep. The
+ * A WAL has damage that no crash explains, so it may lack votes and entries that the member has promised to keep. The
  * member must not take part any more. The message names the place, and says what to do.
  */
 public final class CorruptWalException extends IOException {

@@ -35,16 +35,16 @@ final class DiskFolder implements WalFolder {
     }
 
     @Override
-    public LogFile create(String name) throws IOException {
+    public WalFile create(String name) throws IOException {
         return open(name, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     @Override
-    public LogFile open(String name) throws IOException {
+    public WalFile open(String name) throws IOException {
         return open(name, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
-    private LogFile open(String name, StandardOpenOption... options) throws IOException {
+    private WalFile open(String name, StandardOpenOption... options) throws IOException {
         return new DiskFile(FileChannel.open(path.resolve(name), options));
     }
 
@@ -65,7 +65,7 @@ final class DiskFolder implements WalFolder {
         return path.toString();
     }
 
-    private record DiskFile(FileChannel channel) implements LogFile {
+    private record DiskFile(FileChannel channel) implements WalFile {
         /** The JDK copies through a direct buffer of the same size, which it keeps. So no step may be large. */
         private static final int MAX_STEP_BYTES = 1 << 19;
 

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  *   <tr><td>4 bytes</td><td>length of the frame without the header; the highest bit marks the first frame of a
  *   write</td></tr>
  *   <tr><td>4 bytes</td><td>CRC-32C of the frame without the header</td></tr>
- *   <tr><td>4 bytes</td><td>CRC-32C of the other fields, the salt of the segment, and the frame's log position. So a
+ *   <tr><td>4 bytes</td><td>CRC-32C of the other fields, the salt of the segment, and the frame's WAL position. So a
  *   header is valid only in its place</td></tr>
  * </table>
  */
@@ -30,7 +30,7 @@ final class FrameHeader {
      * Fills in the header of a frame.
      *
      * @param frame the header, still empty, and the frame
-     * @param position the log position of the header
+     * @param position the WAL position of the header
      * @param isFirst whether a write begins with this frame
      */
     void write(ByteWriter frame, long position, boolean isFirst) {

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * The state of a group, and where the log has its entries. It needs 12 bytes for each entry. Used by one thread at a
+ * The state of a group, and where the WAL has its entries. It needs 12 bytes for each entry. Used by one thread at a
  * time.
  */
 final class GroupIndex {
-    /** An entry that was not found yet while a log is read. A later copy can follow. */
+    /** An entry that was not found yet while a WAL is read. A later copy can follow. */
     static final long MISSING = -1;
 
     private static final int INITIAL_ENTRIES = 16;
@@ -52,7 +52,7 @@ final class GroupIndex {
         return slot(index) >= 0 && slot(index) < count;
     }
 
-    /** Where the log has an entry, or {@link #MISSING}. */
+    /** Where the WAL has an entry, or {@link #MISSING}. */
     long position(long index) {
         return contains(index) ? positions[(int) slot(index)] : MISSING;
     }
@@ -67,7 +67,7 @@ final class GroupIndex {
         return MISSING;
     }
 
-    /** Changes the state, and keeps the places of the entries that are still in the log. */
+    /** Changes the state, and keeps the places of the entries that are still in the Raft log. */
     void change(GroupState newState) throws IOException {
         long newCount = newState.lastIndex() - newState.snapshot().index();
         if (newCount < 0 || newCount > Integer.MAX_VALUE / 2) {
@@ -105,7 +105,7 @@ final class GroupIndex {
         }
     }
 
-    /** The log has a new entry, which replaces all entries from its index on. */
+    /** The WAL has a new entry, which replaces all entries from its index on. */
     void append(long index, long position, int sizeBytes) throws IOException {
         if (index <= state.snapshot().index() || index > lastIndex() + 1) {
             throw new IOException("entry " + index + " does not continue a log with the entries from "
@@ -122,7 +122,7 @@ final class GroupIndex {
         place(count++, position, sizeBytes);
     }
 
-    /** The log has another copy of an entry. */
+    /** The WAL has another copy of an entry. */
     void move(long index, long position, int sizeBytes) throws IOException {
         if (!contains(index)) {
             throw new IOException("there is a copy of entry " + index + ", which is not in the log");

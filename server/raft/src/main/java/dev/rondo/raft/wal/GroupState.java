@@ -5,7 +5,7 @@ import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
 
 /**
- * What the log knows of a group, without its entries.
+ * What the WAL knows of a group, without its entries.
  *
  * @param lastIndex the index of the last entry, or of the checkpoint if there is no entry after it
  */

@@ -3,7 +3,7 @@ package dev.rondo.raft.wal;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/** One of the files that a log consists of. Its name has the log position of its first byte. */
+/** One of the files that a WAL consists of. Its name has the WAL position of its first byte. */
 final class Segment {
     private static final Pattern FILE_NAME = Pattern.compile("raft-([0-9a-f]{16})\\.log");
 

@@ -1,7 +1,7 @@
 package dev.rondo.raft.wal;
 
 import dev.rondo.raft.core.MemberId;
-import dev.rondo.raft.wal.WalFolder.LogFile;
+import dev.rondo.raft.wal.WalFolder.WalFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first {@link #BYTES} bytes of a segment. It is on disk before anything else is written to the file.
  *
- * @param identity the same in all segments of a log
- * @param start the log position of the first byte of the file
+ * @param identity the same in all segments of a WAL
+ * @param start the WAL position of the first byte of the file
  * @param salt a random number that the checksums of the file's frames include. So the remains of a deleted file are
  *     never taken for frames, nor are bytes that a client has sent
  */
@@ -29,10 +29,10 @@ record SegmentHeader(Identity identity, long start, long salt) {
     private static final int CHECKSUM_OFFSET = BYTES - Integer.BYTES;
 
     /**
-     * To whom a log belongs.
+     * To whom a WAL belongs.
      *
      * @param cluster the cluster's id
-     * @param member the node, with the incarnation of this log
+     * @param member the node, with the incarnation of this WAL
      */
     record Identity(String cluster, MemberId member) {
         private static final int MAX_CLUSTER_BYTES = 256;
@@ -65,7 +65,7 @@ record SegmentHeader(Identity identity, long start, long salt) {
      *
      * @throws IOException if the header has another version
      */
-    static @Nullable SegmentHeader read(WalFolder folder, LogFile file) throws IOException {
+    static @Nullable SegmentHeader read(WalFolder folder, WalFile file) throws IOException {
         byte[] bytes = new byte[(int) Math.min(BYTES, file.size())];
         file.read(0, bytes, 0, bytes.length);
         Matcher label = LABEL.matcher(new String(bytes, StandardCharsets.ISO_8859_1));

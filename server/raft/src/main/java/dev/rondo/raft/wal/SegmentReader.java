@@ -1,6 +1,6 @@
 package dev.rondo.raft.wal;
 
-import dev.rondo.raft.wal.WalFolder.LogFile;
+import dev.rondo.raft.wal.WalFolder.WalFile;
 import java.io.Closeable;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentReader implements Closeable {
     private static final int BUFFER_BYTES = 1 << 18;
 
-    private final LogFile file;
+    private final WalFile file;
     private final SegmentHeader header;
     private final FrameHeader frameHeader;
     private final long size;
@@ -36,7 +36,7 @@ final class SegmentReader implements Closeable {
     private int recordEnd;
     private boolean isTorn;
 
-    private SegmentReader(LogFile file, SegmentHeader header, long size) {
+    private SegmentReader(WalFile file, SegmentHeader header, long size) {
         this.file = file;
         this.header = header;
         this.frameHeader = new FrameHeader(header.salt());
@@ -47,11 +47,11 @@ final class SegmentReader implements Closeable {
     /**
      * Opens a segment.
      *
-     * @param end the log position at which the next segment begins. Later bytes are left from a crash
+     * @param end the WAL position at which the next segment begins. Later bytes are left from a crash
      * @return null if the file has no whole header
      */
     static @Nullable SegmentReader open(WalFolder folder, long start, long end) throws IOException {
-        LogFile file = folder.open(Segment.fileName(start));
+        WalFile file = folder.open(Segment.fileName(start));
         try {
             SegmentHeader header = SegmentHeader.read(folder, file);
             if (header != null && header.start() == start) {
@@ -147,7 +147,7 @@ final class SegmentReader implements Closeable {
         return true;
     }
 
-    /** The log position of the record. */
+    /** The WAL position of the record. */
     long recordPosition() {
         return header.start() + offset - (frameEnd - record);
     }

@@ -1,6 +1,6 @@
 package dev.rondo.raft.wal;
 
-import dev.rondo.raft.wal.WalFolder.LogFile;
+import dev.rondo.raft.wal.WalFolder.WalFile;
 import java.io.Closeable;
 import java.io.IOException;
 
@@ -15,17 +15,17 @@ final class SegmentWriter implements Closeable {
     /** Size of the length field before each record. */
     static final int LENGTH_BYTES = Integer.BYTES;
 
-    private final LogFile file;
+    private final WalFile file;
     private final SegmentHeader header;
     private final FrameHeader frameHeader;
     private final byte[] zeros; // one step of growth
     private final ByteWriter frame = new ByteWriter();
     private long framePosition;
-    private long fileEnd; // as a log position
+    private long fileEnd; // as a WAL position
     private int recordOffset; // of the last record, in the frame
     private boolean isFirstFrame = true; // whether the next frame is the first one since the last sync
 
-    private SegmentWriter(LogFile file, SegmentHeader header, long position, int stepBytes) {
+    private SegmentWriter(WalFile file, SegmentHeader header, long position, int stepBytes) {
         this.file = file;
         this.header = header;
         this.frameHeader = new FrameHeader(header.salt());
@@ -39,7 +39,7 @@ final class SegmentWriter implements Closeable {
      * @param stepBytes by how much the file grows when it is full
      */
     static SegmentWriter create(WalFolder folder, SegmentHeader header, int stepBytes) throws IOException {
-        LogFile file = folder.create(Segment.fileName(header.start()));
+        WalFile file = folder.create(Segment.fileName(header.start()));
         try {
             file.write(0, header.toBytes(), 0, SegmentHeader.BYTES);
             file.force();
@@ -53,7 +53,7 @@ final class SegmentWriter implements Closeable {
 
     /**
      * Marks the end of a segment when the next segment is on disk. If the next segment gets lost, recovery finds the
-     * mark and fails. Otherwise nobody reads the mark, because the next segment begins at the same log position.
+     * mark and fails. Otherwise nobody reads the mark, because the next segment begins at the same WAL position.
      */
     static void seal(WalFolder folder, SegmentHeader header, long end) throws IOException {
         try (SegmentWriter writer = new SegmentWriter(folder.open(Segment.fileName(header.start())), header, end, 0)) {
@@ -75,7 +75,7 @@ final class SegmentWriter implements Closeable {
         return header;
     }
 
-    /** The log position after everything so far. */
+    /** The WAL position after everything so far. */
     long end() {
         return isFrameEmpty() ? framePosition : framePosition + frame.size();
     }
@@ -107,7 +107,7 @@ final class SegmentWriter implements Closeable {
         return new ByteReader(frame.array(), from, frame.size());
     }
 
-    /** The log position of the last record. */
+    /** The WAL position of the last record. */
     long recordPosition() {
         return framePosition + recordOffset;
     }

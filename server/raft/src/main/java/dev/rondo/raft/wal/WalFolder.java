@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The part of a file system that the log needs. A test can put one in its place that loses what was not forced to disk.
+ * The part of a file system that the WAL needs. A test can put one in its place that loses what was not forced to disk.
  * All methods may block. Used by one thread at a time. {@code toString} names the folder in messages.
  */
 interface WalFolder {
@@ -13,10 +13,10 @@ interface WalFolder {
     List<String> names() throws IOException;
 
     /** Creates an empty file. The name must be unused. */
-    LogFile create(String name) throws IOException;
+    WalFile create(String name) throws IOException;
 
     /** Opens a file that is there. */
-    LogFile open(String name) throws IOException;
+    WalFile open(String name) throws IOException;
 
     void delete(String name) throws IOException;
 
@@ -24,7 +24,7 @@ interface WalFolder {
     void force() throws IOException;
 
     /** A file to read and write. */
-    interface LogFile extends Closeable {
+    interface WalFile extends Closeable {
         long size() throws IOException;
 
         /** Reads bytes {@code from} to {@code to} of the array, which the file must have at this offset. */

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Knows which records of a log are still needed, and so which segments. It learns of each record through {@link
+ * Knows which records of a WAL are still needed, and so which segments. It learns of each record through {@link
  * #apply}, both when the record is written and when it is read after a restart. Used by one thread at a time.
  */
 final class WalIndex {
@@ -59,7 +59,7 @@ final class WalIndex {
 
     // ---- groups ----
 
-    /** The groups that the log knows. */
+    /** The groups that the WAL knows. */
     SortedMap<Integer, GroupIndex> groups() {
         return Collections.unmodifiableSortedMap(groups);
     }
@@ -74,7 +74,7 @@ final class WalIndex {
         return hasAllStates;
     }
 
-    /** Takes note of a record at the end of the log. */
+    /** Takes note of a record at the end of the WAL. */
     void apply(long position, ByteReader record) throws IOException {
         int sizeBytes = SegmentWriter.LENGTH_BYTES + record.remaining();
         int kind = record.readByte();

@@ -4,7 +4,7 @@ import dev.rondo.raft.core.Entry;
 import java.io.IOException;
 
 /**
- * The byte forms of the records in a log. Each has a byte for its kind, and then what the table says. Stateless; any
+ * The byte forms of the records in a WAL. Each has a byte for its kind, and then what the table says. Stateless; any
  * thread.
  *
  * <table>
@@ -14,7 +14,7 @@ import java.io.IOException;
  *   <tr><td>{@link #COPY}</td><td>the same as an ENTRY that is still needed. Replaces nothing else</td></tr>
  *   <tr><td>{@link #FORGET}</td><td>group</td></tr>
  *   <tr><td>{@link #ALL_STATES}</td><td>nothing. The STATE of each group is in the segment before this record</td></tr>
- *   <tr><td>{@link #SEAL}</td><td>nothing. The log continues in another segment</td></tr>
+ *   <tr><td>{@link #SEAL}</td><td>nothing. The WAL continues in another segment</td></tr>
  * </table>
  */
 final class WalRecords {

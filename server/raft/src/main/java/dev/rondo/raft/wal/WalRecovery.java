@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.StoredState;
-import dev.rondo.raft.wal.WalFolder.LogFile;
+import dev.rondo.raft.wal.WalFolder.WalFile;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a log when its node starts. Used by one thread.
+ * Reads a WAL when its node starts. Used by one thread.
  *
  * <p>A crash can tear only the last write, which nobody relies on. Any other damage is an error:
  *
@@ -40,7 +40,7 @@ final class WalRecovery {
     /**
      * Reads all segments. What was read is on disk afterwards, even if the last write was not.
      *
-     * @throws CorruptWalException if the log lacks data that was on disk once
+     * @throws CorruptWalException if the WAL lacks data that was on disk once
      */
     static WalRecovery read(WalFolder folder) throws IOException {
         WalRecovery recovery = new WalRecovery(folder);
@@ -61,12 +61,12 @@ final class WalRecovery {
         return index;
     }
 
-    /** The header of the newest segment; null if the folder has no log. */
+    /** The header of the newest segment; null if the folder has no WAL. */
     @Nullable SegmentHeader newest() {
         return newest;
     }
 
-    /** The log position after the last readable record. */
+    /** The WAL position after the last readable record. */
     long end() {
         return end;
     }
@@ -86,7 +86,7 @@ final class WalRecovery {
             return;
         }
         String newest = Segment.fileName(starts[starts.length - 1]);
-        try (LogFile file = folder.open(newest)) {
+        try (WalFile file = folder.open(newest)) {
             if (file.size() > SegmentHeader.BYTES || SegmentHeader.read(folder, file) != null) {
                 return;
             }

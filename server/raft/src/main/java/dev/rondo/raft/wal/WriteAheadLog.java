@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * One log for all Raft groups of a node. It also keeps the node's identity, so a node with an empty disk is a new
  * member.
  *
- * <p>The log consists of segments. Each begins with the states of all groups, so older segments are needed only for
- * their entries. The oldest segment is deleted when no group needs an entry in it. While the log is much larger than
+ * <p>The WAL consists of segments. Each begins with the states of all groups, so older segments are needed only for
+ * their entries. The oldest segment is deleted when no group needs an entry in it. While the WAL is much larger than
  * the needed entries, each write also copies some of them from the oldest segment to the end.
  *
  * <p>One thread at a time may call the methods, and no other process may use the folder. After a failed write, each
@@ -31,7 +31,7 @@ public final class WriteAheadLog implements GroupStore {
     private static final int FRAMES_PER_SEGMENT = 64;
     /** The file of a segment grows in this number of steps. */
     private static final int STEPS_PER_SEGMENT = 64;
-    /** How many times larger than the needed entries the log may be before entries are copied. */
+    /** How many times larger than the needed entries the WAL may be before entries are copied. */
     private static final int MAX_GARBAGE_FACTOR = 4;
     /** How many old bytes a write examines for each new one. With 2, old segments go faster than new ones come. */
     private static final int EXAMINED_FACTOR = 2;
@@ -61,13 +61,13 @@ public final class WriteAheadLog implements GroupStore {
     }
 
     /**
-     * Opens the log in a folder, and creates both if they are missing.
+     * Opens the WAL in a folder, and creates both if they are missing.
      *
-     * @param folder only for this log. Its parent must exist
+     * @param folder only for this WAL. Its parent must exist
      * @param cluster the cluster's id, at most 256 bytes in UTF-8
      * @param node see {@link MemberId}
-     * @throws CorruptWalException if the log lacks data that was on disk once. The node must not use its old identity
-     * @throws IOException if the log belongs to another cluster or node, has another version, or can't be used
+     * @throws CorruptWalException if the WAL lacks data that was on disk once. The node must not use its old identity
+     * @throws IOException if the WAL belongs to another cluster or node, has another version, or can't be used
      */
     public static WriteAheadLog open(Path folder, String cluster, long node) throws IOException {
         return open(DiskFolder.open(folder), cluster, node, SEGMENT_BYTES, new SecureRandom());
@@ -104,7 +104,7 @@ public final class WriteAheadLog implements GroupStore {
     /**
      * {@inheritDoc}
      *
-     * <p>Only the first call is possible, because the log does not keep the entries in memory.
+     * <p>Only the first call is possible, because the WAL does not keep the entries in memory.
      */
     @Override
     public Map<Integer, StoredState> groups() {
@@ -116,7 +116,7 @@ public final class WriteAheadLog implements GroupStore {
         return taken;
     }
 
-    /** Whether the log has no groups. */
+    /** Whether the WAL has no groups. */
     public boolean isEmpty() {
         return index.groups().isEmpty();
     }
@@ -236,7 +236,7 @@ public final class WriteAheadLog implements GroupStore {
         endRecord();
     }
 
-    /** Copies needed entries to the end if the log is too large. Examines about this number of bytes. */
+    /** Copies needed entries to the end if the WAL is too large. Examines about this number of bytes. */
     private void copyFromOldest(long bytes) throws IOException {
         long examined = 0;
         while (examined < bytes && isTooLarge() && index.oldest().liveBytes > 0) {

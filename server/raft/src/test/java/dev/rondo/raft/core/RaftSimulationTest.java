@@ -39,17 +39,17 @@ class RaftSimulationTest {
             changes.add(checks.changes());
             restores.add(checks.restores());
         });
-        String figures = committed + " entries, " + reads + " reads, " + leaders + " leaders, " + changes + " changes, "
+        String stats = committed + " entries, " + reads + " reads, " + leaders + " leaders, " + changes + " changes, "
                 + restores + " restored members";
         if (TRACE) {
-            System.out.println(figures);
+            System.out.println(stats);
         }
         boolean isBusy = committed.sum() > 20 * SCHEDULES
                 && reads.sum() > 5 * SCHEDULES
                 && leaders.sum() > 3 * SCHEDULES
                 && changes.sum() > SCHEDULES
                 && restores.sum() > SCHEDULES / 2;
-        assertTrue(SCHEDULE != 0 || isBusy, () -> "only " + figures);
+        assertTrue(SCHEDULE != 0 || isBusy, () -> "only " + stats);
     }
 
     /** Rare faults need the schedules of {@link RaftRulesTest}. These are frequent enough for a random search. */

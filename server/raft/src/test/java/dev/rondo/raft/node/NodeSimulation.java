@@ -25,11 +25,11 @@ final class NodeSimulation {
     private boolean hasClients = true;
     private int transfers;
 
-    NodeSimulation(long seed, Set<NodeInvariant> duties, Set<ListMachine.Mistake> mistakes, boolean isTraced) {
+    NodeSimulation(long seed, Set<NodeInvariant> invariants, Set<ListMachine.Mistake> mistakes, boolean isTraced) {
         random = new SplittableRandom(seed);
         RaftOptions raft = new RaftOptions(ELECTION_TICKS, 1 + random.nextInt(3), random.nextBoolean() ? 1 : 200, 4);
         NodeOptions options = new NodeOptions(GROUPS, TICK, raft, random.nextInt(3) * 100L);
-        cluster = new SimulatedCluster(new SimulatedCluster.Setting(options, duties, mistakes, isTraced), random);
+        cluster = new SimulatedCluster(new SimulatedCluster.Setting(options, invariants, mistakes, isTraced), random);
         maxPause = random.nextBoolean() ? 50 : 400;
     }
 

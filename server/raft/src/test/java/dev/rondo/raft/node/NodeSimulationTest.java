@@ -41,10 +41,10 @@ class NodeSimulationTest {
             checkpoints.add(simulation.cluster().checkpoints);
             fetches.add(simulation.cluster().fetches);
         });
-        String figures = writes + " writes, " + reads + " reads, " + restores + " restored states, " + checkpoints
+        String stats = writes + " writes, " + reads + " reads, " + restores + " restored states, " + checkpoints
                 + " checkpoints, " + fetches + " of them sent, " + transfers + " transfers";
         if (TRACE) {
-            System.out.println(figures);
+            System.out.println(stats);
         }
         boolean isBusy = writes.sum() > 50 * SCHEDULES
                 && reads.sum() > 30 * SCHEDULES
@@ -52,7 +52,7 @@ class NodeSimulationTest {
                 && checkpoints.sum() > 5 * SCHEDULES
                 && fetches.sum() > SCHEDULES
                 && transfers.sum() > SCHEDULES;
-        assertTrue(SCHEDULE != 0 || isBusy, () -> "only " + figures);
+        assertTrue(SCHEDULE != 0 || isBusy, () -> "only " + stats);
     }
 
     /** An old leader seldom gets reads. They have schedules of their own in {@link RaftNodeTest}. */
@@ -60,7 +60,7 @@ class NodeSimulationTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"CONFIRM_READS", "CONFIRM_EARLIER_READS"})
-    void theAbsenceOfADutyIsNoticed(NodeInvariant invariant) {
+    void theAbsenceOfAnInvariantIsNoticed(NodeInvariant invariant) {
         Set<NodeInvariant> others = EnumSet.complementOf(EnumSet.of(invariant));
         assertTrue(isNoticed("without " + invariant, others, Set.of()));
     }
@@ -71,10 +71,10 @@ class NodeSimulationTest {
         assertTrue(isNoticed("with " + mistake, ALL, Set.of(mistake)));
     }
 
-    private static boolean isNoticed(String fault, Set<NodeInvariant> duties, Set<ListMachine.Mistake> mistakes) {
+    private static boolean isNoticed(String fault, Set<NodeInvariant> invariants, Set<ListMachine.Mistake> mistakes) {
         return LongStream.rangeClosed(1, MAX_SEARCH).parallel().anyMatch(seed -> {
             try {
-                run(seed, duties, mistakes, false);
+                run(seed, invariants, mistakes, false);
                 return false;
             } catch (AssertionError e) {
                 if (TRACE) {
@@ -103,8 +103,8 @@ class NodeSimulationTest {
     }
 
     private static NodeSimulation run(
-            long seed, Set<NodeInvariant> duties, Set<ListMachine.Mistake> mistakes, boolean isTraced) {
-        NodeSimulation simulation = new NodeSimulation(seed, duties, mistakes, isTraced);
+            long seed, Set<NodeInvariant> invariants, Set<ListMachine.Mistake> mistakes, boolean isTraced) {
+        NodeSimulation simulation = new NodeSimulation(seed, invariants, mistakes, isTraced);
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError e) {

@@ -30,14 +30,14 @@ class RaftNodeTest {
 
     private SimulatedCluster cluster = newCluster(1, EnumSet.allOf(NodeInvariant.class));
 
-    private static SimulatedCluster newCluster(int groups, Set<NodeInvariant> duties) {
-        return newCluster(groups, duties, RAFT);
+    private static SimulatedCluster newCluster(int groups, Set<NodeInvariant> invariants) {
+        return newCluster(groups, invariants, RAFT);
     }
 
-    private static SimulatedCluster newCluster(int groups, Set<NodeInvariant> duties, RaftOptions raft) {
+    private static SimulatedCluster newCluster(int groups, Set<NodeInvariant> invariants, RaftOptions raft) {
         NodeOptions options = new NodeOptions(groups, Duration.ofMillis(10), raft, 0);
         SimulatedCluster cluster = new SimulatedCluster(
-                new SimulatedCluster.Setting(options, duties, Set.of(), false), new SplittableRandom(1));
+                new SimulatedCluster.Setting(options, invariants, Set.of(), false), new SplittableRandom(1));
         cluster.network.calm();
         for (int number = 1; number <= 3; number++) {
             cluster.add(number);
@@ -111,8 +111,8 @@ class RaftNodeTest {
     }
 
     /** The leader is asleep while the others elect a new one. Then it wakes up, but still reaches nobody. */
-    private void readAtAnOldLeader(Set<NodeInvariant> duties, boolean hasEarlierRead) {
-        cluster = newCluster(1, duties);
+    private void readAtAnOldLeader(Set<NodeInvariant> invariants, boolean hasEarlierRead) {
+        cluster = newCluster(1, invariants);
         SimulatedNode old = leader();
         write(old, 2);
         if (hasEarlierRead) { // the confirmation arrives during the sleep

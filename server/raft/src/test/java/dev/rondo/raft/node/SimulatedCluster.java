@@ -28,7 +28,7 @@ final class SimulatedCluster {
 
     /** What all nodes share. */
     record Setting(
-            NodeOptions options, Set<NodeInvariant> duties, Set<ListMachine.Mistake> mistakes, boolean isTraced) {
+            NodeOptions options, Set<NodeInvariant> invariants, Set<ListMachine.Mistake> mistakes, boolean isTraced) {
         static Setting intact(NodeOptions options) {
             return new Setting(options, EnumSet.allOf(NodeInvariant.class), Set.of(), false);
         }

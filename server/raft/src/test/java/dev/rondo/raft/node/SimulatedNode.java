@@ -46,7 +46,7 @@ final class SimulatedNode {
                 (to, messages) -> cluster.send(id, to, messages),
                 () -> TimeUnit.MILLISECONDS.toNanos(cluster.time.now()) / slowness,
                 cluster.random);
-        raft = new RaftNode(this::identity, cluster.setting.options(), outside, started, cluster.setting.duties());
+        raft = new RaftNode(this::identity, cluster.setting.options(), outside, started, cluster.setting.invariants());
         runLater(started);
     }
 

@@ -23,7 +23,7 @@ final class SimulatedFolder implements WalFolder {
     private int forces;
 
     /** A file, as programs see it and as it is on disk. */
-    private final class Content implements LogFile {
+    private final class Content implements WalFile {
         private byte[] bytes = new byte[0];
         private byte[] onDisk = bytes;
 
@@ -145,7 +145,7 @@ final class SimulatedFolder implements WalFolder {
         content(name).bytes = remains;
     }
 
-    // ---- figures ----
+    // ---- stats ----
 
     int forces() {
         return forces;
@@ -175,7 +175,7 @@ final class SimulatedFolder implements WalFolder {
     }
 
     @Override
-    public LogFile create(String name) throws IOException {
+    public WalFile create(String name) throws IOException {
         countStep();
         Content content = new Content();
         if (files.putIfAbsent(name, content) != null) {
@@ -185,7 +185,7 @@ final class SimulatedFolder implements WalFolder {
     }
 
     @Override
-    public LogFile open(String name) {
+    public WalFile open(String name) {
         return content(name);
     }
 

@@ -21,7 +21,7 @@ class WriteAheadLogSimulationTest {
 
     private static long restarts(long seed) {
         try {
-            return new LogSimulation(seed).run();
+            return new WalSimulation(seed).run();
         } catch (IOException | RuntimeException | AssertionError e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Turns an append-only log into a snapshot. To do so, it starts a server without a cluster on a copy of the log. Nobody
+ * Turns an AOF into a snapshot. To do so, it starts a server without a cluster on a copy of the AOF. Nobody
  * else can log in to this server, or read its files.
  */
 public final class AofConverter implements AutoCloseable {
@@ -35,9 +35,9 @@ public final class AofConverter implements AutoCloseable {
     private final Process process;
 
     /**
-     * Returns the {@code appendfilename} of the log in a folder. Ignores an unfinished manifest that a crash has left.
+     * Returns the {@code appendfilename} of the AOF in a folder. Ignores an unfinished manifest that a crash has left.
      *
-     * @throws IOException if the folder has no log, or several
+     * @throws IOException if the folder has no AOF, or several
      */
     static String logName(Path log) throws IOException {
         List<String> manifests;
@@ -119,7 +119,7 @@ public final class AofConverter implements AutoCloseable {
         return folder.resolve("output");
     }
 
-    /** Waits until the log is loaded, and returns a snapshot, which lasts until {@link #close}. */
+    /** Waits until the AOF is loaded, and returns a snapshot, which lasts until {@link #close}. */
     Path snapshot() throws IOException, InterruptedException {
         while (!isReady()) {
             if (!process.isAlive()) {

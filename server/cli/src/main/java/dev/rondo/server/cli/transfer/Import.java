@@ -21,7 +21,7 @@ import picocli.CommandLine.ParseResult;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * {@code rondo import}: copies the keys and functions of an RDB file, an append-only log, or a running redis-server or
+ * {@code rondo import}: copies the keys and functions of an RDB file, an AOF, or a running redis-server or
  * Redis Cluster into a running server or cluster. Reads a file to its end first, so that nothing is imported from a
  * damaged one.
  */

@@ -1,3 +1,3 @@
-/** Rondo as a client of its own nodes: the demo, and the operator's command line. */
+/** {@code rondo import} and {@code rondo export}: move keys between Rondo, files and other servers. */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.cli.transfer;

@@ -17,7 +17,9 @@ final class HeapTrimmer {
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
     /** The pause after a trim is at least this many times as long as the trim. Any client may ask for trims. */
     private static final int PAUSE_FACTOR = 9;
-    /** For how long clients must leave the node alone. The heap must not grow meanwhile, as it does during a copy. */
+    /**
+     * For how long clients must leave the node alone. The heap must not grow meanwhile, as it does during a full sync.
+     */
     static final long CALM_NS = TimeUnit.SECONDS.toNanos(60);
     /** A smaller gain is not worth a collection, unless somebody asks for it. */
     static final long MIN_GAIN_BYTES = 64 << 20;

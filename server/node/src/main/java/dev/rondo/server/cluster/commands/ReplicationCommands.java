@@ -36,8 +36,8 @@ public final class ReplicationCommands {
     /** The position of a request that does not wait for the disk. */
     private static final long ANY_POSITION = Long.MIN_VALUE;
 
-    /** The append-only log of this node. Thread-safe. */
-    public interface LocalLog {
+    /** The AOF of this node. Thread-safe. */
+    public interface LocalAof {
         boolean isOn();
 
         /** The position after everything that was appended. */
@@ -129,12 +129,12 @@ public final class ReplicationCommands {
     }
 
     private final @Nullable ClusterService cluster;
-    private final LocalLog log;
+    private final LocalAof log;
     private final Map<Client, Waiter> waiters = new ConcurrentHashMap<>();
     private final AtomicBoolean isLookScheduled = new AtomicBoolean();
 
     /** Creates the commands. On a plain server, {@code cluster} is null, and there are no replicas. */
-    public ReplicationCommands(@Nullable ClusterService cluster, LocalLog log) {
+    public ReplicationCommands(@Nullable ClusterService cluster, LocalAof log) {
         this.cluster = cluster;
         this.log = log;
         log.whenChanged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));

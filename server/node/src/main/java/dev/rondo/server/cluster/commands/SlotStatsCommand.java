@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * CLUSTER SLOT-STATS: the load of the slots that this node serves. Without cluster-slot-stats-enabled, it has only the
- * number of keys. Reads the slots without their locks, so the figures of one slot may be from slightly different
+ * number of keys. Reads the slots without their locks, so the stats of one slot may be from slightly different
  * moments.
  */
 final class SlotStatsCommand {
@@ -31,8 +31,8 @@ final class SlotStatsCommand {
         this.measured = measured;
     }
 
-    /** The figures of one slot, in the order of the metrics. */
-    private record Row(int slot, long[] figures) {
+    /** The stats of one slot, in the order of the metrics. */
+    private record Row(int slot, long[] stats) {
         static Row of(Slot slot, @Nullable SlotLoad load) {
             int index = slot.index();
             return new Row(
@@ -86,7 +86,7 @@ final class SlotStatsCommand {
             reply.map(metrics.size());
             for (int i = 0; i < metrics.size(); i++) {
                 reply.bulk(metrics.get(i));
-                reply.integer(row.figures[i]);
+                reply.integer(row.stats[i]);
             }
         }
     }
@@ -128,7 +128,7 @@ final class SlotStatsCommand {
 
         /** Slots with the same figure are in ascending order. */
         Stream<Row> apply(Stream<Row> rows) {
-            Comparator<Row> ascending = Comparator.comparingLong(row -> row.figures[column]);
+            Comparator<Row> ascending = Comparator.comparingLong(row -> row.stats[column]);
             return rows.sorted((isAscending ? ascending : ascending.reversed()).thenComparingInt(Row::slot))
                     .limit(limit);
         }

@@ -90,7 +90,7 @@ final class GroupHost implements AutoCloseable {
     private final AtomicReferenceArray<@Nullable List<MemberId>> needed = new AtomicReferenceArray<>(SlotGroups.GROUPS);
 
     private final @Nullable LeaderTerm[] terms = new LeaderTerm[SlotGroups.GROUPS]; // at the last tick
-    private final GroupStats figures = new GroupStats();
+    private final GroupStats stats = new GroupStats();
     /** By group; changed by the raft thread. */
     private final AtomicReferenceArray<@Nullable Settled> settled = new AtomicReferenceArray<>(SlotGroups.GROUPS);
 
@@ -216,12 +216,12 @@ final class GroupHost implements AutoCloseable {
         text.field("raft_leaderships_ended", served.endedTerms());
         text.field("raft_refused_log_full", served.refusals());
         text.field("raft_checkpoints_failed", checkpointer.failures());
-        figures.describe(text);
+        stats.describe(text);
     }
 
     /** Adds the metrics of the groups that this node is a member of. */
     void addTo(Metrics metrics) {
-        figures.addTo(metrics);
+        stats.addTo(metrics);
         metrics.counter(
                 "rondo_raft_checkpoints_failed_total", "Checkpoints that ended with an error", checkpointer.failures());
         metrics.times(
@@ -299,12 +299,12 @@ final class GroupHost implements AutoCloseable {
         checkpointer.tick(node);
     }
 
-    /** Reads the figures of all groups. Leaves the groups whose leaders do not count on this node any more. */
+    /** Reads the stats of all groups. Leaves the groups whose leaders do not count on this node any more. */
     private void look(PeerTable peerTable) {
         List<List<NodeId>> groups = peerTable.groups(FRESH_NS);
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             int number = group;
-            if (figures.isLeader(group) && served.of(group) == null) {
+            if (stats.isLeader(group) && served.of(group) == null) {
                 decline(group, peerTable.ready(group, FRESH_NS));
             }
             List<NodeId> others = groups.get(group);
@@ -315,7 +315,7 @@ final class GroupHost implements AutoCloseable {
             boolean hasToLeave = notCounted[group] > LOOKS_BEFORE_LEAVING;
 
             node.execute(group, raft -> {
-                figures.read(number, raft);
+                stats.read(number, raft);
                 if (hasToLeave && !raft.isLed() && !raft.members().all().isEmpty()) {
                     writer.execute(() -> leave(number, raft.self())); // the raft thread does not wait for the disk
                 }
@@ -355,7 +355,7 @@ final class GroupHost implements AutoCloseable {
             log.warn("This node can't leave group {} yet", group, e);
             return;
         }
-        node.forget(group).thenRun(() -> figures.forget(group));
+        node.forget(group).thenRun(() -> stats.forget(group));
     }
 
     /** The plan for the nodes that count; null if this node does not know them yet. */

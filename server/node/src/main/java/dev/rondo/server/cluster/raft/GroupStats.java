@@ -13,14 +13,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The last known figures of this node's groups, for INFO and the metrics. Thread-safe. */
+/** The last known stats of this node's groups, for INFO and the metrics. Thread-safe. */
 final class GroupStats {
     /** What INFO shows of a group. */
-    private record Figures(
+    private record Sample(
             RaftGroup.Role role, long term, long commitIndex, long lag, long logBytes, @Nullable MemberId leader) {
-        static Figures of(RaftGroup raft) {
-            return new Figures(
-                    raft.role(), raft.term(), raft.commitIndex(), raft.lag(), raft.logBytes(), raft.leader());
+        static Sample of(RaftGroup raft) {
+            return new Sample(raft.role(), raft.term(), raft.commitIndex(), raft.lag(), raft.logBytes(), raft.leader());
         }
 
         String text() {
@@ -29,26 +28,26 @@ final class GroupStats {
         }
     }
 
-    private final AtomicReferenceArray<@Nullable Figures> figures = new AtomicReferenceArray<>(SlotGroups.GROUPS);
+    private final AtomicReferenceArray<@Nullable Sample> stats = new AtomicReferenceArray<>(SlotGroups.GROUPS);
 
-    /** Reads the figures of a group. Called on the raft thread. */
+    /** Reads the stats of a group. Called on the raft thread. */
     void read(int group, RaftGroup raft) {
-        figures.set(group, Figures.of(raft));
+        stats.set(group, Sample.of(raft));
     }
 
     void forget(int group) {
-        figures.set(group, null);
+        stats.set(group, null);
     }
 
     boolean isLeader(int group) {
-        Figures last = figures.get(group);
+        Sample last = stats.get(group);
         return last != null && last.role() == RaftGroup.Role.LEADER;
     }
 
     /** Writes a line for each group. */
     void describe(InfoText text) {
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            Figures known = figures.get(group);
+            Sample known = stats.get(group);
             if (known != null) {
                 text.field("raft_group" + group, known.text());
             }
@@ -59,37 +58,37 @@ final class GroupStats {
         metrics.gauges("rondo_raft_groups", "Raft groups of this node by its role", values -> {
                     for (RaftGroup.Role role : RaftGroup.Role.values()) {
                         long groups =
-                                figures().filter(each -> each.role() == role).count();
+                                stats().filter(each -> each.role() == role).count();
                         values.add(groups, "role", role.name().toLowerCase(Locale.ROOT));
                     }
                 })
                 .gauge(
                         "rondo_raft_groups_without_leader",
                         "Raft groups of this node that know no leader",
-                        figures().filter(each -> each.leader() == null).count())
+                        stats().filter(each -> each.leader() == null).count())
                 .gauge(
                         "rondo_raft_log_bytes",
                         "Changes in the log that no checkpoint has",
-                        figures().mapToLong(Figures::logBytes).sum())
+                        stats().mapToLong(Sample::logBytes).sum())
                 .gauges(
                         "rondo_raft_term",
                         "Term of each Raft group; it grows with each election",
-                        values -> perGroup(values, Figures::term))
+                        values -> perGroup(values, Sample::term))
                 .gauges(
                         "rondo_raft_commit_index",
                         "Last change of each Raft group that this node knows to be committed",
-                        values -> perGroup(values, Figures::commitIndex));
+                        values -> perGroup(values, Sample::commitIndex));
     }
 
-    private Stream<Figures> figures() {
-        return IntStream.range(0, SlotGroups.GROUPS).mapToObj(figures::get).filter(Objects::nonNull);
+    private Stream<Sample> stats() {
+        return IntStream.range(0, SlotGroups.GROUPS).mapToObj(stats::get).filter(Objects::nonNull);
     }
 
-    private void perGroup(Metrics.Values values, ToLongFunction<Figures> figure) {
+    private void perGroup(Metrics.Values values, ToLongFunction<Sample> stat) {
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            Figures known = figures.get(group);
+            Sample known = stats.get(group);
             if (known != null) {
-                values.add(figure.applyAsLong(known), "group", Integer.toString(group));
+                values.add(stat.applyAsLong(known), "group", Integer.toString(group));
             }
         }
     }

@@ -81,7 +81,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private static final long TICK_MS = 100;
     private static final long LAST_TICK_S = 2;
     private static final long REMINDER_NS = TimeUnit.SECONDS.toNanos(10);
-    /** News that are older do not count. */
+    /** Older heartbeats do not count. */
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
     /** Clients are not sent to a leader that was silent for longer. */
     static final long SILENT_NS = TimeUnit.SECONDS.toNanos(2);
@@ -360,7 +360,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 : running.heartbeat(founders(), peerTable.heardOf(SILENT_NS), peerTable.seen(GroupHost.REMEMBER_NS));
         peerTable.heard(service.self().id(), own);
         clock.tick();
-        sendToAll(PeerSender.Kind.NEWS, own.toMessage(clock.reading()).toByteArray());
+        sendToAll(PeerSender.Kind.HEARTBEAT, own.toMessage(clock.reading()).toByteArray());
         if (isRetiring) {
             peerTable.retires(service.self().id());
             sendToAll(PeerSender.Kind.RETIRING, new byte[0]);
@@ -397,7 +397,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Takes the id of the others' cluster. If nobody has one, the coordinator begins a new cluster. */
     private void join(List<NodeId> others) {
         List<@Nullable Heartbeat> heard =
-                others.stream().map(id -> peerTable.newsOf(id, FRESH_NS)).toList();
+                others.stream().map(id -> peerTable.heartbeatOf(id, FRESH_NS)).toList();
         String theirs = heard.stream()
                 .filter(heartbeat -> heartbeat != null && !heartbeat.cluster().isEmpty())
                 .map(Heartbeat::cluster)
@@ -451,7 +451,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      */
     private void found(GroupHost running, List<NodeId> others) {
         List<@Nullable Heartbeat> heard =
-                others.stream().map(id -> peerTable.newsOf(id, FRESH_NS)).toList();
+                others.stream().map(id -> peerTable.heartbeatOf(id, FRESH_NS)).toList();
         boolean areAllReady = heard.stream().allMatch(heartbeat -> heartbeat != null && heartbeat.member() != null);
         if (file.founders() != null && founders().isEmpty() && areAllReady && 2 * others.size() >= seeds) {
             try {
@@ -565,14 +565,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             ByteBuffer message = ByteBuffer.wrap(buffer, offset, length);
             PeerSender.Kind kind = PeerSender.Kind.of(message.get());
             long theirs = message.getLong();
-            boolean isBeginning = kind == PeerSender.Kind.NEWS && (theirs == 0 || clusterMark == 0);
+            boolean isBeginning = kind == PeerSender.Kind.HEARTBEAT && (theirs == 0 || clusterMark == 0);
             if (theirs != clusterMark && !isBeginning) {
                 strangers.happened(from.hex());
                 return;
             }
             Supplier<byte[]> body = () -> Arrays.copyOfRange(buffer, offset + HEAD_BYTES, offset + length);
             switch (kind) {
-                case NEWS -> {
+                case HEARTBEAT -> {
                     NodeStatus status = NodeStatus.parseFrom(message);
                     Heartbeat heartbeat = Heartbeat.of(status);
                     clock.heard(from, status.getClock()); // only now, because a malformed message must not set the time

@@ -61,7 +61,7 @@ public final class RaftCommits implements CommitMode {
     private final Whereabouts whereabouts;
     private final LongSupplier nanoTime;
     private final long maxRequestBytes;
-    private final CommitStats figures = new CommitStats();
+    private final CommitStats stats = new CommitStats();
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
     private volatile @Nullable SlotTransactions transactions; // null until they are there
     private volatile @Nullable LibraryReplicator libraries; // the same
@@ -154,8 +154,8 @@ public final class RaftCommits implements CommitMode {
     }
 
     @Override
-    public CommitStats figures() {
-        return figures;
+    public CommitStats stats() {
+        return stats;
     }
 
     @Override
@@ -205,7 +205,7 @@ public final class RaftCommits implements CommitMode {
      * @param slots the slot of each request
      */
     private record Seen(@Nullable LeaderTerm[] terms, long[] records, long[] reads, int[] slots)
-            implements CommitLedger.Parcel {}
+            implements CommitLedger.PendingCommits {}
 
     private static boolean hasWrites(long[] reads, int first, int next) {
         for (int i = first; i < next; i++) {
@@ -301,7 +301,7 @@ public final class RaftCommits implements CommitMode {
         }
 
         @Override
-        public Parcel handOver(int kept) {
+        public PendingCommits handOver(int kept) {
             Seen seen = new Seen(
                     Arrays.copyOfRange(terms, kept, size),
                     Arrays.copyOfRange(records, kept, size),
@@ -312,7 +312,7 @@ public final class RaftCommits implements CommitMode {
         }
 
         @Override
-        public void adopt(Parcel commits) {
+        public void adopt(PendingCommits commits) {
             Seen seen = (Seen) commits;
             for (int i = 0; i < seen.records.length; i++) {
                 add(seen.terms[i], seen.records[i], seen.reads[i], seen.slots[i]);
@@ -413,7 +413,7 @@ public final class RaftCommits implements CommitMode {
             if (areMet(first, next)) {
                 return null;
             }
-            figures.refused.increment();
+            stats.refused.increment();
             if (hasWrites(seen.reads, first, next)) {
                 boolean isUndone =
                         IntStream.range(first, next).allMatch(i -> seen.reads[i] != 0 || seen.records[i] == TOO_LARGE);

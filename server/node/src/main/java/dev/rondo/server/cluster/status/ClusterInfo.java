@@ -59,7 +59,7 @@ public final class ClusterInfo {
     private void replication(InfoText text) {
         List<ReplicaLag> replicas = cluster.followers();
         long offset = cluster.replication().offset();
-        SyncStats syncs = cluster.replication().syncFigures();
+        SyncStats syncs = cluster.replication().syncStats();
         long unconfirmed = cluster.reachable().stream()
                 .mapToLong(each -> cluster.replication().backlog(each.id()))
                 .sum();

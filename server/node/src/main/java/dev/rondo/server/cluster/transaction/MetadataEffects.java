@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * Applies effects to slots, and also the changes of {@linkplain Slot#metadata metadata}. These look like a command
- * that no client can send. So the log, the checkpoints and the followers need nothing else for transactions.
+ * that no client can send. So the Raft log, the checkpoints and the followers need nothing else for transactions.
  * Thread-safe.
  */
 public final class MetadataEffects implements EffectApplier {

@@ -3,7 +3,7 @@ package dev.rondo.server.cluster.transaction;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells when to send a request again that nobody has answered. The interval grows with each repetition, because
+ * Tells when to send a request again that nobody has answered. The interval grows with each retry, because
  * requests and answers can be large. Not thread-safe.
  */
 final class RetryBackoff {

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes slots that this node serves, passes the changes to the log, and tells when a majority has them. Confined to
- * the thread of the transactions, except for {@link #progressed}.
+ * Changes slots that this node serves, passes the changes to the Raft log, and tells when a majority has them. Confined
+ * to the thread of the transactions, except for {@link #progressed}.
  */
 final class SlotCommitter {
     private static final Logger log = LoggerFactory.getLogger(SlotCommitter.class);
@@ -64,7 +64,7 @@ final class SlotCommitter {
                 changes.of(slot).add(command);
             }
             changes.commit(ledger, nowMs);
-        } catch (RuntimeException | Error e) { // perhaps the change is only in the slot, or only in the log
+        } catch (RuntimeException | Error e) { // perhaps the change is only in the slot, or only in the Raft log
             changes.clear();
             groups.diverged(groups.of(slot.index()));
             throw e;
@@ -88,14 +88,14 @@ final class SlotCommitter {
      * @param lost runs if it is not known whether a majority will have them, because this node has stopped serving
      * @return the same condition, for the reply to a client
      */
-    CommitLedger.Parcel await(Runnable committed, Runnable lost) {
+    CommitLedger.PendingCommits await(Runnable committed, Runnable lost) {
         int commits = ledger.size();
-        CommitLedger.Parcel parcel = ledger.handOver(0);
-        ledger.adopt(parcel);
+        CommitLedger.PendingCommits pendingCommits = ledger.handOver(0);
+        ledger.adopt(pendingCommits);
         waits.add(new Wait(ledger.take(), commits, committed, lost));
         isWaiting = true; // before the next look, so that it misses nothing
         progressed();
-        return parcel;
+        return pendingCommits;
     }
 
     /** Called on any thread when a majority may have more. */

@@ -61,7 +61,7 @@ final class TransactionCoordinator {
     private final Groups groups;
     private final Keyspace keyspace;
     private final SlotCommitter slots;
-    private final DecisionPublisher finisher;
+    private final DecisionPublisher publisher;
     private final LongSupplier nanoTime;
     private final Executor thread;
     private final Map<TransactionId, Attempt> running = new HashMap<>();
@@ -72,13 +72,13 @@ final class TransactionCoordinator {
             Groups groups,
             Keyspace keyspace,
             SlotCommitter slots,
-            DecisionPublisher finisher,
+            DecisionPublisher publisher,
             LongSupplier nanoTime,
             Executor thread) {
         this.groups = groups;
         this.keyspace = keyspace;
         this.slots = slots;
-        this.finisher = finisher;
+        this.publisher = publisher;
         this.nanoTime = nanoTime;
         this.thread = thread;
     }
@@ -285,7 +285,7 @@ final class TransactionCoordinator {
             refuse(attempt, NOT_LEADER);
             return;
         }
-        CommitLedger.Parcel commits =
+        CommitLedger.PendingCommits commits =
                 slots.await(() -> decided(attempt, decision), () -> end(attempt)); // the next leader knows the rest
         attempt.work.ended(commits);
     }
@@ -309,7 +309,7 @@ final class TransactionCoordinator {
 
     private void decided(Attempt attempt, Decision decision) {
         end(attempt);
-        finisher.finish(decision);
+        publisher.finish(decision);
         List<Integer> unchanged = attempt.reservations.stream()
                 .filter(each -> !decision.changes(each))
                 .map(Reservation::slot)
@@ -334,7 +334,7 @@ final class TransactionCoordinator {
         if (note.length == 0 || !TransactionCodec.decodeDecision(note).changes(question.reservation())) {
             groups.send(
                     from, TransactionCodec.encode(new TransactionMessage.Release(id, List.of(question.reservation()))));
-        } // otherwise the finisher tells it
+        } // otherwise the publisher tells it
     }
 
     /**

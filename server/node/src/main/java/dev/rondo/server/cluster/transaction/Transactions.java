@@ -30,7 +30,7 @@ public final class Transactions implements SlotTransactions {
     private final Executor executor;
     private final SlotCommitter slots;
     private final TransactionParticipant participant;
-    private final DecisionPublisher finisher;
+    private final DecisionPublisher publisher;
     private final TransactionCoordinator coordinator;
 
     /**
@@ -53,8 +53,8 @@ public final class Transactions implements SlotTransactions {
         this.executor = executor;
         this.slots = new SlotCommitter(effects, groups, commits, wallClockMs, this::later);
         this.participant = new TransactionParticipant(groups, databases, slots, nanoTime, this::later);
-        this.finisher = new DecisionPublisher(groups, keyspace, slots, nanoTime);
-        this.coordinator = new TransactionCoordinator(groups, keyspace, slots, finisher, nanoTime, this::later);
+        this.publisher = new DecisionPublisher(groups, keyspace, slots, nanoTime);
+        this.coordinator = new TransactionCoordinator(groups, keyspace, slots, publisher, nanoTime, this::later);
     }
 
     /** Runs a task on the thread of the transactions. After a fault, the others go on. */
@@ -85,7 +85,7 @@ public final class Transactions implements SlotTransactions {
         participant.serves(slot);
         Map<String, byte[]> notes = slot.metadata(); // all of them are committed. Later ones may not be
         if (!notes.isEmpty()) {
-            later(() -> finisher.finish(notes));
+            later(() -> publisher.finish(notes));
         }
     }
 
@@ -94,7 +94,7 @@ public final class Transactions implements SlotTransactions {
         later(() -> {
             slots.look();
             coordinator.tick();
-            finisher.tick();
+            publisher.tick();
             participant.tick();
         });
     }
@@ -121,7 +121,7 @@ public final class Transactions implements SlotTransactions {
         } else if (message instanceof TransactionMessage.Apply request) {
             participant.apply(from, request);
         } else if (message instanceof TransactionMessage.Applied answer) {
-            finisher.applied(answer);
+            publisher.applied(answer);
         } else if (message instanceof TransactionMessage.Release request) {
             participant.release(request);
         } else if (message instanceof TransactionMessage.Inquiry question) {

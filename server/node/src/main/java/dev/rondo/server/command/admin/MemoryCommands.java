@@ -198,8 +198,8 @@ public final class MemoryCommands {
         MemoryUsage heap = memory.getHeapMemoryUsage();
         long inHeap = heap.getUsed();
         long resident = heap.getCommitted() + memory.getNonHeapMemoryUsage().getCommitted();
-        MemoryStats figures = MemoryStats.of(parts.node().get());
-        long used = figures.used();
+        MemoryStats stats = MemoryStats.of(parts.node().get());
+        long used = stats.used();
         long keys = keys();
         long peak = Math.max(used, call.databases().memory().peakBytes());
         ReplyWriter reply = call.reply();
@@ -210,7 +210,7 @@ public final class MemoryCommands {
                 .number("startup.allocated", 0)
                 .number("replication.backlog", 0)
                 .number("clients.slaves", 0)
-                .number("clients.normal", figures.clients())
+                .number("clients.normal", stats.clients())
                 .number("cluster.links", 0)
                 .number("aof.buffer", 0)
                 .number("lua.caches", 0)
@@ -218,11 +218,11 @@ public final class MemoryCommands {
         for (Keyspace keyspace : call.databases().existing()) {
             database(keyspace, fields);
         }
-        fields.number("overhead.total", figures.overhead())
+        fields.number("overhead.total", stats.overhead())
                 .number("keys.count", keys)
                 .number("keys.bytes-per-key", keys == 0 ? 0 : used / keys)
-                .number("dataset.bytes", figures.dataset())
-                .percentage("dataset.percentage", figures.dataset(), used)
+                .number("dataset.bytes", stats.dataset())
+                .percentage("dataset.percentage", stats.dataset(), used)
                 .percentage("peak.percentage", used, peak)
                 .number("allocator.allocated", inHeap)
                 .number("allocator.active", heap.getCommitted())

@@ -8,7 +8,7 @@ import dev.rondo.server.keyspace.Slot;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The figures of INFO about expiring keys in a database.
+ * The stats of INFO about expiring keys in a database.
  *
  * @param expires the number of keys with an expiry
  * @param meanTtlMs their mean time to live, estimated from a sample; 0 if there are none

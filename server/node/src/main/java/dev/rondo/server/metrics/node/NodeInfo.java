@@ -193,18 +193,18 @@ public final class NodeInfo {
 
     private void clients(InfoText text) {
         Clients clients = node.get().clients();
-        ClientStats figures = ClientStats.of(node.get());
-        text.field("connected_clients", figures.connected())
+        ClientStats stats = ClientStats.of(node.get());
+        text.field("connected_clients", stats.connected())
                 .field("maxclients", config.get(Config.MAX_CLIENTS))
                 .field("client_recent_max_input_buffer", clients.memory().recentMostInputBytes())
                 .field("client_recent_max_output_buffer", clients.memory().recentMostOutputBytes())
-                .field("blocked_clients", figures.blocked())
+                .field("blocked_clients", stats.blocked())
                 .field("tracking_clients", node.get().databases().tracking().trackers())
-                .field("pubsub_clients", figures.subscribed())
-                .field("watching_clients", figures.watching())
-                .field("clients_in_timeout_table", figures.withTimeout())
-                .field("total_blocking_keys", figures.blockingKeys())
-                .field("total_blocking_keys_on_nokey", figures.blockingKeysOnDeletion())
+                .field("pubsub_clients", stats.subscribed())
+                .field("watching_clients", stats.watching())
+                .field("clients_in_timeout_table", stats.withTimeout())
+                .field("total_blocking_keys", stats.blockingKeys())
+                .field("total_blocking_keys_on_nokey", stats.blockingKeysOnDeletion())
                 .field("paused_requests", node.get().pauseGate().waiting());
     }
 
@@ -214,10 +214,10 @@ public final class NodeInfo {
     }
 
     private void memory(InfoText text) {
-        MemoryStats figures = MemoryStats.of(node.get());
+        MemoryStats stats = MemoryStats.of(node.get());
         MemoryUse memory = node.get().databases().memory();
         EvictionRules rules = memory.rules();
-        long used = figures.used();
+        long used = stats.used();
         long peak = Math.max(memory.peakBytes(), used);
         long resident = ProcessFacts.residentBytes();
         long heap = heapBytes();
@@ -226,10 +226,10 @@ public final class NodeInfo {
                 .bytes("used_memory_rss", resident)
                 .bytes("used_memory_peak", peak)
                 .field("used_memory_peak_perc", percent(used, peak))
-                .field("used_memory_overhead", figures.overhead())
+                .field("used_memory_overhead", stats.overhead())
                 .field("used_memory_startup", 0)
-                .field("used_memory_dataset", figures.dataset())
-                .field("used_memory_dataset_perc", percent(figures.dataset(), used))
+                .field("used_memory_dataset", stats.dataset())
+                .field("used_memory_dataset_perc", percent(stats.dataset(), used))
                 .bytes("total_system_memory", ProcessFacts.systemMemoryBytes())
                 .bytes("jvm_heap_used", heap)
                 .bytes("jvm_heap_max", Runtime.getRuntime().maxMemory())
@@ -254,7 +254,7 @@ public final class NodeInfo {
                 .field("mem_fragmentation_ratio", (double) resident / heap, 2)
                 .field("mem_fragmentation_bytes", resident - heap)
                 .field("mem_not_counted_for_evict", memory.uncountedBytes())
-                .field("mem_clients_normal", figures.clients())
+                .field("mem_clients_normal", stats.clients())
                 .field("mem_replication_backlog", 0)
                 .field("mem_aof_buffer", node.get().storage().aof().unwrittenBytes())
                 .field("mem_allocator", "jvm")
@@ -267,7 +267,7 @@ public final class NodeInfo {
         return String.format(Locale.ROOT, "%.2f%%", whole == 0 ? 0 : 100.0 * part / whole);
     }
 
-    /** Snapshots, the append-only log, and the last load. */
+    /** Snapshots, the AOF, and the last load. */
     private void persistence(InfoText text) {
         Storage storage = node.get().storage();
         Snapshots snapshots = storage.snapshots();
@@ -441,11 +441,11 @@ public final class NodeInfo {
         for (Keyspace keyspace : node.get().databases().existing()) {
             long keys = keyspace.primaryKeys();
             if (keys > 0) {
-                KeyspaceStats figures =
+                KeyspaceStats stats =
                         KeyspaceStats.of(keyspace, node.get().clock().nowMs());
                 text.field(
                         "db" + keyspace.database(),
-                        "keys=" + keys + ",expires=" + figures.expires() + ",avg_ttl=" + figures.meanTtlMs());
+                        "keys=" + keys + ",expires=" + stats.expires() + ",avg_ttl=" + stats.meanTtlMs());
             }
         }
     }

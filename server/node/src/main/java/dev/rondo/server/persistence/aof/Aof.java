@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The append-only log of a node: a snapshot, and the effects of all writes since then. {@link AofRewrites} replaces
+ * The AOF of a node: a snapshot, and the effects of all writes since then. {@link AofRewrites} replaces
  * both from time to time. Holds writes back while the disk is too slow. Thread-safe.
  */
 public final class Aof implements AofJournal.Target {
@@ -50,16 +50,16 @@ public final class Aof implements AofJournal.Target {
     private final Consumer<Boolean> backpressure;
     private volatile boolean isHoldingBack;
 
-    private volatile @Nullable AofWriter writer; // null while the log is off
+    private volatile @Nullable AofWriter writer; // null while the AOF is off
     private volatile boolean mustSync; // whether replies wait for the disk
     private volatile boolean isInUse; // whether a restart would load what the writer writes
     private volatile boolean isOver; // the node stops
 
-    private volatile long baseBytes; // size of the log after the last rewrite or load
+    private volatile long baseBytes; // size of the AOF after the last rewrite or load
     private volatile long basePosition; // of the writer at that moment
 
     /**
-     * Creates a log that is off.
+     * Creates an AOF that is off.
      *
      * @param folder the data folder of the node
      * @param backpressure called with true when the disk is too slow, so that writes must wait, and later with false.
@@ -73,7 +73,7 @@ public final class Aof implements AofJournal.Target {
         this.rewrites = new AofRewrites(config, this, files, snapshots);
     }
 
-    /** Adds an action that runs when the log has made progress, or has failed. It must not block. */
+    /** Adds an action that runs when the AOF has made progress, or has failed. It must not block. */
     public void whenChanged(Runnable action) {
         listeners.add(action);
     }
@@ -111,7 +111,7 @@ public final class Aof implements AofJournal.Target {
         }
     }
 
-    /** As the other method, for commands in the form of the log. */
+    /** As the other method, for commands in the form of the AOF. */
     @Override
     public long append(AofUnit unit) {
         AofWriter present = writer;
@@ -130,7 +130,7 @@ public final class Aof implements AofJournal.Target {
         return mustSync ? position() : 0;
     }
 
-    /** The position after everything that was appended; 0 if the log is off. */
+    /** The position after everything that was appended; 0 if the AOF is off. */
     public long position() {
         AofWriter present = writer;
         return present == null ? 0 : present.appended();
@@ -167,7 +167,7 @@ public final class Aof implements AofJournal.Target {
         }
     }
 
-    /** Called after progress, a failure or the end of the log. Must not block, since the writer's thread calls it. */
+    /** Called after progress, a failure or the end of the AOF. Must not block, since the writer's thread calls it. */
     private void changed() {
         balance(); // also if nobody is held back: an append may be about to do so
         listeners.forEach(Runnable::run);
@@ -233,13 +233,13 @@ public final class Aof implements AofJournal.Target {
         return present == null || present.flush(TIMEOUT);
     }
 
-    /** The position up to which everything is on disk. If the log is off, nobody has to wait. */
+    /** The position up to which everything is on disk. If the AOF is off, nobody has to wait. */
     public long synced() {
         AofWriter present = writer;
         return present == null ? Long.MAX_VALUE : present.synced();
     }
 
-    /** Why the log can't be written now; null if it can. */
+    /** Why the AOF can't be written now; null if it can. */
     public @Nullable AofFailure failure() {
         if (hasFailedToBegin()) {
             return NOT_STARTED;
@@ -282,7 +282,7 @@ public final class Aof implements AofJournal.Target {
         }
         if (config.get(Config.APPEND_ONLY) != isOn()) {
             if (rewrites.isScheduled() || rewrites.mayTry()) {
-                follow(); // the log could not be started, or its end was ordered during its start
+                follow(); // the AOF could not be started, or its end was ordered during its start
             }
         } else if (isOn()) {
             rewrites.runIfDue();
@@ -291,12 +291,12 @@ public final class Aof implements AofJournal.Target {
 
     // ---- for the rewrites ----
 
-    /** The present writer; null while the log is off. */
+    /** The present writer; null while the AOF is off. */
     @Nullable AofWriter writer() {
         return writer;
     }
 
-    /** Switches the log on or off. A restart does not use a new log before {@link #beginsAnew}. */
+    /** Switches the AOF on or off. A restart does not use a new AOF before {@link #beginsAnew}. */
     void writer(@Nullable AofWriter next) {
         isInUse = false;
         writer = next;
@@ -308,7 +308,7 @@ public final class Aof implements AofJournal.Target {
         return AofWriter.start(file, policy(), MAX_UNWRITTEN_BYTES, this::changed);
     }
 
-    /** Notes that the log now begins with a snapshot of this size, which has everything before the position. */
+    /** Notes that the AOF now begins with a snapshot of this size, which has everything before the position. */
     void beginsAnew(long bytes, long position) {
         baseBytes = bytes;
         basePosition = position;
@@ -318,12 +318,12 @@ public final class Aof implements AofJournal.Target {
 
     // ---- the start and the end ----
 
-    /** Opens the folder. Returns whether it contains a log. */
+    /** Opens the folder. Returns whether it contains an AOF. */
     public boolean open() throws IOException {
         return files.open();
     }
 
-    /** The snapshot that the log begins with; null if there is none. */
+    /** The snapshot that the AOF begins with; null if there is none. */
     public @Nullable Path base() {
         return files.base();
     }
@@ -334,7 +334,7 @@ public final class Aof implements AofJournal.Target {
     }
 
     /**
-     * Reads the effects after the snapshot, and then goes on writing the log. The log stays off if the last process
+     * Reads the effects after the snapshot, and then goes on writing the AOF. The AOF stays off if the last process
      * has noted a failure of the disk in it. Then it needs a rewrite.
      *
      * @throws IOException if a file is damaged; the message names the file and the offset
@@ -348,20 +348,20 @@ public final class Aof implements AofJournal.Target {
         }
     }
 
-    /** Ends the log for good. */
+    /** Ends the AOF for good. */
     public void end() {
         isOver = true;
         close();
     }
 
-    /** Does nothing if the configuration has changed again meanwhile: the present log may be a new one. */
+    /** Does nothing if the configuration has changed again meanwhile: the present AOF may be a new one. */
     private synchronized void closeIfOff() {
         if (!config.get(Config.APPEND_ONLY)) {
             close();
         }
     }
 
-    /** Writes everything to disk, and switches the log off. */
+    /** Writes everything to disk, and switches the AOF off. */
     private synchronized void close() {
         AofWriter last = writer;
         writer(null);
@@ -382,12 +382,12 @@ public final class Aof implements AofJournal.Target {
         return writer != null;
     }
 
-    /** Whether the log is on, or the configuration asks for one that has not begun yet. */
+    /** Whether the AOF is on, or the configuration asks for one that has not begun yet. */
     public boolean isEnabled() {
         return isOn() || config.get(Config.APPEND_ONLY);
     }
 
-    /** Whether the configuration asks for a log that has no base file yet. A restart would not find the keys. */
+    /** Whether the configuration asks for an AOF that has no base file yet. A restart would not find the keys. */
     public boolean isBeginning() {
         return config.get(Config.APPEND_ONLY) && !(isInUse && isOn());
     }
@@ -397,23 +397,23 @@ public final class Aof implements AofJournal.Target {
         return rewrites.failedInARow() > 0 && isBeginning();
     }
 
-    /** Whether the log can't be written now. */
+    /** Whether the AOF can't be written now. */
     public boolean hasFailed() {
         return failure() != null;
     }
 
-    /** Size of the log in bytes. */
+    /** Size of the AOF in bytes. */
     public long bytes() {
         AofWriter present = writer;
         return present == null ? 0 : baseBytes + present.appended() - basePosition;
     }
 
-    /** Size of the log in bytes after the last rewrite, or at the start. */
+    /** Size of the AOF in bytes after the last rewrite, or at the start. */
     public long baseBytes() {
         return baseBytes;
     }
 
-    /** The time that the disk has taken to confirm writes, since the log was switched on. */
+    /** The time that the disk has taken to confirm writes, since the AOF was switched on. */
     public Durations fsyncs() {
         AofWriter present = writer;
         return present == null ? new Durations() : present.fsyncs();

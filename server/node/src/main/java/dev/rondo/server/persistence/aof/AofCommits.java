@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the disk to another commit mode. With {@code appendfsync always}, replies also wait until the effects are on
- * disk in the append-only log. Many replies can wait for the same write to the disk. Thread-safe.
+ * disk in the AOF. Many replies can wait for the same write to the disk. Thread-safe.
  */
 public final class AofCommits implements CommitMode {
     private static final String NOT_ON_DISK =
@@ -23,7 +23,7 @@ public final class AofCommits implements CommitMode {
     private final Aof log;
     private final CommitMode inner;
 
-    /** The effects must be in the log when a commit path of {@code inner} returns. */
+    /** The effects must be in the AOF when a commit path of {@code inner} returns. */
     public AofCommits(Aof log, CommitMode inner) {
         this.log = log;
         this.inner = inner;
@@ -45,8 +45,8 @@ public final class AofCommits implements CommitMode {
     }
 
     @Override
-    public CommitStats figures() {
-        return inner.figures();
+    public CommitStats stats() {
+        return inner.stats();
     }
 
     @Override
@@ -65,12 +65,12 @@ public final class AofCommits implements CommitMode {
      *
      * @param ends for each commit, the number of commits of the inner ledger up to it
      */
-    private record Commits(long[] positions, int[] ends, CommitLedger.@Nullable Parcel innerCommits)
-            implements CommitLedger.Parcel {}
+    private record Commits(long[] positions, int[] ends, CommitLedger.@Nullable PendingCommits innerCommits)
+            implements CommitLedger.PendingCommits {}
 
     private final class Ledger implements CommitLedger {
         private final @Nullable CommitLedger innerLedger; // null if the inner mode never waits
-        private long[] positions = new long[64]; // in the log; 0 if the commit need not be on disk
+        private long[] positions = new long[64]; // in the AOF; 0 if the commit need not be on disk
         private int[] ends = new int[64]; // the size of the inner ledger after each commit
         private int size;
 
@@ -123,20 +123,20 @@ public final class AofCommits implements CommitMode {
         }
 
         @Override
-        public Parcel handOver(int kept) {
+        public PendingCommits handOver(int kept) {
             int innerKept = innerEnd(kept);
             int[] handedOver = Arrays.copyOfRange(ends, kept, size);
             Arrays.setAll(handedOver, i -> handedOver[i] - innerKept);
-            Commits parcel = new Commits(
+            Commits pendingCommits = new Commits(
                     Arrays.copyOfRange(positions, kept, size),
                     handedOver,
                     innerLedger == null ? null : innerLedger.handOver(innerKept));
             size = kept;
-            return parcel;
+            return pendingCommits;
         }
 
         @Override
-        public void adopt(Parcel commits) {
+        public void adopt(PendingCommits commits) {
             Commits adopted = (Commits) commits;
             int before = innerSize();
             if (innerLedger != null && adopted.innerCommits != null) {
@@ -196,7 +196,7 @@ public final class AofCommits implements CommitMode {
             long synced = log.synced();
             for (int i = first; i < next; i++) {
                 if (positions[i] > synced) {
-                    figures().refused.increment();
+                    stats().refused.increment();
                     return NOT_ON_DISK;
                 }
             }

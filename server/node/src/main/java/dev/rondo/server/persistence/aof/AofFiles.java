@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files of the append-only log of a node, as the configuration names them. All methods may block. Thread-safe. */
+/** The files of the AOF of a node, as the configuration names them. All methods may block. Thread-safe. */
 final class AofFiles {
     /**
      * The files that a rewrite fills.
@@ -37,7 +37,7 @@ final class AofFiles {
         this.folder = folder;
     }
 
-    /** Opens the folder. Returns whether it contains a log. */
+    /** Opens the folder. Returns whether it contains an AOF. */
     synchronized boolean open() throws IOException {
         AofDirectory opened =
                 AofDirectory.open(folder, config.get(Config.APPEND_DIR_NAME), config.get(Config.APPEND_FILENAME));
@@ -45,7 +45,7 @@ final class AofFiles {
         return opened.base() != null || !opened.increments().isEmpty();
     }
 
-    /** The snapshot that the log begins with; null if there is none. */
+    /** The snapshot that the AOF begins with; null if there is none. */
     synchronized @Nullable Path base() {
         return Objects.requireNonNull(directory).base();
     }
@@ -53,7 +53,7 @@ final class AofFiles {
     /**
      * Reads the effects after the snapshot, and cuts off an incomplete end.
      *
-     * @return false if the log must be rewritten: after a failed sync, the page cache can show what the disk lacks
+     * @return false if the AOF must be rewritten: after a failed sync, the page cache can show what the disk lacks
      * @throws IOException if a file is damaged; the message names the file and the offset
      */
     synchronized boolean read(AofReader.Consumer consumer) throws IOException {
@@ -100,19 +100,19 @@ final class AofFiles {
         return bytes;
     }
 
-    /** Opens the last file, to go on writing the log after a start. */
+    /** Opens the last file, to go on writing the AOF after a start. */
     synchronized AofFile last() throws IOException {
         return Objects.requireNonNull(directory).continueIncrement();
     }
 
-    /** Creates the files for a rewrite of the present log. */
+    /** Creates the files for a rewrite of the present AOF. */
     synchronized Next next() throws IOException {
         AofDirectory present = Objects.requireNonNull(directory);
         AofFile increment = present.addIncrement();
         return new Next(present.unfinishedBase(), increment, present.lastIncrement());
     }
 
-    /** Creates the files for a new log. The folder names them only when the snapshot is complete. */
+    /** Creates the files for a new AOF. The folder names them only when the snapshot is complete. */
     synchronized Next first() throws IOException {
         AofDirectory present = directory;
         if (present == null) {

@@ -22,23 +22,23 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes every change of a cluster node's slots to its append-only log, whatever made it: clients, a primary, a copy
+ * Writes every change of a cluster node's slots to its AOF, whatever made it: clients, a primary, a full sync
  * from another node, or a slot table. Before the effects of each change, a {@link SlotAnnotation} gives the position
- * that the slot has after it, so that the node can compare its copy with those of other nodes after a restart.
+ * that the slot has after it, so that the node can compare its replica with those of other nodes after a restart.
  *
- * <p>The log has only commands of Redis. Redis has none that removes all keys of a slot, so the log names these keys.
+ * <p>The AOF has only commands of Redis. Redis has none that removes all keys of a slot, so the AOF names these keys.
  */
 public final class AofJournal implements Journal, BaseListener {
-    /** The log. All methods are called under the lock of a slot, and neither block nor fail. */
+    /** The AOF. All methods are called under the lock of a slot, and neither block nor fail. */
     public interface Target {
-        /** Whether the log is on. If not, nothing is appended. */
+        /** Whether the AOF is on. If not, nothing is appended. */
         boolean isOn();
 
         /** Appends a unit, and returns the position that replies must wait for; 0 if they need not wait. */
         long append(AofUnit unit);
 
         /**
-         * Called when nobody knows what a fault has changed. The log gets a new base file soon.
+         * Called when nobody knows what a fault has changed. The AOF gets a new base file soon.
          *
          * @return the number of the base file that will have the change
          */
@@ -50,7 +50,7 @@ public final class AofJournal implements Journal, BaseListener {
         /** The number of the last base file that was begun. */
         int beginnings();
 
-        /** Sets who is told when the log gets a new base file. */
+        /** Sets who is told when the AOF gets a new base file. */
         void onNewBase(BaseListener listener);
     }
 
@@ -62,8 +62,8 @@ public final class AofJournal implements Journal, BaseListener {
     private static final byte[] ABSOLUTE = Ascii.bytes("ABSTTL");
 
     /**
-     * The version of a DEL for a key that no client has deleted, for example because another copy replaces this one. It
-     * is older than every write, so that the deletion does not count when copies are merged.
+     * The version of a DEL for a key that no client has deleted, for example because another replica replaces this one.
+     * It is older than every write, so that the deletion does not count when replicas are merged.
      */
     private static final long NOBODY_DELETED = 1;
 
@@ -75,11 +75,11 @@ public final class AofJournal implements Journal, BaseListener {
     private final UnaryOperator<byte[][]> keysOf;
     private final SlotHistory history;
     private final ThreadLocal<Written> written = ThreadLocal.withInitial(Written::new);
-    private final @Nullable String[] noted = new String[KeySlot.SLOTS]; // the terms in the log; guarded by slot locks
+    private final @Nullable String[] noted = new String[KeySlot.SLOTS]; // the terms in the AOF; guarded by slot locks
     private final int[] notedAfter = new int[KeySlot.SLOTS]; // the number of the base file before each note
     /**
      * For each slot that a script was changing at the moment of the last base file: the keys that the file has. The
-     * effects of the script do not fit that state. So after the script, the log gets all keys of the slot instead. Null
+     * effects of the script do not fit that state. So after the script, the AOF gets all keys of the slot instead. Null
      * for all other slots.
      */
     private final @Nullable List<byte[]>[] halfDone;
@@ -90,7 +90,7 @@ public final class AofJournal implements Journal, BaseListener {
     private final int[] neededBase = new int[KeySlot.SLOTS];
 
     /**
-     * Writes to a log.
+     * Writes to an AOF.
      *
      * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
      */
@@ -100,7 +100,7 @@ public final class AofJournal implements Journal, BaseListener {
         this.halfDone = noLists();
         this.keysOf = keysOf;
         this.history = history;
-        keyspace.keepRemoved(log::isOn); // when the log is switched on, its base file lacks the keys removed before
+        keyspace.keepRemoved(log::isOn); // when the AOF is switched on, its base file lacks the keys removed before
         log.onNewBase(this);
     }
 
@@ -148,7 +148,7 @@ public final class AofJournal implements Journal, BaseListener {
     }
 
     /**
-     * Writes all keys of a slot of which the log has only a part of a script's changes.
+     * Writes all keys of a slot of which the AOF has only a part of a script's changes.
      *
      * @param changed keys that the script has perhaps deleted. Until the new base file is complete, a restart loads an
      *     older one, which may have them
@@ -380,7 +380,7 @@ public final class AofJournal implements Journal, BaseListener {
         }
     }
 
-    /** Commands that the log needs instead of those of a client. */
+    /** Commands that the AOF needs instead of those of a client. */
     private static final class Changed implements AofUnit {
         private final SlotAnnotation note;
         private final List<byte[][]> commands = new ArrayList<>();

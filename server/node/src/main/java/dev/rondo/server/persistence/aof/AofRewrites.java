@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rewrites of an append-only log. A rewrite replaces the files by a new snapshot and the effects since that one.
- * The first rewrite starts the log. Thread-safe.
+ * The rewrites of an AOF. A rewrite replaces the files by a new snapshot and the effects since that one.
+ * The first rewrite starts the AOF. Thread-safe.
  *
- * <p>Each snapshot has a number. After a fault, the log is incomplete until a snapshot that was begun later is in use.
+ * <p>Each snapshot has a number. After a fault, the AOF is incomplete until a snapshot that was begun later is in use.
  */
 public final class AofRewrites {
     private static final Logger log = LoggerFactory.getLogger(AofRewrites.class);
@@ -39,7 +39,7 @@ public final class AofRewrites {
 
     private volatile int beginnings; // the number of snapshots that were begun; changed with all slots locked
     private volatile int lastBase; // the number of the last one that is in use
-    private volatile int neededBase; // the log is complete with this one or a later one; raised after a fault
+    private volatile int neededBase; // the AOF is complete with this one or a later one; raised after a fault
     private volatile BaseListener listener = BaseListener.NONE;
     private volatile boolean hasCutScripts; // whether the last snapshot was begun in the middle of a script
 
@@ -83,11 +83,11 @@ public final class AofRewrites {
     // ---- rewrites ----
 
     /**
-     * Replaces the log by a snapshot and what follows it. Starts the log if it is off. Returns when the new log is on
+     * Replaces the AOF by a snapshot and what follows it. Starts the AOF if it is off. Returns when the new AOF is on
      * disk; until then, the old one goes on.
      *
      * @return false if another snapshot is in progress
-     * @throws IOException if it fails; nothing is lost, but a log that was off stays off
+     * @throws IOException if it fails; nothing is lost, but an AOF that was off stays off
      */
     public boolean run() throws IOException {
         long startedNs = System.nanoTime();
@@ -110,7 +110,7 @@ public final class AofRewrites {
     }
 
     /**
-     * Rewrites the log on a new thread, as soon as no other snapshot is in progress.
+     * Rewrites the AOF on a new thread, as soon as no other snapshot is in progress.
      *
      * @return false if the rewrite has to wait
      */
@@ -136,7 +136,7 @@ public final class AofRewrites {
         isScheduled = true;
     }
 
-    /** Starts a rewrite if a log that is on has grown enough, or lacks something. No snapshot may be in progress. */
+    /** Starts a rewrite if an AOF that is on has grown enough, or lacks something. No snapshot may be in progress. */
     void runIfDue() {
         AofFailure failure = aof.failure();
         boolean lacksSomething = neededBase > lastBase || failure != null && failure.needsNewBase();
@@ -156,8 +156,8 @@ public final class AofRewrites {
     }
 
     /**
-     * The time between two attempts to make a log smaller that is complete. Each one adds a file, even if it fails, for
-     * example since the disk is nearly full.
+     * The time between two attempts to make an AOF smaller that is complete. Each one adds a file, even if it fails,
+     * for example since the disk is nearly full.
      */
     static long pauseNs(int failures) {
         return Math.min(MAX_PAUSE_NS, RETRY_NS << Math.min(failures, MAX_DOUBLINGS));
@@ -172,7 +172,7 @@ public final class AofRewrites {
                 && bytes - baseBytes >= Math.max(1, baseBytes) / 100.0 * percentage;
     }
 
-    /** The steps of a rewrite while the log is on. From the moment of the snapshot on, effects go to a new file. */
+    /** The steps of a rewrite while the AOF is on. From the moment of the snapshot on, effects go to a new file. */
     private final class Rewrite implements SnapshotWriter.Steps {
         private final AofWriter continued;
         private AofFiles.@Nullable Next next;
@@ -213,7 +213,7 @@ public final class AofRewrites {
         }
     }
 
-    /** The steps that start a log. */
+    /** The steps that start an AOF. */
     private final class Beginning implements SnapshotWriter.Steps {
         private AofFiles.@Nullable Next next;
         private @Nullable AofWriter first;
@@ -265,7 +265,7 @@ public final class AofRewrites {
 
     /**
      * Waits until the disk has the ends of the scripts that the new base shows in part. Until then, a restart needs the
-     * older files. A log that has lost data confirms nothing, and needs the new base in any case.
+     * older files. An AOF that has lost data confirms nothing, and needs the new base in any case.
      */
     private void awaitScripts(AofWriter writer) throws IOException, InterruptedException {
         while (listener.isBaseHalfDone()) {

@@ -1,14 +1,14 @@
 package dev.rondo.server.persistence.snapshot;
 
-/** Follows the steps in which an append-only log gets a new base file. Called by the thread that writes the file. */
+/** Follows the steps in which an AOF gets a new base file. Called by the thread that writes the file. */
 public interface BaseListener {
-    /** For a log that needs nothing but the file. */
+    /** For an AOF that needs nothing but the file. */
     BaseListener NONE = new BaseListener() {};
 
     /** Called at the moment that the file shows, with every slot locked. Must not block. */
     default void baseBegins() {}
 
-    /** Whether the file has a part of a script's changes, and the log has not got the rest yet. */
+    /** Whether the file has a part of a script's changes, and the AOF has not got the rest yet. */
     default boolean isBaseHalfDone() {
         return false;
     }

@@ -28,11 +28,11 @@ final class KeyspaceSnapshot {
      * @param slots those that are not written yet; null for each of the others
      * @param copies keys that have changed since the start, and are not written yet
      */
-    private record DatabaseImage(
+    private record DatabaseSnapshot(
             int number, long keys, long expiring, List<@Nullable SlotSnapshot> slots, Queue<EncodedKeys.Copy> copies) {}
 
     private final boolean hasVersions;
-    private final List<DatabaseImage> databases = new ArrayList<>();
+    private final List<DatabaseSnapshot> databases = new ArrayList<>();
     private final AtomicLong keysWritten = new AtomicLong();
 
     private KeyspaceSnapshot(boolean hasVersions) {
@@ -40,35 +40,35 @@ final class KeyspaceSnapshot {
     }
 
     /**
-     * Takes the image. Locks every slot, which takes a millisecond or more for each database.
+     * Takes the snapshot. Locks every slot, which takes a millisecond or more for each database.
      *
      * @param hasVersions whether the file needs the versions of the keys
      * @param then runs at the same moment, with every slot locked; must not block
      */
     static KeyspaceSnapshot take(Databases databases, boolean hasVersions, Runnable then) {
-        KeyspaceSnapshot image = new KeyspaceSnapshot(hasVersions);
+        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(hasVersions);
         databases.withAll(all -> {
             SlotLocks locks = new SlotLocks();
             all.forEach(locks::addAll);
             locks.lock();
             try {
-                all.forEach(each -> image.add(each.database(), each.slots()));
+                all.forEach(each -> snapshot.add(each.database(), each.slots()));
                 then.run();
             } catch (RuntimeException | Error e) {
-                image.drop();
+                snapshot.drop();
                 throw e;
             } finally {
                 locks.unlock();
             }
         });
-        return image;
+        return snapshot;
     }
 
-    /** Takes the image of some locked slots of a database, with the versions of the keys. */
+    /** Takes the snapshot of some locked slots of a database, with the versions of the keys. */
     static KeyspaceSnapshot ofLocked(int database, List<Slot> locked) {
-        KeyspaceSnapshot image = new KeyspaceSnapshot(true);
-        image.add(database, locked);
-        return image;
+        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(true);
+        snapshot.add(database, locked);
+        return snapshot;
     }
 
     private void add(int database, List<Slot> all) {
@@ -83,12 +83,12 @@ final class KeyspaceSnapshot {
                 expiring += slot.expiring();
             }
         }
-        databases.add(new DatabaseImage(database, keys, expiring, slots, copies));
+        databases.add(new DatabaseSnapshot(database, keys, expiring, slots, copies));
     }
 
     /** The number of keys. */
     long keys() {
-        return databases.stream().mapToLong(DatabaseImage::keys).sum();
+        return databases.stream().mapToLong(DatabaseSnapshot::keys).sum();
     }
 
     /** The number of keys that were written so far. Any thread may ask. */
@@ -103,7 +103,7 @@ final class KeyspaceSnapshot {
      */
     void write(RdbFileWriter file, boolean compresses, int delayMicros) throws IOException {
         Output output = new Output(file, new EncodedKeys(compresses, hasVersions));
-        for (DatabaseImage database : databases) {
+        for (DatabaseSnapshot database : databases) {
             for (int i = 0; i < database.slots.size(); i++) {
                 SlotSnapshot slot = database.slots.get(i);
                 if (slot != null) {
@@ -124,7 +124,7 @@ final class KeyspaceSnapshot {
     private final class Output implements SlotSnapshot.Output {
         private final RdbFileWriter file;
         private final EncodedKeys encoded; // keys of the selected database
-        private @Nullable DatabaseImage selected;
+        private @Nullable DatabaseSnapshot selected;
 
         Output(RdbFileWriter file, EncodedKeys encoded) {
             this.file = file;
@@ -132,7 +132,7 @@ final class KeyspaceSnapshot {
         }
 
         /** Begins or continues the keys of a database. */
-        void select(DatabaseImage next) throws IOException {
+        void select(DatabaseSnapshot next) throws IOException {
             if (selected == null || next.number != selected.number) {
                 encoded.writeTo(file);
                 file.database(next.number, next.keys, next.expiring);
@@ -142,9 +142,9 @@ final class KeyspaceSnapshot {
 
         @Override
         public void pass() throws IOException {
-            DatabaseImage present = selected;
+            DatabaseSnapshot present = selected;
             encoded.writeIfEnough(file);
-            for (DatabaseImage each : databases) {
+            for (DatabaseSnapshot each : databases) {
                 while (!each.copies.isEmpty()) {
                     select(each); // if this fails, drop() must still find the copy
                     encoded.add(each.copies.remove(), file);
@@ -159,7 +159,7 @@ final class KeyspaceSnapshot {
 
     /** Frees the slots and copies that are not written yet, after a failure. */
     void drop() {
-        for (DatabaseImage database : databases) {
+        for (DatabaseSnapshot database : databases) {
             for (SlotSnapshot slot : database.slots) {
                 if (slot != null) {
                     slot.drop();

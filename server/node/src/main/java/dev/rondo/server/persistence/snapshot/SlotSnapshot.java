@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The methods of {@link CopyOnWriteView} are called under the slot's lock, by any thread. {@link #write} is called
  * once, by the thread that writes the snapshot. All fields except {@code home} are guarded by the slot's lock, until
- * the slot no longer shows this image.
+ * the slot no longer shows this snapshot.
  */
 final class SlotSnapshot implements CopyOnWriteView {
     /** Moves encoded keys to the file, without any lock. */
@@ -46,7 +46,7 @@ final class SlotSnapshot implements CopyOnWriteView {
     private Entry @Nullable [] cleared; // the last entries of a slot that was emptied; null if it was not
     private int next; // index in cleared
     private boolean hasDeferred; // whether the present part has passed a value to the copies
-    private boolean isDetached; // the slot does not show this image any more
+    private boolean isDetached; // the slot does not show this snapshot any more
     private boolean isOutOfMemory; // a key has changed that could not be copied
 
     /**
@@ -215,7 +215,7 @@ final class SlotSnapshot implements CopyOnWriteView {
         }
     }
 
-    /** Gives the image up, if the snapshot has failed. */
+    /** Gives this slot up, if the snapshot has failed. */
     void drop() {
         Slot slot = lock();
         try {
@@ -231,7 +231,7 @@ final class SlotSnapshot implements CopyOnWriteView {
         return lock(() -> home);
     }
 
-    /** Locks and returns the slot that shows an image. Until then, a client can move the image to another slot. */
+    /** Locks and returns the slot that shows a snapshot. Until then, a client can move the snapshot to another slot. */
     static Slot lock(Supplier<Slot> home) {
         while (true) {
             Slot slot = home.get();

@@ -41,8 +41,8 @@ public final class SlotsFile {
     public static boolean write(List<Slot> slots, Path file) throws IOException {
         StringBuilder changes = new StringBuilder();
         List<Map<String, byte[]>> notes = new ArrayList<>();
-        KeyspaceSnapshot image = take(slots, changes, notes);
-        if (image == null) {
+        KeyspaceSnapshot snapshot = take(slots, changes, notes);
+        if (snapshot == null) {
             return false;
         }
         try (FileChannel channel = FileChannel.open(
@@ -51,11 +51,11 @@ public final class SlotsFile {
             FileFormat.RAFT_CHECKPOINT.writeLabel(writer::aux);
             writer.aux(CHANGES, changes.toString());
             writer.aux(NOTES, text(notes));
-            image.write(writer, false, 0);
+            snapshot.write(writer, false, 0);
             writer.finish();
             return true;
         } finally {
-            image.drop();
+            snapshot.drop();
         }
     }
 

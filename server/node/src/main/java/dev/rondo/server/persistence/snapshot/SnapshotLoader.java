@@ -59,7 +59,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     /**
      * Loads into empty databases.
      *
-     * @param keepsExpired whether to load keys that have expired. This is necessary if a log follows, which may extend
+     * @param keepsExpired whether to load keys that have expired. This is necessary if an AOF follows, which may extend
      *     their expiry
      */
     public SnapshotLoader(Databases databases, boolean keepsExpired, long nowMs) {

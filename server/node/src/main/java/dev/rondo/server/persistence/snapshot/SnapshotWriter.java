@@ -28,7 +28,7 @@ public final class SnapshotWriter {
     public enum Purpose {
         /** To be loaded alone. */
         SNAPSHOT,
-        /** To be loaded before the commands of an append-only log. */
+        /** To be loaded before the commands of an AOF. */
         LOG_BASE
     }
 
@@ -59,7 +59,7 @@ public final class SnapshotWriter {
         final Purpose purpose;
         final Thread thread;
         final long startedNs = System.nanoTime();
-        volatile @Nullable KeyspaceSnapshot image;
+        volatile @Nullable KeyspaceSnapshot snapshot;
 
         Work(Purpose purpose, Thread thread) {
             this.purpose = purpose;
@@ -151,26 +151,26 @@ public final class SnapshotWriter {
         long[] facts = new long[2];
         SlotHistory history = source.history();
         SlotPositions[] positions = new SlotPositions[1];
-        source.betweenScripts(() -> work.image = KeyspaceSnapshot.take(databases, history != null, () -> {
+        source.betweenScripts(() -> work.snapshot = KeyspaceSnapshot.take(databases, history != null, () -> {
             libraries.addAll(source.libraries());
             positions[0] = history == null ? null : new SlotPositions(databases.get(0), history);
             facts[0] = source.changes();
             facts[1] = source.nowMs();
             steps.moment();
         }));
-        KeyspaceSnapshot image = requireNonNull(work.image);
+        KeyspaceSnapshot snapshot = requireNonNull(work.snapshot);
         try {
-            long bytes = write(work.purpose, image, libraries, positions[0], facts[1], file);
-            steps.end(file, new Result(image.keys(), bytes, facts[0], facts[1]));
+            long bytes = write(work.purpose, snapshot, libraries, positions[0], facts[1], file);
+            steps.end(file, new Result(snapshot.keys(), bytes, facts[0], facts[1]));
         } finally {
-            image.drop();
+            snapshot.drop();
             Files.deleteIfExists(file); // it has another name now, if all went well
         }
     }
 
     private long write(
             Purpose purpose,
-            KeyspaceSnapshot image,
+            KeyspaceSnapshot snapshot,
             List<byte[]> libraries,
             @Nullable SlotPositions positions,
             long atMs,
@@ -189,7 +189,7 @@ public final class SnapshotWriter {
                 file.aux(SnapshotLoader.LIBRARIES, source.libraryVersions(libraries));
             }
             libraries.forEach(file::function);
-            image.write(file, config.get(Config.RDB_COMPRESSION), config.get(Config.RDB_KEY_SAVE_DELAY));
+            snapshot.write(file, config.get(Config.RDB_COMPRESSION), config.get(Config.RDB_KEY_SAVE_DELAY));
             return file.finish();
         }
     }
@@ -246,18 +246,18 @@ public final class SnapshotWriter {
 
     /** The number of keys that are in the present file so far; 0 if there is none. */
     long keysWritten() {
-        KeyspaceSnapshot image = image();
-        return image == null ? 0 : image.keysWritten();
+        KeyspaceSnapshot snapshot = snapshot();
+        return snapshot == null ? 0 : snapshot.keysWritten();
     }
 
     /** The number of keys that the present file will have; 0 if there is none. */
     long keysToWrite() {
-        KeyspaceSnapshot image = image();
-        return image == null ? 0 : image.keys();
+        KeyspaceSnapshot snapshot = snapshot();
+        return snapshot == null ? 0 : snapshot.keys();
     }
 
-    private @Nullable KeyspaceSnapshot image() {
+    private @Nullable KeyspaceSnapshot snapshot() {
         Work work = present;
-        return work == null ? null : work.image;
+        return work == null ? null : work.snapshot;
     }
 }

@@ -64,7 +64,7 @@ public final class Snapshots {
     // ---- saving ----
 
     /**
-     * Saves the keys, and returns when the file is on disk. Waits for a rewrite of the log first.
+     * Saves the keys, and returns when the file is on disk. Waits for a rewrite of the AOF first.
      *
      * @return false if the keys are being saved already
      * @throws IOException if it fails; the former file is unchanged

@@ -1,14 +1,8 @@
 /**
- * What a node keeps on disk: snapshots in Redis's RDB format, and the append-only log. {@link
- * dev.rondo.server.persistence.Storage} is the entry.
+ * Snapshots in Redis's RDB format, taken while clients go on writing.
  *
- * <ul>
- *   <li>{@code Snapshots} decides when to save the keys. {@code SnapshotWriter} writes a file, {@code KeyspaceSnapshot}
- *       keeps the state of one moment for it, and {@code SnapshotLoader} reads it.
- *   <li>{@code Aof} gets the effects of all writes. {@code AofRewrites} replaces them by a new snapshot, and
- *       {@code AofCommits} lets replies wait for the disk.
- *   <li>On a cluster node, {@code AofJournal} says what the log gets, and {@code AofSlotLoader} loads it.
- * </ul>
+ * <p>{@code Snapshots} decides when to save. {@code KeyspaceSnapshot} keeps the state of one moment,
+ * {@code SnapshotWriter} writes it to a file, and {@code SnapshotLoader} reads the file.
  */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.persistence.snapshot;

@@ -29,7 +29,7 @@ public final class FullSync {
 
     @Nullable BitSet buckets; // the ones to send; null = all
 
-    InSyncReplicas.@Nullable Feed feed; // null until the full sync has begun
+    InSyncReplicas.@Nullable SlotSubscription subscription; // null until the full sync has begun
 
     FullSync(Slot slot, PeerStream stream, SyncRequest request, long askedAtNs) {
         this.slot = slot;
@@ -40,13 +40,13 @@ public final class FullSync {
 
     /** Whether the full sync can continue, because it waits neither for the slot table nor for the end of a script. */
     boolean isDue(long nowNs) {
-        boolean isKnown = slot.isPrimary() || feed != null || nowNs - askedAtNs > WAIT_FOR_TABLE_NS;
+        boolean isKnown = slot.isPrimary() || subscription != null || nowNs - askedAtNs > WAIT_FOR_TABLE_NS;
         return isKnown && !slot.isOccupied();
     }
 
     /** Gives up the full sync, and releases what it keeps in memory. */
     void drop() {
-        LargeValues large = feed == null || isComplete ? null : feed.large;
+        LargeValues large = subscription == null || isComplete ? null : subscription.large;
         if (comparison != null || large != null) {
             slot.lock();
             try {

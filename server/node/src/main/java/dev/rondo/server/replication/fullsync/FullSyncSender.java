@@ -64,7 +64,7 @@ public final class FullSyncSender {
     public final FullSyncThrottle throttle;
     public final LongAdder slotsSynced = new LongAdder();
     public final LongAdder bytesSynced = new LongAdder();
-    public final SyncStats figures = new SyncStats();
+    public final SyncStats stats = new SyncStats();
 
     /**
      * Starts without requests.
@@ -85,7 +85,7 @@ public final class FullSyncSender {
         this.states = states;
         this.followed = followed;
         this.pieces =
-                new PieceSender(settings.chunkBytes(), settings.largeValueBytes(), bytesSynced, figures.largeValues);
+                new PieceSender(settings.chunkBytes(), settings.largeValueBytes(), bytesSynced, stats.largeValues);
         this.throttle = new FullSyncThrottle(settings.nanoTime().getAsLong());
     }
 
@@ -108,7 +108,7 @@ public final class FullSyncSender {
 
     /** Gives up the full syncs that have not begun and that their peer no longer needs. */
     public void dropUnneeded(Predicate<FullSync> isUnneeded) {
-        byPeer.values().forEach(queue -> queue.dropIf(sync -> sync.feed == null && isUnneeded.test(sync)));
+        byPeer.values().forEach(queue -> queue.dropIf(sync -> sync.subscription == null && isUnneeded.test(sync)));
         count();
     }
 
@@ -183,7 +183,7 @@ public final class FullSyncSender {
             used += sendPart(sync, queue);
             long bytes = bytesSynced.sum() - bytesBefore;
             nowNs = settings.nanoTime().getAsLong();
-            figures.sentBytes.add(bytes);
+            stats.sentBytes.add(bytes);
             if (isCharged) {
                 throttle.sent(bytes, beginNs, nowNs);
             }
@@ -221,7 +221,7 @@ public final class FullSyncSender {
                 awaited.remove(sync.slot); // writes that still wait are reported again
             }
             if (over && sync.isComplete) {
-                figures.synced(sync);
+                stats.synced(sync);
             }
             return over;
         } catch (RuntimeException | Error e) { // a value that does not fit in the heap must not stop the other slots
@@ -230,7 +230,7 @@ public final class FullSyncSender {
                     sync.slot.index(),
                     sync.stream.peer().hex(),
                     e);
-            figures.failedSlots.increment();
+            stats.failedSlots.increment();
             inSyncReplicas.end(sync.slot.index(), peer -> peer.equals(sync.stream.peer()));
             return true;
         } finally {
@@ -240,18 +240,18 @@ public final class FullSyncSender {
 
     private boolean send(FullSync sync) {
         Slot slot = sync.slot;
-        if (sync.feed == null && !hasBegun(sync)) {
+        if (sync.subscription == null && !hasBegun(sync)) {
             return false;
         }
-        if (sync.feed == null || inSyncReplicas.find(slot.index(), sync.stream) != sync.feed) {
-            return true; // nothing to send, or the feed or the stream has ended meanwhile
+        if (sync.subscription == null || inSyncReplicas.find(slot.index(), sync.stream) != sync.subscription) {
+            return true; // nothing to send, or the subscription or the stream has ended meanwhile
         }
         if (sync.tombstone < sync.lastTombstone) {
             sync.tombstone =
                     sendDeletions(slot, sync.stream, sync.tombstone, sync.lastTombstone, FullSyncSender::beginEntries);
             return false;
         }
-        LargeValues large = Objects.requireNonNull(sync.feed.large);
+        LargeValues large = Objects.requireNonNull(sync.subscription.large);
         if (!sync.isScanned) {
             sync.cursor = sendChunk(sync, large);
             sync.isScanned = sync.cursor == 0;
@@ -268,9 +268,9 @@ public final class FullSyncSender {
     }
 
     /**
-     * Begins the full sync once the differences are known. Returns false until then. The comparison ends and the feed
-     * begins under one hold of the lock. So the entries that are not sent are equal on both sides at that moment. If
-     * all entries are equal, there is nothing to send, and {@link FullSync#feed} stays null.
+     * Begins the full sync once the differences are known. Returns false until then. The comparison ends and the
+     * subscription begins under one hold of the lock. So the entries that are not sent are equal on both sides at that
+     * moment. If all entries are equal, there is nothing to send, and {@link FullSync#subscription} stays null.
      */
     private boolean hasBegun(FullSync sync) {
         Slot slot = sync.slot;
@@ -322,7 +322,7 @@ public final class FullSyncSender {
             sync.isComplete = true;
             followed.accept(slot, sync.stream);
         } else {
-            sync.feed = inSyncReplicas.startFullSync(
+            sync.subscription = inSyncReplicas.startFullSync(
                     slot.index(), sync.stream, begin, new LargeValues(slot, sync.stream, pieces));
             sync.lastTombstone = deletions(slot); // later ones are sent as effects
         }
@@ -365,7 +365,7 @@ public final class FullSyncSender {
 
     private void writePosition(SlotState state) {
         record.number(Objects.requireNonNull(state.term()).epoch());
-        state.lineage().write(record);
+        state.timelines().write(record);
         record.number(state.slot().position().sequence())
                 .number(state.slot().position().lastVersion());
     }

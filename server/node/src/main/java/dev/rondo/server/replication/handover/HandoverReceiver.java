@@ -93,7 +93,7 @@ public final class HandoverReceiver {
             state.invalidate();
         }
         listener.handedOver(state.slot());
-        listener.holdingsChanged();
+        listener.inventoryChanged();
     }
 
     /** The answers to the HANDOVER records in one message of an old primary. Confined to one thread. */
@@ -170,7 +170,7 @@ public final class HandoverReceiver {
             log.info("Slot {}: handover from {} refused, {}", slot.index(), from.hex(), flaw);
             if (state.isFrom(from)) {
                 state.invalidate();
-                listener.holdingsChanged();
+                listener.inventoryChanged();
             }
             return false;
         }
@@ -181,7 +181,7 @@ public final class HandoverReceiver {
             inSyncReplicas.start(slot.index(), back, back.end());
             back.wantAnswerForAwaited();
         }
-        listener.holdingsChanged();
+        listener.inventoryChanged();
         return true;
     }
 

@@ -160,8 +160,8 @@ public final class HandoverSender {
     }
 
     private boolean follows(Slot slot, PeerStream stream) {
-        InSyncReplicas.Feed feed = inSyncReplicas.find(slot.index(), stream);
-        return feed != null && !feed.isSyncing;
+        InSyncReplicas.SlotSubscription subscription = inSyncReplicas.find(slot.index(), stream);
+        return subscription != null && !subscription.isSyncing;
     }
 
     /** Does what is possible now, and returns whether a slot was parked. */
@@ -298,7 +298,7 @@ public final class HandoverSender {
                 log.info("Slot {}: {} refused the handover", slot.index(), from.hex());
                 states.of(slot).become(Phase.PRIMARY);
                 listener.kept(slot);
-                listener.holdingsChanged();
+                listener.inventoryChanged();
             }
         } finally {
             if (slot.role() != Slot.Role.PARKED) { // otherwise the question is repeated

@@ -11,13 +11,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The large values of one slot's copy to one peer. They are postponed until all other keys are copied, and then sent in
- * {@linkplain Batch batches}:
+ * The large values of one slot's full sync to one peer. They are postponed until all other keys are copied, and then
+ * sent in {@linkplain Batch batches}:
  *
  * <ol>
  *   <li>Each value that the scan of the slot has found is a batch of its own. So few changes wait for each batch.
  *   <li>The values that a transaction or a command with several keys has used meanwhile are the last batch. If they
- *       were sent one by one, the copy might never end, because each such command would postpone its values again.
+ *       were sent one by one, the full sync might never end, because each such command would postpone its values again.
  * </ol>
  *
  * <p>Every method needs the slot's lock, and may be called on any thread.
@@ -99,7 +99,7 @@ public final class LargeValues {
      * Sends the next piece, or changes that have waited. Call this only when the scan has ended.
      *
      * @return whether more is left to send
-     * @throws IllegalStateException if the copy can't be completed, because memory was short
+     * @throws IllegalStateException if the full sync can't be completed, because memory was short
      */
     public boolean sendNext() {
         if (batch == null && isNothingPostponed()) {

@@ -10,7 +10,7 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Writes the pieces of all copies that a node sends. Confined to the sync thread, except where noted. */
+/** Writes the pieces of all full syncs that a node sends. Confined to the sync thread, except where noted. */
 public final class PieceSender {
     private final int pieceBytes;
     private final long largeBytes;
@@ -20,7 +20,7 @@ public final class PieceSender {
     private RdbWriter piece = RdbWriter.uncompressed();
 
     /**
-     * Starts without copies.
+     * Starts without full syncs.
      *
      * @param pieceBytes the usual size of a piece
      * @param largeBytes a value is large if it takes more memory than this
@@ -65,7 +65,7 @@ public final class PieceSender {
         return hasMore;
     }
 
-    /** Tells the peer that the copy goes on. It gives up a copy that seems to have stopped. */
+    /** Tells the peer that the full sync goes on. It gives up a full sync that seems to have stopped. */
     void sendSignOfLife(Slot slot, PeerStream stream) {
         record.begin(RecordKind.SYNC_ENTRIES).number(slot.index());
         send(stream);

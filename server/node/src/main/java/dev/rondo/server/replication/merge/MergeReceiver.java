@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Takes the entries and deletions of slots that other nodes have lost to this node in a merge. For each key, the later
  * write wins. This node accepts them only while it is the slot's primary and no script occupies the slot. After the
- * last entry, the sender learns whether it must send them again. Called on the bus's threads, one message at a time for
- * each sender.
+ * last entry, the sender learns whether it must send them again. Called on the transport's threads, one message at a
+ * time for each sender.
  *
  * <p>If writes need a confirmation, and this node has all acknowledged writes of the sender, it takes nothing. So the
  * sender's other changes are discarded together, whatever their versions are.

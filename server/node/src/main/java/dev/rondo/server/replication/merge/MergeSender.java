@@ -154,7 +154,7 @@ public final class MergeSender {
             long sequence =
                     states.of(slot).isOnlyFromDisk() ? 0 : slot.position().acknowledgedSequence();
             record.put((byte) 1)
-                    .fixed(states.of(slot).lineage().branchOf(sequence))
+                    .fixed(states.of(slot).timelines().branchOf(sequence))
                     .number(sequence);
         } else {
             record.put((byte) 0);

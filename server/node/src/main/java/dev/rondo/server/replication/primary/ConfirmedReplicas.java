@@ -29,9 +29,9 @@ public final class ConfirmedReplicas {
 
     /** Adds a locked slot that this node serves. */
     public void add(Slot slot) {
-        for (InSyncReplicas.Feed feed : inSyncReplicas.of(slot.index())) {
-            if (feed.isComplete()) {
-                slotsOf(feed.stream).set(slot.index());
+        for (InSyncReplicas.SlotSubscription subscription : inSyncReplicas.of(slot.index())) {
+            if (subscription.isComplete()) {
+                slotsOf(subscription.stream).set(slot.index());
             }
         }
     }

@@ -30,7 +30,7 @@ public final class EffectPublisher implements Journal {
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
     /**
-     * Writes to the streams of the given feeds.
+     * Writes to the streams of the given subscriptions.
      *
      * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
      */
@@ -58,7 +58,7 @@ public final class EffectPublisher implements Journal {
 
     @Override
     public void replaced(Slot slot, long flushedUpTo, List<byte[]> keys) {
-        InSyncReplicas.Feed[] followers = inSyncReplicas.of(slot.index());
+        InSyncReplicas.SlotSubscription[] followers = inSyncReplicas.of(slot.index());
         if (followers.length == 0) {
             return;
         }
@@ -73,8 +73,8 @@ public final class EffectPublisher implements Journal {
             KeyState.writeAsIn(slot, key, record);
         }
         record.end();
-        for (InSyncReplicas.Feed feed : followers) {
-            feed.send(record);
+        for (InSyncReplicas.SlotSubscription subscription : followers) {
+            subscription.send(record);
         }
     }
 
@@ -100,23 +100,23 @@ public final class EffectPublisher implements Journal {
             only.append(record);
             return;
         }
-        InSyncReplicas.Feed[] followers = inSyncReplicas.of(slot.index());
+        InSyncReplicas.SlotSubscription[] followers = inSyncReplicas.of(slot.index());
         if (followers.length > 0) {
             append(effects, nowMs, followers);
         }
     }
 
-    private void append(Effects effects, long nowMs, InSyncReplicas.Feed[] followers) {
+    private void append(Effects effects, long nowMs, InSyncReplicas.SlotSubscription[] followers) {
         RecordWriter record = writers.get();
         boolean isEncoded = false;
-        for (InSyncReplicas.Feed feed : followers) {
-            if (feed.lacksKeys() && isReplaced(record, effects, Objects.requireNonNull(feed.large))) {
+        for (InSyncReplicas.SlotSubscription subscription : followers) {
+            if (subscription.lacksKeys() && isReplaced(record, effects, Objects.requireNonNull(subscription.large))) {
                 isEncoded = false;
             } else if (!isEncoded) {
                 EffectsRecord.write(record, effects, nowMs);
                 isEncoded = true;
             }
-            feed.send(record);
+            subscription.send(record);
         }
     }
 

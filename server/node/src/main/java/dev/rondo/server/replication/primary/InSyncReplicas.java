@@ -23,35 +23,36 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The peers that receive the effects of each slot. The slot's lock guards its feeds. If a feed ends while its stream
- * stays open, the peer is notified, and its replica is invalid from that point on.
+ * The peers that receive the effects of each slot. The slot's lock guards its subscriptions. If a subscription ends
+ * while its stream stays open, the peer is notified, and its replica is invalid from that point on.
  *
  * <p>The planner works from reports that may be old. It may drop one replica because a report names another one whose
- * feed has ended since. So a peer is a <em>required replica</em> from the moment when it is in sync, and
- * the end of its feed does not change this. It stays required until the slot table drops it or it leaves the view.
+ * subscription has ended since. So a peer is a <em>required replica</em> from the moment when it is in sync, and
+ * the end of its subscription does not change this. It stays required until the slot table drops it or it leaves the
+ * view.
  */
 public final class InSyncReplicas {
     /** One peer's subscription to one slot. */
-    public static final class Feed {
+    public static final class SlotSubscription {
         final PeerStream stream;
         /** Whether the peer is still receiving its full sync, chunk by chunk. */
         public final boolean isSyncing;
         /** The values of the full sync that go in pieces; null unless the peer is still receiving its full sync. */
         public final @Nullable LargeValues large;
         /**
-         * The stream offset after the record with which this feed began. All records before that one belong to an older
-         * feed.
+         * The stream offset after the record with which this subscription began. All records before that one belong to
+         * an older subscription.
          */
         final long startedAt;
         /**
-         * Set before the stream acknowledges anything that was appended after this feed ended, or that the peer did not
-         * apply.
+         * Set before the stream acknowledges anything that was appended after this subscription ended, or that the peer
+         * did not apply.
          */
         private volatile boolean ended;
         /** Set before the stream acknowledges a record that the peer read but did not apply. */
         private volatile boolean refused;
 
-        Feed(PeerStream stream, @Nullable LargeValues large, long startedAt) {
+        SlotSubscription(PeerStream stream, @Nullable LargeValues large, long startedAt) {
             this.stream = stream;
             this.isSyncing = large != null;
             this.large = large;
@@ -88,17 +89,17 @@ public final class InSyncReplicas {
         }
     }
 
-    private static final Feed[] NONE = {};
+    private static final SlotSubscription[] NONE = {};
     private static final Identity[] NOBODY = {};
 
     private final SlotStates states;
-    private final AtomicReferenceArray<Feed[]> bySlot =
-            new AtomicReferenceArray<>(Collections.nCopies(KeySlot.SLOTS, NONE).toArray(Feed[][]::new));
+    private final AtomicReferenceArray<SlotSubscription[]> bySlot =
+            new AtomicReferenceArray<>(Collections.nCopies(KeySlot.SLOTS, NONE).toArray(SlotSubscription[][]::new));
 
-    /** See {@link #onlyStream}. Unlike the feeds of all slots, this fits into the processor's cache. */
+    /** See {@link #onlyStream}. Unlike the subscriptions of all slots, this fits into the processor's cache. */
     private final @Nullable PeerStream[] onlyStreams = new PeerStream[KeySlot.SLOTS];
 
-    private final AtomicInteger slotsWithFeeds = new AtomicInteger();
+    private final AtomicInteger subscribedSlots = new AtomicInteger();
 
     private final Identity[][] required =
             Collections.nCopies(KeySlot.SLOTS, NOBODY).toArray(Identity[][]::new);
@@ -113,12 +114,12 @@ public final class InSyncReplicas {
     private final Runnable completed;
 
     /**
-     * Starts without feeds.
+     * Starts without subscriptions.
      *
      * @param table supplies the newest slot table
      * @param lives returns the current incarnation of a peer; null if the peer is not in the view
-     * @param completed called, under the slot's lock, when a feed starts to a peer that has a complete replica already.
-     *     For replicas that become complete later, see {@link PeerStream#hasReachedAwaited}.
+     * @param completed called, under the slot's lock, when a subscription starts for a peer that has a complete replica
+     *     already. For replicas that become complete later, see {@link PeerStream#hasReachedAwaited}.
      */
     public InSyncReplicas(
             SlotStates states,
@@ -145,8 +146,8 @@ public final class InSyncReplicas {
     /** The number of peers that have a complete replica of the (locked) slot and receive its effects. */
     int followers(int slot) {
         int count = 0;
-        for (Feed feed : of(slot)) {
-            count += feed.isSyncing || feed.isOver() ? 0 : 1;
+        for (SlotSubscription subscription : of(slot)) {
+            count += subscription.isSyncing || subscription.isOver() ? 0 : 1;
         }
         return count;
     }
@@ -154,8 +155,8 @@ public final class InSyncReplicas {
     /** The number of peers that have confirmed a complete replica of the slot. Any thread. */
     public int complete(int slot) {
         int count = 0;
-        for (Feed feed : of(slot)) {
-            count += feed.isComplete() ? 1 : 0;
+        for (SlotSubscription subscription : of(slot)) {
+            count += subscription.isComplete() ? 1 : 0;
         }
         return count;
     }
@@ -165,46 +166,52 @@ public final class InSyncReplicas {
         return new ConfirmedReplicas(this, table.get());
     }
 
-    /** The slot's feeds. Any thread. Callers must not change the array. */
-    Feed[] of(int slot) {
+    /** The slot's subscriptions. Any thread. Callers must not change the array. */
+    SlotSubscription[] of(int slot) {
         return bySlot.get(slot);
     }
 
-    /** Whether no slot has a feed, as in a cluster of one. Unlike a question about one slot, it costs no cache miss. */
+    /**
+     * Whether no slot has a subscription, as in a cluster of one. Unlike a question about one slot, it costs no cache
+     * miss.
+     */
     boolean isEmpty() {
-        return slotsWithFeeds.get() == 0;
+        return subscribedSlots.get() == 0;
     }
 
-    /** The stream of a (locked) slot that has exactly one feed, which is in sync; otherwise null. */
+    /** The stream of a (locked) slot that has exactly one subscription, which is in sync; otherwise null. */
     @Nullable PeerStream onlyStream(int slot) {
         return onlyStreams[slot];
     }
 
-    private void set(int slot, Feed[] feeds) {
-        onlyStreams[slot] = feeds.length == 1 && !feeds[0].isSyncing ? feeds[0].stream : null;
-        Feed[] before = bySlot.getAndSet(slot, feeds);
-        slotsWithFeeds.addAndGet(Integer.signum(feeds.length) - Integer.signum(before.length));
-        lacksRequired[slot] = !includesRequired(slot, feeds);
+    private void set(int slot, SlotSubscription[] subscriptions) {
+        onlyStreams[slot] = subscriptions.length == 1 && !subscriptions[0].isSyncing ? subscriptions[0].stream : null;
+        SlotSubscription[] before = bySlot.getAndSet(slot, subscriptions);
+        subscribedSlots.addAndGet(Integer.signum(subscriptions.length) - Integer.signum(before.length));
+        lacksRequired[slot] = !includesRequired(slot, subscriptions);
     }
 
-    /** The feeds that can confirm a new write to the (locked) slot; none while a required replica does not follow. */
-    Feed[] confirming(int slot) {
+    /**
+     * The subscriptions that can confirm a new write to the (locked) slot; none while a required replica does not
+     * follow.
+     */
+    SlotSubscription[] confirming(int slot) {
         return lacksRequired[slot] ? NONE : of(slot);
     }
 
-    /** Whether each required replica of the (locked) slot is in sync over one of these feeds. */
-    boolean includesRequired(int slot, Feed[] feeds) {
+    /** Whether each required replica of the (locked) slot is in sync over one of these subscriptions. */
+    boolean includesRequired(int slot, SlotSubscription[] subscriptions) {
         for (Identity replica : required[slot]) {
-            if (!follows(replica, feeds)) {
+            if (!follows(replica, subscriptions)) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean follows(Identity replica, Feed[] feeds) {
-        for (Feed feed : feeds) {
-            if (!feed.isSyncing && feed.stream.peer().equals(replica.id())) {
+    private static boolean follows(Identity replica, SlotSubscription[] subscriptions) {
+        for (SlotSubscription subscription : subscriptions) {
+            if (!subscription.isSyncing && subscription.stream.peer().equals(replica.id())) {
                 return true;
             }
         }
@@ -226,7 +233,9 @@ public final class InSyncReplicas {
         }
     }
 
-    /** Forgets the required replicas of the (locked) slot that have no feed, and are gone or no longer owners. */
+    /**
+     * Forgets the required replicas of the (locked) slot that have no subscription, and are gone or no longer owners.
+     */
     void forgetFormerReplicas(int slot) {
         if (lacksRequired[slot]) {
             List<Identity> replicas = new ArrayList<>(Arrays.asList(required[slot]));
@@ -249,63 +258,65 @@ public final class InSyncReplicas {
         lacksRequired[slot] = !includesRequired(slot, of(slot));
     }
 
-    public @Nullable Feed find(int slot, PeerStream stream) {
-        for (Feed feed : of(slot)) {
-            if (feed.stream == stream) {
-                return feed;
+    public @Nullable SlotSubscription find(int slot, PeerStream stream) {
+        for (SlotSubscription subscription : of(slot)) {
+            if (subscription.stream == stream) {
+                return subscription;
             }
         }
         return null;
     }
 
     /**
-     * Starts a feed to a peer that has a complete replica. It replaces an existing one over the same stream. A feed
-     * over a closed stream ends at once. If its confirmation is urgent, call {@link PeerStream#wantAnswerForAwaited}.
+     * Starts a subscription for a peer that has a complete replica. It replaces an existing one over the same stream. A
+     * subscription over a closed stream ends at once. If its confirmation is urgent, call {@link
+     * PeerStream#wantAnswerForAwaited}.
      *
-     * @param startedAt the stream offset after the record that tells the peer of the feed
+     * @param startedAt the stream offset after the record that tells the peer of the subscription
      */
     public void start(int slot, PeerStream stream, long startedAt) {
-        start(slot, new Feed(stream, null, startedAt));
+        start(slot, new SlotSubscription(stream, null, startedAt));
     }
 
     /** As {@link #start(int, PeerStream, long)}, for a peer that is about to get a full sync. */
-    public Feed startFullSync(int slot, PeerStream stream, long startedAt, LargeValues large) {
-        Feed feed = new Feed(stream, large, startedAt);
-        start(slot, feed);
-        return feed;
+    public SlotSubscription startFullSync(int slot, PeerStream stream, long startedAt, LargeValues large) {
+        SlotSubscription subscription = new SlotSubscription(stream, large, startedAt);
+        start(slot, subscription);
+        return subscription;
     }
 
-    private void start(int slot, Feed feed) {
-        PeerStream stream = feed.stream;
+    private void start(int slot, SlotSubscription subscription) {
+        PeerStream stream = subscription.stream;
         stop(slot, stream);
-        Feed[] old = of(slot);
-        Feed[] grown = new Feed[old.length + 1];
+        SlotSubscription[] old = of(slot);
+        SlotSubscription[] grown = new SlotSubscription[old.length + 1];
         System.arraycopy(old, 0, grown, 0, old.length);
-        grown[old.length] = feed;
+        grown[old.length] = subscription;
         set(slot, grown);
-        if (!feed.isSyncing) {
+        if (!subscription.isSyncing) {
             require(slot, stream.peer());
-            stream.await(feed.startedAt);
-            if (feed.isComplete()) {
+            stream.await(subscription.startedAt);
+            if (subscription.isComplete()) {
                 completed.run();
             }
         }
-        if (stream.isClosed()) { // a stream's feeds are stopped after it closes, maybe before this one was added
+        if (stream
+                .isClosed()) { // a stream's subscriptions are stopped after it closes, maybe before this one was added
             stop(slot, stream);
         }
     }
 
-    /** Stops a feed without notifying the peer, because the stream is closed or the peer already knows. */
+    /** Stops a subscription without notifying the peer, because the stream is closed or the peer already knows. */
     public void stop(int slot, PeerStream stream) {
-        Feed stopped = find(slot, stream);
+        SlotSubscription stopped = find(slot, stream);
         if (stopped != null) {
             stopped.ended = true;
-            Feed[] feeds = of(slot);
-            Feed[] rest = feeds.length == 1 ? NONE : new Feed[feeds.length - 1];
+            SlotSubscription[] subscriptions = of(slot);
+            SlotSubscription[] rest = subscriptions.length == 1 ? NONE : new SlotSubscription[subscriptions.length - 1];
             int count = 0;
-            for (Feed feed : feeds) {
-                if (feed != stopped) {
-                    rest[count++] = feed;
+            for (SlotSubscription subscription : subscriptions) {
+                if (subscription != stopped) {
+                    rest[count++] = subscription;
                 }
             }
             set(slot, rest);
@@ -315,47 +326,50 @@ public final class InSyncReplicas {
         }
     }
 
-    /** Ends a peer's feed, because it did not apply a record of the (locked) slot that ends at {@code offset}. */
+    /**
+     * Ends a peer's subscription, because it did not apply a record of the (locked) slot that ends at {@code offset}.
+     */
     public void refused(int slot, PeerStream stream, long offset) {
-        Feed feed = find(slot, stream);
-        if (feed != null && feed.startedAt <= offset) { // otherwise the record belongs to an older feed
-            feed.refused = true;
+        SlotSubscription subscription = find(slot, stream);
+        if (subscription != null
+                && subscription.startedAt <= offset) { // otherwise the record belongs to an older subscription
+            subscription.refused = true;
             end(slot, peer -> peer.equals(stream.peer()));
         }
     }
 
-    /** Ends the feeds to all peers that match the predicate. */
+    /** Ends the subscriptions for all peers that match the predicate. */
     public void end(int slot, Predicate<NodeId> peers) {
-        for (Feed feed : of(slot)) {
-            if (peers.test(feed.stream.peer())) {
-                end(slot, feed);
+        for (SlotSubscription subscription : of(slot)) {
+            if (peers.test(subscription.stream.peer())) {
+                end(slot, subscription);
             }
         }
     }
 
     /**
-     * Ends all feeds, because the (locked) slot has changes that the peers did not receive. The peers will compare
-     * their data. A peer that is being compared with the slot at this moment gets the whole slot. This method does
-     * not fail: if there is not enough memory to notify a peer, the peer's whole stream ends.
+     * Ends all subscriptions, because the (locked) slot has changes that the peers did not receive. The peers will
+     * compare their data. A peer that is being compared with the slot at this moment gets the whole slot. This method
+     * does not fail: if there is not enough memory to notify a peer, the peer's whole stream ends.
      */
     public void endAll(Slot slot) {
         slot.position().nextSequence(); // no replica has this number
         slot.listeners().doubt();
-        for (Feed feed : of(slot.index())) {
+        for (SlotSubscription subscription : of(slot.index())) {
             try {
-                end(slot.index(), feed);
+                end(slot.index(), subscription);
             } catch (RuntimeException | Error e) {
-                feed.refused = true;
-                feed.stream.refuse();
+                subscription.refused = true;
+                subscription.stream.refuse();
             }
         }
     }
 
-    /** Ends the feeds to all peers except these owners. */
+    /** Ends the subscriptions for all peers except these owners. */
     public void retain(int slot, List<Member> owners) {
-        for (Feed feed : of(slot)) {
-            if (!isAmong(owners, feed.stream.peer())) {
-                end(slot, feed);
+        for (SlotSubscription subscription : of(slot)) {
+            if (!isAmong(owners, subscription.stream.peer())) {
+                end(slot, subscription);
             }
         }
         forgetFormerReplicas(slot);
@@ -371,22 +385,22 @@ public final class InSyncReplicas {
     }
 
     /**
-     * Asks the feed's peer to confirm that it has all of the (locked) slot. If it does not, its acknowledgement ends
-     * the feed.
+     * Asks the subscription's peer to confirm that it has all of the (locked) slot. If it does not, its acknowledgement
+     * ends the subscription.
      */
-    void confirm(Slot slot, Feed feed) {
+    void confirm(Slot slot, SlotSubscription subscription) {
         RecordWriter record = writers.get()
                 .begin(RecordKind.CONFIRM)
                 .number(slot.index())
                 .number(slot.position().sequence());
         record.end();
-        feed.stream.append(record);
+        subscription.stream.append(record);
     }
 
-    private void end(int slot, Feed feed) {
+    private void end(int slot, SlotSubscription subscription) {
         RecordWriter record = writers.get().begin(RecordKind.UNFOLLOW).number(slot);
         record.end();
-        feed.stream.append(record);
-        stop(slot, feed.stream);
+        subscription.stream.append(record);
+        stop(slot, subscription.stream);
     }
 }

@@ -27,13 +27,13 @@ import java.util.function.Consumer;
  * <p>Thread-safe.
  */
 public final class ReplicaCommitMode implements CommitMode {
-    private static final InSyncReplicas.Feed[] NOBODY = {};
+    private static final InSyncReplicas.SlotSubscription[] NOBODY = {};
 
     private final CommitPath async;
     private final InSyncReplicas inSyncReplicas;
     private final CommitRules rules;
     private final Consumer<Slot> syncAwaited;
-    private final CommitStats figures = new CommitStats();
+    private final CommitStats stats = new CommitStats();
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
 
     /**
@@ -65,8 +65,8 @@ public final class ReplicaCommitMode implements CommitMode {
     }
 
     @Override
-    public CommitStats figures() {
-        return figures;
+    public CommitStats stats() {
+        return stats;
     }
 
     @Override
@@ -83,9 +83,9 @@ public final class ReplicaCommitMode implements CommitMode {
     }
 
     /** Commits in their order. Arrays instead of objects, so that a write makes no garbage. */
-    private static final class Noted implements CommitLedger.Parcel {
+    private static final class Noted implements CommitLedger.PendingCommits {
         Slot[] slots = {};
-        InSyncReplicas.Feed[][] followers = {};
+        InSyncReplicas.SlotSubscription[][] followers = {};
         long[] sequences = {};
         long[] versions = {};
         int[] writeGenerations = {};
@@ -103,7 +103,12 @@ public final class ReplicaCommitMode implements CommitMode {
             writeGenerations = Arrays.copyOf(writeGenerations, capacity); // last, in case the memory runs out
         }
 
-        void add(Slot slot, InSyncReplicas.Feed[] followedBy, long sequence, long version, int writeGeneration) {
+        void add(
+                Slot slot,
+                InSyncReplicas.SlotSubscription[] followedBy,
+                long sequence,
+                long version,
+                int writeGeneration) {
             if (size == writeGenerations.length) {
                 resize(2 * size);
             }
@@ -133,7 +138,7 @@ public final class ReplicaCommitMode implements CommitMode {
         public void commit(Effects effects, long nowMs) {
             Slot slot = effects.slot();
             if (rules.waitsForReplicas()) {
-                InSyncReplicas.Feed[] followedBy = inSyncReplicas.confirming(slot.index());
+                InSyncReplicas.SlotSubscription[] followedBy = inSyncReplicas.confirming(slot.index());
                 async.commit(effects, nowMs);
                 noted.add(
                         slot,
@@ -170,7 +175,7 @@ public final class ReplicaCommitMode implements CommitMode {
         }
 
         @Override
-        public void adopt(Parcel commits) {
+        public void adopt(PendingCommits commits) {
             noted.addAll((Noted) commits, 0);
         }
 
@@ -182,12 +187,12 @@ public final class ReplicaCommitMode implements CommitMode {
 
     /**
      * Commits that were made together. They wait until each of their streams has acknowledged everything up to a
-     * recorded end. If a feed of a commit has ended meanwhile, the present replicas of the slot decide about the
-     * commit.
+     * recorded end. If a subscription of a commit has ended meanwhile, the present replicas of the slot decide about
+     * the commit.
      */
     private final class Batch implements ReplicaCondition {
         private final Slot[] slots;
-        private final InSyncReplicas.Feed[][] followers;
+        private final InSyncReplicas.SlotSubscription[][] followers;
         private final Noted commits;
         private final State[] states;
         private PeerStream[] streams = new PeerStream[2];
@@ -200,7 +205,7 @@ public final class ReplicaCommitMode implements CommitMode {
             this.followers = commits.followers;
             states = new State[slots.length];
             Arrays.fill(states, State.WAITING);
-            for (InSyncReplicas.Feed[] each : followers) {
+            for (InSyncReplicas.SlotSubscription[] each : followers) {
                 awaitAll(each);
             }
             for (int i = 0; i < streamCount; i++) {
@@ -209,11 +214,11 @@ public final class ReplicaCommitMode implements CommitMode {
             }
         }
 
-        /** Adds the streams of the feeds to those that must be acknowledged. */
-        private void awaitAll(InSyncReplicas.Feed[] each) {
-            for (InSyncReplicas.Feed feed : each) {
-                if (!feed.isSyncing) {
-                    indexOf(feed.stream);
+        /** Adds the streams of the subscriptions to those that must be acknowledged. */
+        private void awaitAll(InSyncReplicas.SlotSubscription[] each) {
+            for (InSyncReplicas.SlotSubscription subscription : each) {
+                if (!subscription.isSyncing) {
+                    indexOf(subscription.stream);
                 }
             }
         }
@@ -279,18 +284,18 @@ public final class ReplicaCommitMode implements CommitMode {
         }
 
         /**
-         * Reads the acknowledgement of a feed's stream first, and then whether the feed is over. If the feed is not
-         * over, the acknowledgement means that the peer has applied the commit.
+         * Reads the acknowledgement of a subscription's stream first, and then whether the subscription is over. If the
+         * subscription is not over, the acknowledgement means that the peer has applied the commit.
          */
         private State decide(int commit, boolean anew) {
             boolean some = false;
             boolean waits = false;
             boolean over = false;
-            for (InSyncReplicas.Feed feed : followers[commit]) {
-                if (!feed.isSyncing) {
+            for (InSyncReplicas.SlotSubscription subscription : followers[commit]) {
+                if (!subscription.isSyncing) {
                     some = true;
-                    waits |= feed.stream.acknowledged() < ends[indexOf(feed.stream)];
-                    over |= feed.isOver();
+                    waits |= subscription.stream.acknowledged() < ends[indexOf(subscription.stream)];
+                    over |= subscription.isOver();
                 }
             }
             if (some && !over) {
@@ -300,13 +305,14 @@ public final class ReplicaCommitMode implements CommitMode {
         }
 
         /**
-         * Tells the slot before the client, because a merge discards writes that are not acknowledged. The feeds end
-         * before a merge reads the slot. So if they still run afterwards, the merge knows of this write.
+         * Tells the slot before the client, because a merge discards writes that are not acknowledged. The
+         * subscriptions end before a merge reads the slot. So if they still run afterwards, the merge knows of this
+         * write.
          */
         private State confirm(int commit) {
             slots[commit].position().acknowledge(commits.sequences[commit], commits.versions[commit]);
-            for (InSyncReplicas.Feed feed : followers[commit]) {
-                if (!feed.isSyncing && feed.isOver()) {
+            for (InSyncReplicas.SlotSubscription subscription : followers[commit]) {
+                if (!subscription.isSyncing && subscription.isOver()) {
                     return State.WAITING;
                 }
             }
@@ -333,17 +339,17 @@ public final class ReplicaCommitMode implements CommitMode {
                     return State.CONFIRMED; // handed over: the new primary has received all writes to the slot
                 }
                 inSyncReplicas.forgetFormerReplicas(slot.index());
-                InSyncReplicas.Feed[] present = Arrays.stream(inSyncReplicas.of(slot.index()))
-                        .filter(feed -> !feed.isSyncing && !feed.isOver())
-                        .toArray(InSyncReplicas.Feed[]::new);
+                InSyncReplicas.SlotSubscription[] present = Arrays.stream(inSyncReplicas.of(slot.index()))
+                        .filter(subscription -> !subscription.isSyncing && !subscription.isOver())
+                        .toArray(InSyncReplicas.SlotSubscription[]::new);
                 boolean awaitsReplicas = rules.withoutReplicas() != CommitRules.WithoutReplicas.CONTINUE;
                 if (present.length > 0 && (!awaitsReplicas || inSyncReplicas.includesRequired(slot.index(), present))) {
                     followers[i] = present;
-                    for (InSyncReplicas.Feed feed : present) {
-                        int index = indexOf(feed.stream); // called first, because it may replace the arrays
-                        inSyncReplicas.confirm(slot, feed);
-                        ends[index] = feed.stream.end();
-                        feed.stream.hurry();
+                    for (InSyncReplicas.SlotSubscription subscription : present) {
+                        int index = indexOf(subscription.stream); // called first, because it may replace the arrays
+                        inSyncReplicas.confirm(slot, subscription);
+                        ends[index] = subscription.stream.end();
+                        subscription.stream.hurry();
                     }
                     return State.WAITING;
                 }

@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class ReplicationProgress {
-    private static final InSyncReplicas.Feed[] NOBODY = {};
+    private static final InSyncReplicas.SlotSubscription[] NOBODY = {};
 
     private final InSyncReplicas inSyncReplicas;
     private final Predicate<Slot> isUnmerged;
     private final IntSupplier replicasOfAll;
     private final List<Slot> slots;
-    /** The end of each stream at that moment. A feed that began later began with all these writes. */
+    /** The end of each stream at that moment. A subscription that began later began with all these writes. */
     private final Map<PeerStream, Long> ends = new HashMap<>();
 
-    /** The feeds of each slot at the last update; null if the slot is ignored. */
-    private volatile InSyncReplicas.@Nullable Feed[][] followers;
+    /** The subscriptions of each slot at the last update; null if the slot is ignored. */
+    private volatile InSyncReplicas.@Nullable SlotSubscription[][] followers;
 
     /**
      * Covers all writes up to now.
@@ -50,12 +50,12 @@ public final class ReplicationProgress {
         this.isUnmerged = isUnmerged;
         this.replicasOfAll = replicasOfAll;
         this.slots = slots;
-        this.followers = new InSyncReplicas.Feed[slots.size()][];
+        this.followers = new InSyncReplicas.SlotSubscription[slots.size()][];
         Arrays.fill(followers, NOBODY);
         lookAnew();
-        for (InSyncReplicas.Feed[] each : followers) {
-            for (InSyncReplicas.Feed feed : each == null ? NOBODY : each) {
-                ends.computeIfAbsent(feed.stream, PeerStream::end);
+        for (InSyncReplicas.SlotSubscription[] each : followers) {
+            for (InSyncReplicas.SlotSubscription subscription : each == null ? NOBODY : each) {
+                ends.computeIfAbsent(subscription.stream, PeerStream::end);
             }
         }
         ends.keySet().forEach(PeerStream::hurry);
@@ -67,7 +67,7 @@ public final class ReplicationProgress {
      * use stays as it was.
      */
     public void lookAnew() {
-        InSyncReplicas.@Nullable Feed[][] now = followers.clone();
+        InSyncReplicas.@Nullable SlotSubscription[][] now = followers.clone();
         for (int i = 0; i < now.length; i++) {
             Slot slot = slots.get(i);
             if (slot.isPrimary()) {
@@ -83,8 +83,9 @@ public final class ReplicationProgress {
         followers = now;
     }
 
-    /** The feeds of a (locked) slot that this node did not serve a moment ago; null if the slot is ignored. */
-    private InSyncReplicas.Feed @Nullable [] followersOfOther(Slot slot, InSyncReplicas.Feed @Nullable [] before) {
+    /** The subscriptions of a (locked) slot that this node did not serve a moment ago; null if the slot is ignored. */
+    private InSyncReplicas.SlotSubscription @Nullable [] followersOfOther(
+            Slot slot, InSyncReplicas.SlotSubscription @Nullable [] before) {
         return switch (slot.role()) {
             case PRIMARY -> inSyncReplicas.of(slot.index());
             case PARKED -> before; // the handover is not decided yet
@@ -95,7 +96,7 @@ public final class ReplicationProgress {
     /** The number of replicas that have all writes now. */
     public int replicas() {
         int least = Integer.MAX_VALUE;
-        for (InSyncReplicas.Feed[] each : followers) {
+        for (InSyncReplicas.SlotSubscription[] each : followers) {
             if (each != null) {
                 least = Math.min(least, reached(each));
             }
@@ -106,11 +107,12 @@ public final class ReplicationProgress {
         return slots.isEmpty() ? replicasOfAll.getAsInt() : Math.max(1, replicasOfAll.getAsInt());
     }
 
-    private int reached(InSyncReplicas.Feed[] each) {
+    private int reached(InSyncReplicas.SlotSubscription[] each) {
         int reached = 0;
-        for (InSyncReplicas.Feed feed : each) {
-            boolean has =
-                    !feed.isSyncing && feed.hasReached(Math.max(feed.startedAt, ends.getOrDefault(feed.stream, 0L)));
+        for (InSyncReplicas.SlotSubscription subscription : each) {
+            boolean has = !subscription.isSyncing
+                    && subscription.hasReached(
+                            Math.max(subscription.startedAt, ends.getOrDefault(subscription.stream, 0L)));
             reached += has ? 1 : 0;
         }
         return reached;

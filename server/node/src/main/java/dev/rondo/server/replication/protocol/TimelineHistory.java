@@ -18,7 +18,7 @@ public final class TimelineHistory {
     /** The branch of a change that is older than all known branches. */
     public static final long UNKNOWN = 0;
 
-    /** Older branches are forgotten. The text must fit into a comment of the append-only log. */
+    /** Older branches are forgotten. The text must fit into a comment of the AOF. */
     private static final int MAX_BRANCHES = 16;
 
     /** For each branch, the newest first: its id, and the sequence number of the last change before it. */

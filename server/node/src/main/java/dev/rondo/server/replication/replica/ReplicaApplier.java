@@ -272,9 +272,9 @@ public final class ReplicaApplier {
     }
 
     /** Where a primary stands in the slot's history. The term is null if the primary is already gone. */
-    private record Position(@Nullable Term term, TimelineHistory lineage, long sequence, long version) {
+    private record Position(@Nullable Term term, TimelineHistory timelines, long sequence, long version) {
         void applyTo(SlotState state) {
-            state.position(term, lineage, sequence, version);
+            state.position(term, timelines, sequence, version);
         }
     }
 
@@ -392,7 +392,7 @@ public final class ReplicaApplier {
     private void synced(NodeId from, SlotState state) {
         state.follow(Phase.IN_SYNC, from, streams.life(from));
         journal.completed(state.slot());
-        listener.holdingsChanged();
+        listener.inventoryChanged();
     }
 
     /** Whether the record is the next one. If there is a gap, the replica becomes invalid. */
@@ -483,7 +483,7 @@ public final class ReplicaApplier {
 
     private void invalidate(SlotState state) {
         state.invalidate();
-        listener.holdingsChanged();
+        listener.inventoryChanged();
     }
 
     /**

@@ -10,7 +10,7 @@ public interface ReplicationListener {
      * Called when this node serves other slots than before, when its set of complete replicas changes, or when another
      * node has a complete replica of a slot that this node serves. The caller may hold a slot's lock.
      */
-    void holdingsChanged();
+    void inventoryChanged();
 
     /**
      * Called when a stream from or to this node has ended, so that the replicas that followed it are invalid. This must

@@ -5,7 +5,7 @@ import dev.rondo.server.replication.protocol.Term;
 import dev.rondo.server.replication.protocol.TimelineHistory;
 
 /**
- * What the append-only log keeps of a slot's history: {@code TERM[/LINEAGE[/SEQUENCE/VERSION]]}. The numbers are those
+ * What the AOF keeps of a slot's history: {@code TERM[/TIMELINES[/SEQUENCE/VERSION]]}. The numbers are those
  * of the last acknowledged write. Without them, every write may have been acknowledged. Needs the slot's lock.
  */
 public final class SlotHistoryCodec {
@@ -13,8 +13,8 @@ public final class SlotHistoryCodec {
 
     private SlotHistoryCodec() {}
 
-    static String of(Term term, TimelineHistory lineage) {
-        return term.text() + SEPARATOR + lineage.text();
+    static String of(Term term, TimelineHistory timelines) {
+        return term.text() + SEPARATOR + timelines.text();
     }
 
     /** Adds where the acknowledged writes of the slot end. */

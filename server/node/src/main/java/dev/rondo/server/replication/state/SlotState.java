@@ -120,7 +120,7 @@ public final class SlotState {
 
     // The position of the slot's contents in its history: the term, and the slot's sequence number.
     private @Nullable Term term;
-    private TimelineHistory lineage = TimelineHistory.NONE;
+    private TimelineHistory timelines = TimelineHistory.NONE;
     private long inheritedSequence; // where the slot stood when this node became its primary
     private boolean isRestored; // the replica is from the disk, and was not compared with any other
     private boolean isServedFromDisk; // this node began to serve such a replica, and has been alone since
@@ -259,7 +259,7 @@ public final class SlotState {
 
     /** Takes over a replica from disk, which was complete at its present sequence number in this term. */
     void restore(Term of, TimelineHistory descent) {
-        lineage = descent;
+        timelines = descent;
         become(Phase.MISSING);
         slot.markConsistent();
         begin(of);
@@ -287,7 +287,7 @@ public final class SlotState {
      * complete replica will have.
      */
     public void position(@Nullable Term of, TimelineHistory descent, long sequence, long version) {
-        lineage = descent;
+        timelines = descent;
         begin(of);
         isRestored = false;
         isServedFromDisk = false;
@@ -299,8 +299,8 @@ public final class SlotState {
         position(null, TimelineHistory.NONE, 0, 0);
     }
 
-    public TimelineHistory lineage() {
-        return lineage;
+    public TimelineHistory timelines() {
+        return timelines;
     }
 
     /** Whether the contents include the change that this branch has made with this number, and all changes before. */
@@ -308,7 +308,7 @@ public final class SlotState {
         return sequence == 0
                 || branch != TimelineHistory.UNKNOWN
                         && sequence <= slot.position().sequence()
-                        && lineage.branchOf(sequence) == branch;
+                        && timelines.branchOf(sequence) == branch;
     }
 
     /** Whether a write was acknowledged since this node became the primary. */
@@ -333,7 +333,7 @@ public final class SlotState {
     /** As {@link #serve}, without the consent of the old primary, which may go on writing. */
     public void serveNewBranch(Term own, boolean isAlone, long nowNs) {
         isServedFromDisk = isRestored && isAlone;
-        lineage = lineage.fork(own.branch(), slot.position().sequence());
+        timelines = timelines.fork(own.branch(), slot.position().sequence());
         serve(own, nowNs);
     }
 

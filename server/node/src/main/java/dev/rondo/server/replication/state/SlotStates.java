@@ -89,7 +89,7 @@ public final class SlotStates {
         }
         if (termTexts[slot.index()] == null) {
             Term term = of(slot).term();
-            termTexts[slot.index()] = term == null ? null : SlotHistoryCodec.of(term, of(slot).lineage());
+            termTexts[slot.index()] = term == null ? null : SlotHistoryCodec.of(term, of(slot).timelines());
         }
         return termTexts[slot.index()];
     }

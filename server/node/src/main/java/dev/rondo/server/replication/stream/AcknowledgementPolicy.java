@@ -8,7 +8,7 @@ package dev.rondo.server.replication.stream;
 final class AcknowledgementPolicy {
     static final long INTERVAL_NS = 100_000_000;
 
-    /** A message asks after this many full ones, so that copies need not pause for an answer. */
+    /** A message asks after this many full ones, so that full syncs need not pause for an answer. */
     private static final int FULL_MESSAGES = 2;
     /** With a long backlog, a message asks only after the backlog divided by this number. */
     private static final int PARTS_OF_BACKLOG = 2;
@@ -36,7 +36,7 @@ final class AcknowledgementPolicy {
      * Decides whether the next message asks, and remembers a yes. After a yes, the message must be sent even if empty.
      *
      * @param end the stream's offset after the message
-     * @param needed a client or a copy needs the acknowledgement up to this offset
+     * @param needed a client or a full sync needs the acknowledgement up to this offset
      * @param backlog the bytes that the peer has not acknowledged, whether they were sent or not
      */
     boolean asks(long end, long needed, long backlog, long nowNs) {

@@ -41,7 +41,7 @@ public final class PeerStream implements AutoCloseable {
     /** The peer is asked for its position after this time without a message or an acknowledgement. */
     private static final long PROBE_NS = 1_000_000_000;
 
-    /** Maximum number of arrays that are kept for later messages. Copies fill about this many in one go. */
+    /** Maximum number of arrays that are kept for later messages. Full syncs fill about this many in one go. */
     private static final int MAX_SPARE = 8;
 
     private final long id;
@@ -215,7 +215,7 @@ public final class PeerStream implements AutoCloseable {
         wake();
     }
 
-    /** Wakes a lingering sender if a full message waits. For callers that append much, such as copies. */
+    /** Wakes a lingering sender if a full message waits. For callers that append much, such as full syncs. */
     public void wakeIfMessageIsFull() {
         if (isLingering && hasFullMessage()) {
             wake();
@@ -281,8 +281,8 @@ public final class PeerStream implements AutoCloseable {
     }
 
     /**
-     * How many bytes of copies, digests or merges fit into a backlog of this size; negative if it is longer already.
-     * They leave half of the stream's limit to effects.
+     * How many bytes of full syncs, digests or merges fit into a backlog of this size; negative if it is longer
+     * already. They leave half of the stream's limit to effects.
      */
     public long roomBelow(long maxBacklogBytes) {
         return Math.min(maxBacklogBytes, limitBytes / 2) - backlog();
@@ -358,7 +358,7 @@ public final class PeerStream implements AutoCloseable {
         long needed;
         urgent = false; // reset before the queue is read, so that no later hurry() is lost
         synchronized (this) {
-            // A client needs its answer at once. A copy needs it only after the last message in the queue.
+            // A client needs its answer at once. A full sync needs it only after the last message in the queue.
             needed = full.isEmpty() ? Math.max(lastWanted, lastHurried) : lastHurried;
             isTooSlow = overflowed;
             if (!overflowed && !full.isEmpty()) {

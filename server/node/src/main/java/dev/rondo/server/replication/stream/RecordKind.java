@@ -11,25 +11,26 @@ public enum RecordKind {
      * Slot, sequence, version, states of keys. Replaces EFFECTS if the commands may need keys that are not copied yet.
      */
     STATES(2),
-    /** Slots, each with a description of the replica's copy. Asks the primary for the rest. See {@code SyncRequest}. */
+    /** Slots, each with a description of the replica's data. Asks the primary for the rest. See {@code SyncRequest}. */
     SYNC_REQUEST(3),
     /**
-     * Slot, position, number of keys. A whole copy follows, and the replica drops its old entries. A position is
-     * the epoch of the term, the lineage, the sequence and the version.
+     * Slot, position, number of keys. A full sync follows, and the replica drops its old entries. A position is
+     * the epoch of the term, the timeline history, the sequence and the version.
      */
     SYNC_BEGIN(4),
-    /** Slot, states of keys. This is a part of the copy. */
+    /** Slot, states of keys. This is a part of the full sync. */
     SYNC_ENTRIES(5),
     /**
-     * Slot, number of the piece, bytes. This is a part of a large value in a copy. The last piece of a value also has
-     * its key, version and expiry. No other record for the slot comes between the pieces, unless it ends the copy.
+     * Slot, number of the piece, bytes. This is a part of a large value in a full sync. The last piece of a value also
+     * has its key, version and expiry. No other record for the slot comes between the pieces, unless it ends the full
+     * sync.
      */
     SYNC_PIECE(21),
-    /** Slot. The copy is complete. */
+    /** Slot. The full sync is complete. */
     SYNC_END(6),
     /**
      * Slot, number of the request (0 if the request described no entries), position. The
-     * replica's copy at the time of the request is equal to the primary's. Effects follow from here.
+     * replica's data at the time of the request is equal to the primary's. Effects follow from here.
      */
     CONTINUE(7),
 
@@ -41,7 +42,7 @@ public enum RecordKind {
     SYNC_DIFFERENCES(15),
     /**
      * Slot, number of the request, position, states of keys. With these states, the
-     * replica's copy at the time of the request becomes equal to the primary's. Effects follow from here.
+     * replica's data at the time of the request becomes equal to the primary's. Effects follow from here.
      */
     SYNC_CHANGES(19),
     /** Slot, number of the request. The primary can't use the replica's position. The replica may ask with a digest. */
@@ -51,7 +52,7 @@ public enum RecordKind {
      * primary. It answers with a message.
      */
     HANDOVER(8),
-    /** Slot. The sender stops sending effects of the slot, and the receiver's copy becomes invalid. */
+    /** Slot. The sender stops sending effects of the slot, and the receiver's replica becomes invalid. */
     UNFOLLOW(12),
     /** No fields. This is the first record of a stream, so that the peer learns of the stream at once. */
     HELLO(13),
@@ -72,7 +73,7 @@ public enum RecordKind {
     /** Name, version, code. This is a function library that the sender knows. Empty code means that it was deleted. */
     LIBRARY(16),
     /**
-     * Slot, sequence. There is nothing to apply. The receiver rejects the record unless it has a complete copy that
+     * Slot, sequence. There is nothing to apply. The receiver rejects the record unless it has a complete replica that
      * follows the sender and has reached this sequence number.
      */
     CONFIRM(17),
@@ -93,7 +94,7 @@ public enum RecordKind {
         this.code = (byte) code;
     }
 
-    /** Whether the record begins with a slot, and concerns nothing but the receiver's copy of it. */
+    /** Whether the record begins with a slot, and concerns nothing but the receiver's replica of it. */
     public boolean isForReplica() {
         return switch (this) {
             case EFFECTS,

@@ -25,7 +25,9 @@ public final class StreamReader {
 
     private static final int LENGTH_BYTES = 4;
     private static final byte[] NOTHING = {};
-    /** An array of up to this size is used again for the next incomplete record. It has room for a chunk of a copy. */
+    /**
+     * An array of up to this size is used again for the next incomplete record. It has room for a chunk of a full sync.
+     */
     private static final int MAX_KEPT_BYTES = 256 * 1024;
 
     private long streamId = -1;
@@ -34,7 +36,8 @@ public final class StreamReader {
     private byte[] pending = NOTHING;
     private int pendingSize;
     /**
-     * The slots with records that were not applied. Each acknowledgement names them, and the sender ends their feeds.
+     * The slots with records that were not applied. Each acknowledgement names them, and the sender ends their
+     * subscriptions.
      */
     private final Map<Integer, Long> dropped = new TreeMap<>(); // guarded by this
 
@@ -80,14 +83,14 @@ public final class StreamReader {
     }
 
     /**
-     * Notes that the slot's record before the offset {@code end} was not applied. From then on, this node's copy does
-     * not follow the stream.
+     * Notes that the slot's record before the offset {@code end} was not applied. From then on, this node's replica
+     * does not follow the stream.
      */
     public synchronized void drop(int slot, long end) {
         dropped.put(slot, end);
     }
 
-    /** Called when the sender knows that the slot's records were not applied, or when it begins a new copy. */
+    /** Called when the sender knows that the slot's records were not applied, or when it begins a new full sync. */
     public synchronized void undrop(int slot) {
         dropped.remove(slot);
     }

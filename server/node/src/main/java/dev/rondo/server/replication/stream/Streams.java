@@ -44,7 +44,7 @@ public final class Streams implements AutoCloseable {
      * @param firstId larger than every stream id of this node's earlier incarnations
      * @param limitBytes maximum number of bytes that may wait for one peer; 0 = no limit
      * @param whenOpened appends the first records of a new stream
-     * @param whenBroken stops the feeds of a closed stream
+     * @param whenBroken stops the subscriptions of a closed stream
      */
     public Streams(
             StreamSettings settings,

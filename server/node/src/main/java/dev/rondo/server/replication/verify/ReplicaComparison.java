@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds copies of slots that differ from their primary. A replica that has applied as many effects as its primary must
- * have the same entries, whatever is written meanwhile. The input is the reply of each node to {@code RONDO DIGEST}.
- * Used once, by one thread.
+ * Finds replicas of slots that differ from their primary. A replica that has applied as many effects as its primary
+ * must have the same entries, whatever is written meanwhile. The input is the reply of each node to {@code RONDO
+ * DIGEST}. Used once, by one thread.
  */
 public final class ReplicaComparison {
     private static final int SLOTS = 16384;
@@ -29,22 +29,23 @@ public final class ReplicaComparison {
         }
     }
 
-    /** Copies of consecutive slots with the same numbers. */
-    private record Copies(String node, String primary, int first, int last, long sequence, long digest) {}
+    /** Replicas of consecutive slots with the same numbers. */
+    private record ReplicaRange(String node, String primary, int first, int last, long sequence, long digest) {}
 
     /** A replica with other entries than its primary. Both nodes are given by id. */
     public record Difference(int slot, String primary, String replica) {}
 
     private final Map<String, Served> served = new HashMap<>();
-    private final List<Copies> copies = new ArrayList<>();
+    private final List<ReplicaRange> copies = new ArrayList<>();
     private final List<Difference> differences = new ArrayList<>();
     private final BitSet undecided = new BitSet();
     private int equal;
 
     /**
-     * Adds the copies that a node has of the slots of one primary.
+     * Adds the replicas that a node has of the slots of one primary.
      *
-     * @param primary the id of the node that serves the slots; empty if the copies are incomplete or follow no primary
+     * @param primary the id of the node that serves the slots; empty if the replicas are incomplete or follow no
+     *     primary
      * @param runs four numbers for each run of consecutive slots: the first slot, the last slot, the number of effects
      *     that each has seen (-1 if they changed while the digest was computed), and a digest of the entries
      */
@@ -57,14 +58,14 @@ public final class ReplicaComparison {
                 Arrays.fill(own.sequences, first, last + 1, runs[i + 2]);
                 Arrays.fill(own.digests, first, last + 1, runs[i + 3]);
             } else {
-                copies.add(new Copies(node, primary, first, last, runs[i + 2], runs[i + 3]));
+                copies.add(new ReplicaRange(node, primary, first, last, runs[i + 2], runs[i + 3]));
             }
         }
     }
 
-    /** Compares the copies that were added. */
+    /** Compares the replicas that were added. */
     public ReplicaComparison compare() {
-        for (Copies each : copies) {
+        for (ReplicaRange each : copies) {
             Served original = served.get(each.primary);
             if (each.primary.isEmpty()) {
                 undecided.set(each.first, each.last + 1);
@@ -77,7 +78,7 @@ public final class ReplicaComparison {
         return this;
     }
 
-    private void compare(int slot, Served original, Copies copy) {
+    private void compare(int slot, Served original, ReplicaRange copy) {
         if (original.sequences[slot] != copy.sequence || copy.sequence == UNSETTLED) {
             undecided.set(slot);
         } else if (original.digests[slot] == copy.digest) {
@@ -97,7 +98,7 @@ public final class ReplicaComparison {
         return equal;
     }
 
-    /** The slots with a copy that is incomplete, or that changed during the comparison. */
+    /** The slots with a replica that is incomplete, or that changed during the comparison. */
     public BitSet undecided() {
         return undecided;
     }

@@ -132,7 +132,7 @@ class RaftClusterTest {
     private void hear(NodeId from, long mark, Clock itsClock, List<Heartbeat.Led> led) {
         NodeStatus status = new Heartbeat(ID, null, List.of(), 0, led)
                 .toMessage(new ClusterClock(itsClock, System::nanoTime).reading());
-        receive(from, PeerSender.Kind.NEWS, mark, status.toByteArray());
+        receive(from, PeerSender.Kind.HEARTBEAT, mark, status.toByteArray());
     }
 
     private void receive(NodeId from, PeerSender.Kind kind, long mark, byte[] body) {
@@ -176,8 +176,8 @@ class RaftClusterTest {
         ClockReading ahead = new ClusterClock(() -> System.currentTimeMillis() + hourMs, System::nanoTime).reading();
         byte[] onlyReading = NodeStatus.newBuilder().setClock(ahead).build().toByteArray();
 
-        receive(OTHER.id(), PeerSender.Kind.NEWS, MARK, onlyReading);
-        receive(new NodeId("3".repeat(40)), PeerSender.Kind.NEWS, MARK, onlyReading);
+        receive(OTHER.id(), PeerSender.Kind.HEARTBEAT, MARK, onlyReading);
+        receive(new NodeId("3".repeat(40)), PeerSender.Kind.HEARTBEAT, MARK, onlyReading);
         clock.tick();
 
         assertTrue(clock.nowMs() < System.currentTimeMillis() + hourMs / 2);

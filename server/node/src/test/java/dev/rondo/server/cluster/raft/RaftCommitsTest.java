@@ -239,7 +239,7 @@ public class RaftCommitsTest {
         term.commit();
         assertTrue(write.decide());
         assertNull(write.error(0, 1));
-        assertEquals(0, commits.figures().refused.sum());
+        assertEquals(0, commits.stats().refused.sum());
     }
 
     @Test
@@ -251,7 +251,7 @@ public class RaftCommitsTest {
         nowNs += LONG_NS;
         assertTrue(write.decide());
         assertEquals(IN_DOUBT, write.error(0, 1));
-        assertEquals(1, commits.figures().refused.sum());
+        assertEquals(1, commits.stats().refused.sum());
     }
 
     @Test

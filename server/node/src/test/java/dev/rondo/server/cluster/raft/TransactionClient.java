@@ -154,7 +154,7 @@ final class TransactionClient implements SlotTransactions.Work {
     }
 
     @Override
-    public void ended(CommitLedger.@Nullable Parcel commits) {
+    public void ended(CommitLedger.@Nullable PendingCommits commits) {
         if (commits != null) {
             process.ledger.adopt(commits);
         }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.cluster.CopyCensus;
+import dev.rondo.server.cluster.ReplicaCensus;
 import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulatedRules;
 import dev.rondo.server.cluster.SimulationTrace;
@@ -57,7 +57,7 @@ final class CommitSimulation {
     private final Random random;
     private final SimulationTrace trace;
     private final SimulatedMembers cluster;
-    private final CopyCensus copies;
+    private final ReplicaCensus copies;
     private final boolean haveLogs;
     private final boolean hasSpareNode;
     private final Map<NodeId, CommitLedger> ledgers = new HashMap<>();
@@ -87,7 +87,7 @@ final class CommitSimulation {
         int count = 3 + random.nextInt(2);
         int wanted = 2 + random.nextInt(2);
         this.cluster = new SimulatedMembers(random, SLOTS, wanted, () -> nowNs, trace);
-        this.copies = new CopyCensus(cluster, SLOTS, wanted);
+        this.copies = new ReplicaCensus(cluster, SLOTS, wanted);
         this.haveLogs = random.nextBoolean();
         this.hasSpareNode = count > wanted;
         for (int slot : SLOTS) {
@@ -131,7 +131,7 @@ final class CommitSimulation {
 
     /** Number of copies that needed only the differences. */
     long partialCopies() {
-        return cluster.sum(figures -> figures.partialSlots);
+        return cluster.sum(stats -> stats.partialSlots);
     }
 
     /** Number of slots served from copies that were outdated when the primary died. */

@@ -24,10 +24,10 @@ class ReplicationSimulationTest {
                 SimulationTrace trace = new SimulationTrace(Boolean.getBoolean("rondo.trace"));
                 ReplicationSimulation simulation = new ReplicationSimulation(seed, faults, trace);
                 simulation.run(4000);
-                partial += simulation.sum(figures -> figures.partialSlots);
-                equalBytes += simulation.sum(figures -> figures.equalBytes);
-                continued += simulation.sum(figures -> figures.continuedSlots);
-                large += simulation.sum(figures -> figures.largeValues);
+                partial += simulation.sum(stats -> stats.partialSlots);
+                equalBytes += simulation.sum(stats -> stats.equalBytes);
+                continued += simulation.sum(stats -> stats.continuedSlots);
+                large += simulation.sum(stats -> stats.largeValues);
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
             }

@@ -230,7 +230,7 @@ public final class SimulatedMembers {
         }
     }
 
-    // ---- logs and figures ----
+    // ---- logs and stats ----
 
     /** Logs an event, as a help to find out why a schedule fails. */
     void note(String event) {
@@ -253,7 +253,7 @@ public final class SimulatedMembers {
     /** Sum of a figure over all nodes, including dead ones. */
     long sum(Function<SyncStats, LongAdder> figure) {
         return incarnations.stream()
-                .mapToLong(node -> figure.apply(node.replication.syncFigures()).sum())
+                .mapToLong(node -> figure.apply(node.replication.syncStats()).sum())
                 .sum();
     }
 }

@@ -137,7 +137,7 @@ public final class SimulatedNode {
         bus.connect(member.id(), replication);
     }
 
-    /** Makes the node report its copies as one with an append-only log does. */
+    /** Makes the node report its copies as one with an AOF does. */
     void reportAsWithLog() {
         heldSlots.areKept = () -> true;
     }
@@ -291,7 +291,7 @@ public final class SimulatedNode {
 
     private final class SlotEvents implements ReplicationListener {
         @Override
-        public void holdingsChanged() {
+        public void inventoryChanged() {
             hasNews = true;
         }
 

@@ -47,7 +47,7 @@ class WaitingCommitsTest {
         }
 
         @Override
-        public CommitStats figures() {
+        public CommitStats stats() {
             return new CommitStats();
         }
 
@@ -56,7 +56,7 @@ class WaitingCommitsTest {
             return new Ledger();
         }
 
-        private record Names(List<String> all) implements CommitLedger.Parcel {}
+        private record Names(List<String> all) implements CommitLedger.PendingCommits {}
 
         private final class Ledger implements CommitLedger {
             private final List<String> names = new ArrayList<>();
@@ -79,14 +79,14 @@ class WaitingCommitsTest {
             }
 
             @Override
-            public Parcel handOver(int kept) {
-                Names parcel = new Names(List.copyOf(names.subList(kept, names.size())));
+            public PendingCommits handOver(int kept) {
+                Names pendingCommits = new Names(List.copyOf(names.subList(kept, names.size())));
                 truncate(kept);
-                return parcel;
+                return pendingCommits;
             }
 
             @Override
-            public void adopt(Parcel commits) {
+            public void adopt(PendingCommits commits) {
                 names.addAll(((Names) commits).all);
             }
 

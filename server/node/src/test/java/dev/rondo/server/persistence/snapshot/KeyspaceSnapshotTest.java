@@ -49,8 +49,8 @@ class KeyspaceSnapshotTest {
         try {
             for (int i = 0; i < ROUNDS; i++) {
                 Map<String, String> expected = new HashMap<>();
-                KeyspaceSnapshot image = KeyspaceSnapshot.take(databases, false, () -> collect(expected));
-                assertEquals(expected, written(image));
+                KeyspaceSnapshot snapshot = KeyspaceSnapshot.take(databases, false, () -> collect(expected));
+                assertEquals(expected, written(snapshot));
             }
         } finally {
             isOver.set(true);
@@ -75,12 +75,12 @@ class KeyspaceSnapshotTest {
         return Ascii.string(StringValue.bytes(entry.value())) + " until " + entry.expireAtMs();
     }
 
-    private Map<String, String> written(KeyspaceSnapshot image) throws Exception {
+    private Map<String, String> written(KeyspaceSnapshot snapshot) throws Exception {
         Path file = folder.resolve("file");
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
-            image.write(writer, true, 0);
+            snapshot.write(writer, true, 0);
             writer.finish();
         }
         Map<String, String> found = new HashMap<>();

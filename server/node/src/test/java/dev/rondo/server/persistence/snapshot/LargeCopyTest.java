@@ -161,11 +161,11 @@ class LargeCopyTest {
 
     // ---- files ----
 
-    private Path write(KeyspaceSnapshot image, boolean compresses) throws IOException {
+    private Path write(KeyspaceSnapshot snapshot, boolean compresses) throws IOException {
         Path file = folder.resolve("file");
         try (FileChannel channel = open(file)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
-            image.write(writer, compresses, 0);
+            snapshot.write(writer, compresses, 0);
             writer.finish();
         }
         return file;
@@ -212,7 +212,7 @@ class LargeCopyTest {
             Map<String, String> expected = new HashMap<>();
             Map<PieceWriter, String> forReplica = new HashMap<>();
             List<Value> values = new ArrayList<>();
-            KeyspaceSnapshot image = KeyspaceSnapshot.take(
+            KeyspaceSnapshot snapshot = KeyspaceSnapshot.take(
                     databases,
                     true,
                     () -> forEachKey((name, entry) -> {
@@ -224,7 +224,7 @@ class LargeCopyTest {
                         forReplica.put(pieces, text);
                         values.add(value);
                     }));
-            assertEquals(expected, read(writeDuringChanges(image, round % 2 == 0)));
+            assertEquals(expected, read(writeDuringChanges(snapshot, round % 2 == 0)));
             for (Map.Entry<PieceWriter, String> copy : forReplica.entrySet()) {
                 assertEquals(copy.getValue(), text(received(copy.getKey())));
             }
@@ -249,7 +249,7 @@ class LargeCopyTest {
         }
     }
 
-    private Path writeDuringChanges(KeyspaceSnapshot image, boolean compresses) throws Exception {
+    private Path writeDuringChanges(KeyspaceSnapshot snapshot, boolean compresses) throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
         SplittableRandom choice = random.split();
         CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> {
@@ -260,7 +260,7 @@ class LargeCopyTest {
             }
         });
         try {
-            return write(image, compresses);
+            return write(snapshot, compresses);
         } finally {
             isOver.set(true);
             changes.get();
@@ -312,7 +312,7 @@ class LargeCopyTest {
         to.add(newKey, entry.value());
     }
 
-    /** Adds a key, takes an image, and returns the copy that a change of the key makes. */
+    /** Adds a key, takes a snapshot, and returns the copy that a change of the key makes. */
     private EncodedKeys.Copy copyOf(Value value) {
         locked(slots, () -> {
             Entry entry = slot.add(KEY, value);
@@ -379,12 +379,12 @@ class LargeCopyTest {
         Value value = valueOf(type, 100_000);
         copyOf(value).release(); // loads classes
         copies.clear();
-        SlotSnapshot[] images = new SlotSnapshot[2];
-        locked(slots, () -> Arrays.setAll(images, i -> new SlotSnapshot(slot, copies::add)));
+        SlotSnapshot[] snapshots = new SlotSnapshot[2];
+        locked(slots, () -> Arrays.setAll(snapshots, i -> new SlotSnapshot(slot, copies::add)));
         EncodedKeys encoded = new EncodedKeys(false, false);
         long before = allocatedBytes();
-        images[0].write(encoded, () -> {});
-        locked(List.of(slot), () -> slot.forEach(images[1]::changing));
+        snapshots[0].write(encoded, () -> {});
+        locked(List.of(slot), () -> slot.forEach(snapshots[1]::changing));
         assertEquals(0, encoded.size());
         assertEquals(2, copies.size());
         if (copies.get(0) instanceof LargeCopy copy) {
@@ -424,13 +424,13 @@ class LargeCopyTest {
         locked(
                 slots,
                 () -> values.forEach(value -> slot.add(Ascii.bytes(value.type().redisName()), value)));
-        KeyspaceSnapshot image = KeyspaceSnapshot.take(databases, false, () -> {});
+        KeyspaceSnapshot snapshot = KeyspaceSnapshot.take(databases, false, () -> {});
         locked(slots, () -> slot.forEach(slot::changing));
         assertTrue(values.stream().allMatch(Value::isObserved));
         FileChannel closed = open(folder.resolve("file"));
         closed.close();
-        assertThrows(IOException.class, () -> image.write(new RdbFileWriter(closed), false, 0));
-        image.drop();
+        assertThrows(IOException.class, () -> snapshot.write(new RdbFileWriter(closed), false, 0));
+        snapshot.drop();
         assertTrue(values.stream().noneMatch(Value::isObserved));
     }
 
@@ -442,12 +442,12 @@ class LargeCopyTest {
             slot.add(KEY, 1L);
             other.add(KEY, value);
         });
-        KeyspaceSnapshot image = KeyspaceSnapshot.take(databases, false, () -> {});
+        KeyspaceSnapshot snapshot = KeyspaceSnapshot.take(databases, false, () -> {});
         locked(slots, () -> other.forEach(other::changing));
         FileChannel closed = open(folder.resolve("file"));
         closed.close();
-        assertThrows(IOException.class, () -> image.write(new RdbFileWriter(closed), false, 0));
-        image.drop();
+        assertThrows(IOException.class, () -> snapshot.write(new RdbFileWriter(closed), false, 0));
+        snapshot.drop();
         assertFalse(value.isObserved());
     }
 }

@@ -86,8 +86,8 @@ class SlotSnapshotTest {
     void shortStringsAreWrittenWithoutGarbage() throws IOException {
         add(0, KEYS, 100);
         new SlotSnapshot(slot, copies::add).write(encoded, () -> {}); // loads classes
-        SlotSnapshot image = new SlotSnapshot(slot, copies::add);
-        remove(0, 1); // so the image must look up each key
+        SlotSnapshot snapshot = new SlotSnapshot(slot, copies::add);
+        remove(0, 1); // so the snapshot must look up each key
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (FileChannel channel =
                 FileChannel.open(folder.resolve("file"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -95,7 +95,7 @@ class SlotSnapshotTest {
             file.database(0, 0, 0);
             encoded.writeTo(file);
             long before = threads.getCurrentThreadAllocatedBytes();
-            image.write(encoded, () -> {});
+            snapshot.write(encoded, () -> {});
             long each = (threads.getCurrentThreadAllocatedBytes() - before) / KEYS;
             assertTrue(each < 8, each + " bytes for each key");
         }
@@ -196,11 +196,11 @@ class SlotSnapshotTest {
     @Test
     void theSnapshotFailsIfThereIsNoMemoryToCopyAKey() {
         add(0, 3, 1);
-        SlotSnapshot image = new SlotSnapshot(slot, copy -> {
+        SlotSnapshot snapshot = new SlotSnapshot(slot, copy -> {
             throw new OutOfMemoryError();
         });
         remove(0, 1);
-        assertThrows(IllegalStateException.class, () -> image.write(encoded, () -> {}));
+        assertThrows(IllegalStateException.class, () -> snapshot.write(encoded, () -> {}));
     }
 
     private List<Integer> writtenKeys() throws Exception {

@@ -215,19 +215,19 @@ class SlotsFileTest {
         }
     }
 
-    private Path write(KeyspaceSnapshot image) throws IOException {
+    private Path write(KeyspaceSnapshot snapshot) throws IOException {
         Path file = folder.resolve("image");
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
-            image.write(writer, false, 0);
+            snapshot.write(writer, false, 0);
             writer.finish();
         }
         return file;
     }
 
-    private Map<String, Object> content(KeyspaceSnapshot image) throws IOException, RdbFormatException {
-        Path file = write(image);
+    private Map<String, Object> content(KeyspaceSnapshot snapshot) throws IOException, RdbFormatException {
+        Path file = write(snapshot);
         Map<String, Object> content = new TreeMap<>();
         try (InputStream stream = Files.newInputStream(file)) {
             RdbFileReader.read(
@@ -277,10 +277,10 @@ class SlotsFileTest {
         for (int i = 0; i < 100; i++) {
             set(inOrder.get(1), last + i, 1L);
         }
-        KeyspaceSnapshot image = take();
+        KeyspaceSnapshot snapshot = take();
         set(inOrder.get(1), last + 50, 2L);
         List<String> keys = new ArrayList<>();
-        Path file = write(image);
+        Path file = write(snapshot);
         try (InputStream stream = Files.newInputStream(file)) {
             RdbFileReader.read(stream, Files.size(file), BuiltIns.TYPES, (key, value, atMs) -> {
                 assertEquals(1L, value);

@@ -37,7 +37,7 @@ class HandoverReceiverTest {
     /** Ignores all events. */
     private static final class NoEvents implements ReplicationListener {
         @Override
-        public void holdingsChanged() {}
+        public void inventoryChanged() {}
 
         @Override
         public void replicasLost() {}

@@ -9,24 +9,24 @@ import org.junit.jupiter.api.Test;
 class TimelineHistoryTest {
     @Test
     void aChangeBelongsToTheLastBranchThatBeganBeforeIt() {
-        TimelineHistory lineage = TimelineHistory.NONE.fork(1, 0).fork(2, 10).fork(3, 10);
+        TimelineHistory timelines = TimelineHistory.NONE.fork(1, 0).fork(2, 10).fork(3, 10);
 
-        assertEquals(1, lineage.branchOf(10));
-        assertEquals(3, lineage.branchOf(11));
-        assertEquals("3,a,1,0", lineage.text(), "a branch without changes takes no room");
+        assertEquals(1, timelines.branchOf(10));
+        assertEquals(3, timelines.branchOf(11));
+        assertEquals("3,a,1,0", timelines.text(), "a branch without changes takes no room");
     }
 
     @Test
     void oldBranchesAreForgottenSoThatTheTextFitsIntoTheLog() {
-        TimelineHistory lineage = TimelineHistory.NONE;
+        TimelineHistory timelines = TimelineHistory.NONE;
         long first = Long.MAX_VALUE / 2;
         for (int i = 0; i <= 16; i++) {
-            lineage = TimelineHistory.parse(lineage.fork(-1L - i, first + i).text());
+            timelines = TimelineHistory.parse(timelines.fork(-1L - i, first + i).text());
         }
 
-        assertEquals(TimelineHistory.UNKNOWN, lineage.branchOf(first + 1));
-        assertEquals(-2, lineage.branchOf(first + 2));
-        assertTrue(lineage.text().length() < 600);
+        assertEquals(TimelineHistory.UNKNOWN, timelines.branchOf(first + 1));
+        assertEquals(-2, timelines.branchOf(first + 2));
+        assertTrue(timelines.text().length() < 600);
     }
 
     @Test

@@ -280,7 +280,7 @@ class PeerStreamTest {
                 (broken, reason) -> fail(reason));
     }
 
-    /** Several threads begin feeds; which of them is the first to await its offset is chance. */
+    /** Several threads begin subscriptions; which of them is the first to await its offset is chance. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void awaitedOffsetsAreHeardOfInWhateverOrderTheyCame(boolean ascending) {

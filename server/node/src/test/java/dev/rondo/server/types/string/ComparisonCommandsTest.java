@@ -31,7 +31,7 @@ class ComparisonCommandsTest {
     /**
      * Runs a command on a string, a number, a list and a missing key. Line ends in the reply are written as blanks.
      *
-     * @param effect what replicas and the append-only log get; null for nothing
+     * @param effect what replicas and the AOF get; null for nothing
      */
     private static void assertReplyAndEffect(String command, String reply, String effect) {
         PrimaryAndReplica nodes = new PrimaryAndReplica();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The commands on strings. The keyspace itself knows their values; see {@link datatype.StringType}.
+ * The commands on strings. The keyspace itself knows their values; see {@link dev.rondo.server.datatype.StringType}.
  *
  * @param maxStringBytes maximum length of a string (proto-max-bulk-len)
  */

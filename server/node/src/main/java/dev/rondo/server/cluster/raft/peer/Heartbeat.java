@@ -52,7 +52,7 @@ public record Heartbeat(
      */
     public record Led(int group, long term, long leader, long ageMs, List<Long> others) {}
 
-    /** News of a node that has left no group and heard nobody. */
+    /** The heartbeat of a node that has left no group and heard nobody. */
     public Heartbeat(String cluster, @Nullable MemberId member, List<MemberId> founders, long loaded, List<Led> led) {
         this(cluster, member, founders, loaded, Collections.nCopies(SlotGroups.GROUPS, 0), led, List.of());
     }

@@ -8,7 +8,7 @@ public interface PeerSender {
     /** The kinds of messages. The first byte of each message is the index of its kind, so the order must stay. */
     enum Kind {
         /** A node says its time, and what it knows of the groups. See {@code ClusterClock} and {@link Heartbeat}. */
-        NEWS,
+        HEARTBEAT,
         /** Messages of Raft groups. */
         RAFT,
         /** Asks for a part of a checkpoint. */

@@ -44,8 +44,8 @@ public final class PeerTable {
     /** When each member of the cluster was last heard, by this node or another one. */
     private final Map<Long, Long> seenNs = new HashMap<>();
     /**
-     * The same, but news after a silence counts as if it had waited in a socket during all of it. Otherwise a node that
-     * has paused would count a dead one for longer than the others do.
+     * The same, but a heartbeat after a silence counts as if it had waited in a socket during all of it. Otherwise a
+     * node that has paused would count a dead one for longer than the others do.
      */
     private final Map<Long, Long> surelySeenNs = new HashMap<>();
 
@@ -88,7 +88,7 @@ public final class PeerTable {
         return List.copyOf(raftMessageNs.keySet());
     }
 
-    /** Takes news of a node, which can be this one. */
+    /** Takes a heartbeat of a node, which can be this one. */
     public synchronized void heard(NodeId from, Heartbeat heartbeat) {
         long nowNs = nanoTime.getAsLong();
         Heard last = heard.getOrDefault(from, new Heard(heartbeat, nowNs, nowNs, 0));
@@ -258,7 +258,7 @@ public final class PeerTable {
     }
 
     /** The newest message of a node; null if none came within the last {@code maxAgeNs} nanoseconds. */
-    public synchronized @Nullable Heartbeat newsOf(NodeId node, long maxAgeNs) {
+    public synchronized @Nullable Heartbeat heartbeatOf(NodeId node, long maxAgeNs) {
         Heard last = heard.get(node);
         return last == null || nanoTime.getAsLong() - last.atNs > maxAgeNs ? null : last.heartbeat;
     }
@@ -269,7 +269,7 @@ public final class PeerTable {
      */
     public synchronized boolean isThere(NodeId node, long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
-        return newsOf(node, maxAgeNs) != null
+        return heartbeatOf(node, maxAgeNs) != null
                 || Arrays.stream(leaders)
                         .anyMatch(leader ->
                                 leader != null && leader.node == number(node) && nowNs - leader.atNs <= maxAgeNs);

@@ -1,10 +1,10 @@
 package dev.rondo.server.persistence.aof.file;
 
 /**
- * A command that was read from the log.
+ * A command that was read from the AOF.
  *
  * @param offset its offset in the file
  * @param database the database in which it ran
- * @param version the version of the keys that it writes; 0 if the log does not say, or says it for the whole unit
+ * @param version the version of the keys that it writes; 0 if the AOF does not say, or says it for the whole unit
  */
 public record AofCommand(long offset, int database, byte[][] arguments, long version) {}

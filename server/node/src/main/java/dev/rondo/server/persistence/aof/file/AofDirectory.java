@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folder of an append-only log, with the layout of Redis 7. The manifest names the files in use. Each change
+ * The folder of an AOF, with the layout of Redis 7. The manifest names the files in use. Each change
  * replaces the manifest in one step, so a crash leaves the files of before or after the change. All methods may block.
  * Used by one thread at a time.
  *
@@ -36,7 +36,7 @@ public final class AofDirectory {
     private final Path folder;
     private final String logName;
     private Manifest manifest = Manifest.EMPTY;
-    private Manifest.@Nullable Part unnamed; // the first incremental file of a log that begins anew
+    private Manifest.@Nullable Part unnamed; // the first incremental file of an AOF that begins anew
 
     private AofDirectory(Path folder, String logName) {
         this.folder = folder;
@@ -44,10 +44,10 @@ public final class AofDirectory {
     }
 
     /**
-     * Opens the folder of a log, and creates it if it is missing. Takes over the single file of a Redis before 7.0 as
+     * Opens the folder of an AOF, and creates it if it is missing. Takes over the single file of a Redis before 7.0 as
      * the base file, and deletes what a crash has left.
      *
-     * @param dataFolder the folder that contains the folder of the log
+     * @param dataFolder the folder that contains the folder of the AOF
      * @param folderName Redis's directive {@code appenddirname}
      * @param logName Redis's directive {@code appendfilename}
      * @throws CorruptAofException if the manifest is damaged, or if a file is missing
@@ -57,7 +57,7 @@ public final class AofDirectory {
     }
 
     /**
-     * As the other method, for a caller that does not load the log but {@linkplain #beginAnew begins it anew}. Leaves
+     * As the other method, for a caller that does not load the AOF but {@linkplain #beginAnew begins it anew}. Leaves
      * the single file of an older Redis where it is, since nobody has its content.
      */
     public static AofDirectory openToReplace(Path dataFolder, String folderName, String logName) throws IOException {
@@ -106,7 +106,7 @@ public final class AofDirectory {
         return folder.resolve(logName + ".manifest");
     }
 
-    /** Without a manifest, a new log would overwrite the files of the old one. */
+    /** Without a manifest, a new AOF would overwrite the files of the old one. */
     private void requireNoCommands() throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
             for (Path each : files) {
@@ -187,7 +187,7 @@ public final class AofDirectory {
         return manifest;
     }
 
-    /** The base file; null if the log began with no content. */
+    /** The base file; null if the AOF began with no content. */
     public @Nullable Path base() {
         Manifest.Part base = manifest.base();
         return base == null ? null : path(base);
@@ -211,7 +211,7 @@ public final class AofDirectory {
      *
      * <p>The writer completes a file on disk before it writes commands to the next one. So a file may have a torn end
      * only if there are no commands in the files after it. If the writer has noted that it may have lost changes, the
-     * log ends at this note: it has reported nothing after it as synced.
+     * AOF ends at this note: it has reported nothing after it as synced.
      *
      * @return the ends that are torn or at such a note. {@link AofEnd#cut} must remove the torn ones
      * @throws CorruptAofException if a file is damaged. The consumer has got everything before the damage
@@ -279,8 +279,8 @@ public final class AofDirectory {
     }
 
     /**
-     * Creates the first incremental file of a new log, with a temporary name. It gets its name, also in the manifest,
-     * when {@link #replaceBase} gets the snapshot that the new log begins with. Until then, a restart loads the log of
+     * Creates the first incremental file of a new AOF, with a temporary name. It gets its name, also in the manifest,
+     * when {@link #replaceBase} gets the snapshot that the new AOF begins with. Until then, a restart loads the AOF of
      * before. If there was none, the manifest names no files until then.
      */
     public AofFile beginAnew() throws IOException {
@@ -309,7 +309,7 @@ public final class AofDirectory {
     /**
      * Makes a snapshot the base file, and deletes the files that it replaces.
      *
-     * @param snapshot a file in the folder of the log. Its content is already forced to disk
+     * @param snapshot a file in the folder of the AOF. Its content is already forced to disk
      * @param firstIncrement sequence number of the first incremental file whose commands are not in the snapshot: what
      *     {@link #lastIncrement} was when the snapshot began
      */

@@ -15,7 +15,7 @@ import java.nio.file.StandardOpenOption;
  * @param lostBytes number of bytes after it, which a writer has not completed; 0 if the file is complete
  * @param reason why these bytes are not readable
  * @param isAtLoss whether the writer has noted here that it may have lost changes. Then nothing after this place is
- *     used, and the log must not be continued
+ *     used, and the AOF must not be continued
  */
 public record AofEnd(Path file, long size, long lostBytes, String reason, boolean isAtLoss) {
     private static final int COPY_BYTES = 1 << 20;

@@ -1,7 +1,7 @@
 package dev.rondo.server.persistence.aof.file;
 
 /**
- * Why the log can't keep its promise now.
+ * Why the AOF can't keep its promise now.
  *
  * @param reason for the log and for the error reply to writes
  * @param needsNewBase false if the writer tries again until it succeeds. True if the current file has lost data: only

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a file of commands that {@link AofWriter} or redis-server has written. The commands of a {@link AofWriter} are
+ * Reads a file of commands that {@link AofWriter} or redis-server has written. The commands of an {@link AofWriter} are
  * in blocks with a checksum, and a block is used only if its checksum is correct.
  *
  * <p>If the reader meets something unreadable, either the writer was stopped in the middle, or the file is damaged:

@@ -2,7 +2,7 @@ package dev.rondo.server.persistence.aof.file;
 
 import org.jspecify.annotations.Nullable;
 
-/** Commands that a reader of the log gets together or not at all. The log keeps neither a unit nor its note. */
+/** Commands that a reader of the AOF gets together or not at all. The AOF keeps neither a unit nor its annotation. */
 public interface AofUnit {
     /** The fields of a {@link SlotAnnotation}. A unit that is reused can have them itself. */
     interface Note {
@@ -26,7 +26,7 @@ public interface AofUnit {
     /** A command. Arguments of less than 64 KB are copied when the unit is appended. Others must not change. */
     byte[][] command(int index);
 
-    /** What the log says about the slot of the commands; null on a server without a cluster. */
+    /** What the AOF says about the slot of the commands; null on a server without a cluster. */
     default @Nullable Note note() {
         return null;
     }

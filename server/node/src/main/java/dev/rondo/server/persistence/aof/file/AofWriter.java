@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes commands to the append-only log. Thread-safe. {@link #append} only copies commands into memory, so it may be
+ * Writes commands to the AOF. Thread-safe. {@link #append} only copies commands into memory, so it may be
  * called under a lock. One thread writes them to the file and forces it to disk. With {@link FsyncPolicy#EVERYSEC}, it
  * goes on writing while the disk is busy.
  *
- * <p>A log position is the number of bytes that were appended since the start, over all files.
+ * <p>An AOF position is the number of bytes that were appended since the start, over all files.
  *
  * @see <a href="https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/">Redis persistence</a>
  */
@@ -57,7 +57,7 @@ public final class AofWriter implements AutoCloseable {
     private boolean isEnded;
     private boolean isComplete; // whether everything was on disk at the end
 
-    private final BlockWriter out; // confined to the writer thread like the following fields, except for its figures
+    private final BlockWriter out; // confined to the writer thread like the following fields, except for its stats
     private final Deque<Block> unwritten = new ArrayDeque<>();
     private final Deque<Block> done = new ArrayDeque<>();
     private boolean isFlushing;
@@ -99,9 +99,9 @@ public final class AofWriter implements AutoCloseable {
 
     /**
      * Appends commands that a reader gets together or not at all. Neither blocks nor fails. If there is no memory for
-     * them, the log {@linkplain #failure has a failure} until a new base file is written.
+     * them, the AOF {@linkplain #failure has a failure} until a new base file is written.
      *
-     * @return the log position after the commands. They are safe on disk as soon as {@link #synced} has reached it
+     * @return the AOF position after the commands. They are safe on disk as soon as {@link #synced} has reached it
      */
     public long append(AofUnit unit) {
         synchronized (lock) {
@@ -174,11 +174,11 @@ public final class AofWriter implements AutoCloseable {
     }
 
     /**
-     * Continues the log in another file. Does not block. Everything appended before is written to the current file,
+     * Continues the AOF in another file. Does not block. Everything appended before is written to the current file,
      * which is then forced to disk and closed. Everything appended later is written to the new file.
      *
      * @param next an empty file, which the manifest already names
-     * @return the log position at which the new file begins
+     * @return the AOF position at which the new file begins
      */
     public long rotate(AofFile next) {
         synchronized (lock) {
@@ -224,7 +224,7 @@ public final class AofWriter implements AutoCloseable {
         return appended - out.written() > maxUnwrittenBytes;
     }
 
-    /** Why the log does not accept data now; null if it does. */
+    /** Why the AOF does not accept data now; null if it does. */
     public @Nullable AofFailure failure() {
         return out.failure();
     }

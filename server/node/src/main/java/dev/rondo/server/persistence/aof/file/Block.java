@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands in the form of the log that are written together, with one {@link BlockHeader}. Reused; used by one thread
+ * Commands in the form of the AOF that are written together, with one {@link BlockHeader}. Reused; used by one thread
  * at a time.
  *
  * <p>Large arguments are not copied, because that would hold up everyone who waits to append. So their arrays must not
@@ -189,17 +189,17 @@ final class Block {
         complete = segmentBytes + at - from;
     }
 
-    /** Sets the log position after the block. */
+    /** Sets the AOF position after the block. */
     void end(long newEnd) {
         end = newEnd;
     }
 
-    /** The log position after the block. */
+    /** The AOF position after the block. */
     long end() {
         return end;
     }
 
-    /** Sets the file in which the log continues after this block. */
+    /** Sets the file in which the AOF continues after this block. */
     void next(AofFile file) {
         next = file;
     }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes blocks to the current file, and handles the faults of the disk. Confined to the writer thread, except for the
- * figures that say so.
+ * stats that say so.
  *
  * <p>An error of a write is repaired by a later attempt. An error of {@link AofFile#force} is not: the operating system
  * may have dropped the data, and a second call would succeed without it. So the file is never forced again, and no
@@ -34,8 +34,8 @@ final class BlockWriter {
     private boolean followsLoss; // whether an earlier file has lost data that no base had when this one began
 
     private @Nullable Sync sync; // in progress, or over and not taken yet
-    private long forced; // log position up to which the files were forced
-    private long lossEnds = NO_LOSS; // log position up to which a new base must reach; unknown until the next file
+    private long forced; // AOF position up to which the files were forced
+    private long lossEnds = NO_LOSS; // AOF position up to which a new base must reach; unknown until the next file
     private @Nullable AofFailure loss;
     private @Nullable AofFailure writeFailure;
 
@@ -89,12 +89,12 @@ final class BlockWriter {
         isMarked = false;
     }
 
-    /** The log position up to which everything was written. Any thread may call it. */
+    /** The AOF position up to which everything was written. Any thread may call it. */
     long written() {
         return written;
     }
 
-    /** The log position up to which everything is safe on disk. Any thread may call it. */
+    /** The AOF position up to which everything is safe on disk. Any thread may call it. */
     long synced() {
         return synced;
     }
@@ -122,7 +122,7 @@ final class BlockWriter {
      * Writes the block, and changes to the next file if the block says so. After an exception, the call must be
      * repeated with the same block.
      *
-     * @param coveredByBase log position up to which a base file has all changes, so that nobody needs them here
+     * @param coveredByBase AOF position up to which a base file has all changes, so that nobody needs them here
      */
     void write(Block block, long coveredByBase) throws IOException {
         boolean isCovered = block.end() <= coveredByBase;

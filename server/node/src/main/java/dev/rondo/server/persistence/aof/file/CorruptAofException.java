@@ -3,7 +3,7 @@ package dev.rondo.server.persistence.aof.file;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A file of the log, or the manifest, is damaged in a way that no crash explains. The message names the place. */
+/** A file of the AOF, or the manifest, is damaged in a way that no crash explains. The message names the place. */
 public final class CorruptAofException extends IOException {
     private static final long serialVersionUID = 1L;
 

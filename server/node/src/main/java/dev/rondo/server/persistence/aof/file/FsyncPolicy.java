@@ -1,6 +1,6 @@
 package dev.rondo.server.persistence.aof.file;
 
-/** When the log is forced to disk: the values of Redis's directive {@code appendfsync}. */
+/** When the AOF is forced to disk: the values of Redis's directive {@code appendfsync}. */
 public enum FsyncPolicy {
     /** After each write. All commands that have piled up until then share it. */
     ALWAYS,

@@ -9,7 +9,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of an append-only log, in the text format of Redis 7. Each line has the form {@code file NAME seq NUMBER
+ * The files of an AOF, in the text format of Redis 7. Each line has the form {@code file NAME seq NUMBER
  * type LETTER}. Immutable.
  *
  * @param base the file with the content at the beginning; null if that was empty
@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record Manifest(@Nullable Part base, List<Part> history, List<Part> increments) {
     /**
-     * A file of the log.
+     * A file of the AOF.
      *
-     * @param name its name in the folder of the log
+     * @param name its name in the folder of the AOF
      * @param sequence counts the files of the same type from 1
      */
     public record Part(String name, long sequence) {}
 
-    /** The manifest of a new log. */
+    /** The manifest of a new AOF. */
     public static final Manifest EMPTY = new Manifest(null, List.of(), List.of());
 
     /** Maximum length of a line with its line break, as in Redis (MANIFEST_MAX_LINE). */
@@ -166,7 +166,7 @@ public record Manifest(@Nullable Part base, List<Part> history, List<Part> incre
         return isPlain ? name : quoted.append('"').toString();
     }
 
-    /** Whether the lines for the files of a log with this name are short enough. */
+    /** Whether the lines for the files of an AOF with this name are short enough. */
     static boolean canHave(String logName) {
         return quoted(logName).length() < MAX_LINE_BYTES / 2;
     }

@@ -3,11 +3,11 @@ package dev.rondo.server.persistence.aof.file;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line in the log of a cluster node, before the effects of each change: the position that the slot has after the
+ * A line in the AOF of a cluster node, before the effects of each change: the position that the slot has after the
  * change. Redis takes the line for a comment.
  *
  * @param term the term of the slot's history, without spaces; {@link #UNKNOWN} if the contents are incomplete;
- *     null if the term is that of the slot's last note
+ *     null if the term is that of the slot's last annotation
  * @param sequence the number of the last write in this slot
  * @param version the version of the last write
  * @param nowMs Unix time in milliseconds at which the commands ran; 0 if no key may expire in a replay
@@ -20,7 +20,7 @@ public record SlotAnnotation(int slot, @Nullable String term, long sequence, lon
     static final String PREFIX = "#SLOT ";
     private static final int MIN_FIELDS = 5;
 
-    /** Reads a line of the log. Returns null if it is another comment. */
+    /** Reads a line of the AOF. Returns null if it is another comment. */
     static @Nullable SlotAnnotation parse(String line) throws UnreadableException {
         if (!line.startsWith(PREFIX)) {
             return null;

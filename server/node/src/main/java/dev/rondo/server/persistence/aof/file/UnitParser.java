@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads units from a log: single commands and transactions. Consumes SELECT, MULTI and EXEC. Allocates memory only for
+ * Reads units from an AOF: single commands and transactions. Consumes SELECT, MULTI and EXEC. Allocates memory only for
  * bytes that the file has, whatever lengths it claims. Used by one thread at a time.
  */
 final class UnitParser {

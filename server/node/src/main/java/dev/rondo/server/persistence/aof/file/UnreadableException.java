@@ -2,7 +2,7 @@ package dev.rondo.server.persistence.aof.file;
 
 import static java.util.Objects.requireNonNull;
 
-/** The bytes at the current place are not what a log has there. {@link AofReader} decides what this means. */
+/** The bytes at the current place are not what an AOF has there. {@link AofReader} decides what this means. */
 final class UnreadableException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -70,7 +70,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void damagedNewsAreRefused() {
+    void damagedHeartbeatsAreRefused() {
         byte[] bytes = new Heartbeat("cluster", MEMBER, List.of(MEMBER), 2, List.of(led(1, 2)))
                 .toMessage(CLOCK)
                 .toByteArray();

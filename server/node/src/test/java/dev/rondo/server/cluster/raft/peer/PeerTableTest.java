@@ -77,16 +77,16 @@ class PeerTableTest {
     }
 
     @Test
-    void oldNewsDoNotCount() {
+    void oldHeartbeatsDoNotCount() {
         Heartbeat first = heartbeat(ONE);
         peerTable.heard(ONE, first);
         peerTable.heard(THREE, new Heartbeat("", null, List.of(), 0, List.of()));
         nowNs += MAX_AGE_NS;
         peerTable.heard(TWO, heartbeat(TWO));
-        assertEquals(first, peerTable.newsOf(ONE, MAX_AGE_NS));
+        assertEquals(first, peerTable.heartbeatOf(ONE, MAX_AGE_NS));
         assertEquals(2, peerTable.present(MAX_AGE_NS).size(), "a node without an identity is not present");
         nowNs++;
-        assertNull(peerTable.newsOf(ONE, MAX_AGE_NS));
+        assertNull(peerTable.heartbeatOf(ONE, MAX_AGE_NS));
         assertEquals(List.of(member(TWO)), peerTable.present(MAX_AGE_NS));
     }
 

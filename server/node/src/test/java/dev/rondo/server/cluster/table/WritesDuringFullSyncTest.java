@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A slot is copied while clients change it. Large values go in pieces. The tests run the nodes step by step. */
-class WritesDuringCopyTest {
+/** A slot gets a full sync while clients change it. Large values go in pieces. The tests run the nodes step by step. */
+class WritesDuringFullSyncTest {
     private static final int SLOT = 77;
     private static final int OTHER_SLOT = 78;
     private static final long NOW_MS = 1_700_000_000_000L;
@@ -36,7 +36,7 @@ class WritesDuringCopyTest {
     private final SimulatedNode primary = node(0);
     private final SimulatedNode replica = node(1);
     private final List<SimulatedNode> both = List.of(primary, replica);
-    private final SyncStats figures = primary.replication.syncFigures();
+    private final SyncStats stats = primary.replication.syncStats();
 
     private SimulatedNode node(int i) {
         return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
@@ -78,7 +78,7 @@ class WritesDuringCopyTest {
     }
 
     private void stepUntilSent(long bytes) {
-        for (int steps = 0; figures.sentBytes.sum() < bytes; steps++) {
+        for (int steps = 0; stats.sentBytes.sum() < bytes; steps++) {
             assertTrue(steps < 10_000, "the copy has stopped");
             step();
         }
@@ -169,8 +169,8 @@ class WritesDuringCopyTest {
                 write("APPEND large ," + steps);
             }
         });
-        assertEquals(1, figures.largeValues.sum());
-        assertEquals(0, figures.failedSlots.sum());
+        assertEquals(1, stats.largeValues.sum());
+        assertEquals(0, stats.failedSlots.sum());
     }
 
     @Test
@@ -183,8 +183,8 @@ class WritesDuringCopyTest {
                 write("APPEND a ," + steps, "APPEND b ," + steps, "SET small " + steps);
             }
         });
-        assertTrue(figures.largeValues.sum() <= 3, figures.largeValues + " values were sent");
-        assertEquals(0, figures.failedSlots.sum());
+        assertTrue(stats.largeValues.sum() <= 3, stats.largeValues + " values were sent");
+        assertEquals(0, stats.failedSlots.sum());
     }
 
     /** The state of the third key would wait in memory once for each transaction. */
@@ -200,7 +200,7 @@ class WritesDuringCopyTest {
             write("APPEND almost ,", "APPEND almost " + i);
         }
         finishCopy(steps -> {});
-        assertEquals(0, figures.failedSlots.sum());
+        assertEquals(0, stats.failedSlots.sum());
     }
 
     @Test
@@ -236,7 +236,7 @@ class WritesDuringCopyTest {
         write("SET other " + LARGE);
         write("SET small x");
         finishCopy(steps -> {});
-        assertEquals(0, figures.failedSlots.sum());
+        assertEquals(0, stats.failedSlots.sum());
     }
 
     @Test
@@ -274,7 +274,7 @@ class WritesDuringCopyTest {
                 write("SET small " + steps);
             }
         });
-        assertEquals(0, figures.failedSlots.sum());
+        assertEquals(0, stats.failedSlots.sum());
     }
 
     @Test
@@ -286,6 +286,6 @@ class WritesDuringCopyTest {
             write("SET small " + "y".repeat(100));
         }
         finishCopy(steps -> {});
-        assertEquals(1, figures.failedSlots.sum());
+        assertEquals(1, stats.failedSlots.sum());
     }
 }

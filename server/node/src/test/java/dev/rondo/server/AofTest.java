@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The append-only log of a server without a cluster, from the start to the restart. */
-class AppendLogTest {
+/** The AOF of a server without a cluster, from the start to the restart. */
+class AofTest {
     @TempDir
     Path folder;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** INFO and other long descriptions of a node that has one event loop. */
 @Timeout(60)
-class ReportsTest {
+class SlowRepliesTest {
     /** Runs in the middle of the next INFO, which asks the clock for microseconds. */
     private final AtomicReference<Runnable> inNextInfo = new AtomicReference<>(() -> {});
 

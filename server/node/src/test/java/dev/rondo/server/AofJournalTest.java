@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a cluster node keeps on disk, and what a server without a cluster finds there. */
-class SlotLogTest {
+class AofJournalTest {
     @TempDir
     Path folder;
 

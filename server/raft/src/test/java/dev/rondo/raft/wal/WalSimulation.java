@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Writes random records to a log. Disks fail and nodes crash at random steps, also while the log is opened. After each
  * restart, the log must have all finished writes, and the one that was interrupted up to some record.
  */
-final class LogSimulation {
+final class WalSimulation {
     private static final int WRITES = 150;
     private static final int GROUPS = 4;
     private static final int SEGMENT_BYTES = 2048;
@@ -32,7 +32,7 @@ final class LogSimulation {
     private long term;
     private int restarts;
 
-    LogSimulation(long seed) {
+    WalSimulation(long seed) {
         random = new Random(seed);
     }
 

@@ -10,22 +10,22 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 
-/** Counts the complete copies in a simulated cluster, to decide whether it can take the next fault. */
-public final class CopyCensus {
+/** Counts the complete replicas in a simulated cluster, to decide whether it can take the next fault. */
+public final class ReplicaCensus {
     private final SimulatedMembers cluster;
     private final int[] slots;
     private final int wanted;
 
-    /** Expects {@code wanted} copies of each slot, including the primary's. */
-    public CopyCensus(SimulatedMembers cluster, int[] slots, int wanted) {
+    /** Expects {@code wanted} replicas of each slot, including the primary's. */
+    public ReplicaCensus(SimulatedMembers cluster, int[] slots, int wanted) {
         this.cluster = cluster;
         this.slots = slots;
         this.wanted = wanted;
     }
 
     /**
-     * Whether every slot has all its copies, according to both its owners and its primary. One side is not enough: a
-     * node that was excluded without noticing it regards an old copy as complete until the new stream of the primary
+     * Whether every slot has all its replicas, according to both its owners and its primary. One side is not enough: a
+     * node that was excluded without noticing it regards an old replica as complete until the new stream of the primary
      * corrects this.
      */
     public boolean areComplete() {
@@ -47,8 +47,8 @@ public final class CopyCensus {
     }
 
     /**
-     * Whether every slot has enough complete copies, on any nodes, according to both the primary and the holders. Slots
-     * may still be about to move, and a node that has returned may still have entries to merge.
+     * Whether every slot has enough complete replicas, on any nodes, according to both the primary and the holders.
+     * Slots may still be about to move, and a node that has returned may still have entries to merge.
      */
     public boolean areEnough() {
         for (int index : slots) {
@@ -72,9 +72,9 @@ public final class CopyCensus {
     }
 
     /**
-     * Counts the complete copies that both the primary and the holder confirm. One side is not enough: the primary may
-     * count a replica that is gone, and the holder a copy that was complete only earlier. The newest table must also
-     * list the holder. Otherwise the holder drops its copy as soon as it gets that table.
+     * Counts the complete replicas that both the primary and the holder confirm. One side is not enough: the primary
+     * may count a replica that is gone, and the holder a replica that was complete only earlier. The newest table must
+     * also list the holder. Otherwise the holder drops its replica as soon as it gets that table.
      */
     private int copies(SimulatedNode server, int index) {
         ConfirmedReplicas followers = server.replication.followers();
@@ -117,7 +117,7 @@ public final class CopyCensus {
         return true;
     }
 
-    /** Whether the node says that the (locked) slot is a complete copy of this primary. */
+    /** Whether the node says that the (locked) slot is a complete replica of this primary. */
     private static boolean follows(SimulatedNode node, Slot slot, NodeId primary) {
         return slot.role() == Slot.Role.REPLICA
                 && slot.isInSync()

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What happens to copies that are incomplete or no longer complete. The tests run the nodes step by step. */
-class StaleCopyTest {
+/** What happens to replicas that are incomplete or no longer complete. The tests run the nodes step by step. */
+class StaleReplicaTest {
     private static final int SLOT = 77;
     private static final int OTHER_SLOT = 78;
     private static final long NOW_MS = 1_700_000_000_000L;
@@ -105,7 +105,9 @@ class StaleCopyTest {
         }
     }
 
-    /** Checks that the second node gives up its copy, and soon has a copy equal to that of the first node again. */
+    /**
+     * Checks that the second node gives up its replica, and soon has a replica equal to that of the first node again.
+     */
     private void expectComparison() {
         quiet();
         assertFalse(second.slotInventory().isInSync(SLOT));
@@ -230,7 +232,9 @@ class StaleCopyTest {
         assertTrue(locked(second, (Slot slot) -> slot.deletions().hasAny()));
     }
 
-    /** Breaks the stream between the first two nodes. The second node notices, but does not ask for a new copy yet. */
+    /**
+     * Breaks the stream between the first two nodes. The second node notices, but does not ask for a new replica yet.
+     */
     private void interruptWhileWriting(String value) {
         bus.cut(first.id(), second.id());
         write("SET late " + value);

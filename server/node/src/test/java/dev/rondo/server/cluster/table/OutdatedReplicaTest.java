@@ -26,11 +26,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * How a node comes to serve a slot from a copy that is not in sync, although no stream broke before the fault, and how
- * it gets the writes that it lacks. Mode {@code replica} loses no confirmed write in these cases. The tests run the
+ * How a node comes to serve a slot from a replica that is not in sync, although no stream broke before the fault, and
+ * how it gets the writes that it lacks. Mode {@code replica} loses no confirmed write in these cases. The tests run the
  * nodes step by step.
  */
-class OutdatedCopyTest {
+class OutdatedReplicaTest {
     private static final int SLOT = 77;
     private static final long NOW_MS = 1_700_000_000_000L;
 
@@ -220,7 +220,7 @@ class OutdatedCopyTest {
         SlotTable without =
                 table(3, second, third).owners(SLOT, ids(second, third)).build();
         replaceFirstAndForgetADeletion(without);
-        publish(without, third); // its request for a new copy is lost
+        publish(without, third); // its request for a new replica is lost
 
         view(second, third);
         publish(table(4, all).owners(SLOT, ids(second, third)).build(), second, third);
@@ -330,13 +330,13 @@ class OutdatedCopyTest {
         return SimulatedCommands.outcome(commit, this::pass);
     }
 
-    /** Lets a second pass, and processes everything that is possible. Nobody repeats a request for a copy. */
+    /** Lets a second pass, and processes everything that is possible. Nobody repeats a request for a replica. */
     private void pass() {
         nowNs += 1_000_000_000L;
         bus.runUntilQuiet(List.of(all));
     }
 
-    /** Lets all replicas get their copies. */
+    /** Lets all replicas get their replicas. */
     private void settle() {
         for (int round = 0; round < 5; round++) {
             Stream.of(all).forEach(node -> node.roles.requestMissing());

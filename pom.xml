@@ -469,22 +469,21 @@
           <version>3.9.0</version>
         </plugin>
         <plugin>
-          <groupId>io.github.ascopes</groupId>
-          <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version> <!-- the last one that runs on Maven 3.8 -->
+          <groupId>com.github.os72</groupId>
+          <artifactId>protoc-jar-maven-plugin</artifactId>
+          <version>3.11.4</version> <!-- runs on Maven 3.6.3, which Ubuntu 22.04 has -->
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
-            <liteOnly>true</liteOnly>
-            <ignoreProjectDependencies>true</ignoreProjectDependencies>
-            <failOnMissingSources>false</failOnMissingSources>
-            <sourceDirectories>
-              <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
-            </sourceDirectories>
+            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}</protocArtifact>
+            <inputDirectories>
+              <inputDirectory>src/main/proto</inputDirectory>
+            </inputDirectories>
+            <outputDirectory>${project.build.directory}/generated-sources/protobuf</outputDirectory>
+            <outputOptions>lite</outputOptions>
           </configuration>
           <executions>
             <execution>
               <goals>
-                <goal>generate</goal>
+                <goal>run</goal>
               </goals>
             </execution>
           </executions>
@@ -525,7 +524,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>3.8.1</version>
+                  <version>3.6.3</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>17</version>

@@ -46,8 +46,8 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
+        <groupId>com.github.os72</groupId>
+        <artifactId>protoc-jar-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -39,7 +39,7 @@ public final class ReplyScanner {
             missing = 1;
         }
         while (missing > 0) {
-            int end = lineEnd(input, limit);
+            int end = lineEnd(input, position, limit);
             if (end < 0) {
                 return false;
             }
@@ -66,8 +66,9 @@ public final class ReplyScanner {
         return true;
     }
 
-    private int lineEnd(byte[] input, int limit) {
-        for (int at = position; at < limit - 1; at++) {
+    /** The index of the next CRLF, or -1 if it has not arrived. */
+    static int lineEnd(byte[] input, int from, int limit) {
+        for (int at = from; at < limit - 1; at++) {
             if (input[at] == '\r') {
                 return at;
             }

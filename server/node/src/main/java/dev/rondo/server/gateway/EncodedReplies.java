@@ -1,8 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.resp.ProtocolException;
-import dev.rondo.server.resp.ReplyScanner;
+import dev.rondo.server.resp.ReplyReader;
 import dev.rondo.server.resp.ReplyWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,21 +25,14 @@ final class EncodedReplies {
 
     /** As {@link #elements}, without copying them. */
     static List<ByteBuffer> slices(byte[] reply) {
-        int end = headerEnd(reply);
         if (reply[0] != '*' && reply[0] != '~' && reply[0] != '%' || reply[1] == '-') {
             return List.of();
         }
         List<ByteBuffer> elements = new ArrayList<>();
-        ReplyScanner scanner = new ReplyScanner();
-        scanner.moveBy(end);
-        int from = end;
-        try {
-            while (from < reply.length && scanner.isComplete(reply, reply.length)) {
-                elements.add(ByteBuffer.wrap(reply, from, scanner.position() - from));
-                from = scanner.position();
-            }
-        } catch (ProtocolException e) { // the link has scanned the same bytes before
-            throw new IllegalStateException(e);
+        ReplyReader reader = new ReplyReader(reply);
+        reader.readNumber();
+        while (reader.position() < reply.length) {
+            elements.add(reader.readEncoded());
         }
         return elements;
     }
@@ -69,13 +61,7 @@ final class EncodedReplies {
 
     /** The number in an integer reply, or the number of elements of an array. */
     static long number(byte[] reply) {
-        return number(reply, 1);
-    }
-
-    /** The number from an index to the end of its line; 0 if there is none. */
-    static long number(byte[] reply, int from) {
-        int to = lineEnd(reply, from) - 2;
-        return Ascii.isLong(reply, from, to) ? Ascii.toLong(reply, from, to) : 0;
+        return new ReplyReader(reply).readNumber();
     }
 
     static byte[] integer(long value) {
@@ -102,15 +88,8 @@ final class EncodedReplies {
 
     /** The index after the first line. */
     static int headerEnd(byte[] reply) {
-        return lineEnd(reply, 0);
-    }
-
-    /** The index after the line that starts at {@code from}. */
-    static int lineEnd(byte[] reply, int from) {
-        int end = from;
-        while (reply[end] != '\n') {
-            end++;
-        }
-        return end + 1;
+        ReplyReader reader = new ReplyReader(reply);
+        reader.readNumber();
+        return reader.position();
     }
 }

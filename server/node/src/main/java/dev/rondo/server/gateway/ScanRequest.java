@@ -2,6 +2,7 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.server.command.ScanCursor;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyReader;
 import java.util.function.Consumer;
 
 /**
@@ -37,11 +38,11 @@ final class ScanRequest {
             onReply.accept(reply);
             return;
         }
-        int cursorAt =
-                EncodedReplies.lineEnd(reply, EncodedReplies.headerEnd(reply)); // its digits, behind their length
-        int keysAt = EncodedReplies.lineEnd(reply, cursorAt);
-        long next = ScanCursor.unguided(EncodedReplies.number(reply, cursorAt));
-        boolean hasKeys = EncodedReplies.number(reply, keysAt + 1) > 0;
+        ReplyReader reader = new ReplyReader(reply);
+        reader.readNumber(); // two elements: the cursor and the keys
+        long next = ScanCursor.unguided(Ascii.toLong(reader.readString()));
+        int keysAt = reader.position();
+        boolean hasKeys = reader.readNumber() > 0;
         if (!hasKeys && next != 0 && steps < MAX_STEPS) {
             start(next);
         } else {

@@ -5,6 +5,7 @@ import dev.rondo.lua.LuaTable;
 import dev.rondo.lua.NumberText;
 import dev.rondo.lua.VirtualMachine;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyReader;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,11 @@ import org.jspecify.annotations.Nullable;
 /** Converts the reply of a command to a value for a script, by the rules of Redis. */
 final class ReplyParser {
     private final VirtualMachine machine;
-    private final byte[] bytes;
-    private int at;
+    private final ReplyReader reader;
 
     private ReplyParser(VirtualMachine machine, byte[] bytes) {
         this.machine = machine;
-        this.bytes = bytes;
+        this.reader = new ReplyReader(bytes);
     }
 
     /** Converts a complete reply. */
@@ -26,49 +26,29 @@ final class ReplyParser {
     }
 
     private @Nullable Object value() {
-        char type = (char) bytes[at++];
+        char type = reader.peekType();
         return switch (type) {
-            case ':' -> (double) number();
-            case '+' -> field("ok", line());
-            case '-' -> ErrorTable.ofCommand(ErrorTable.withCode("-" + Ascii.string(line())));
+            case ':' -> (double) reader.readNumber();
+            case '+' -> field("ok", reader.readLine());
+            case '-' -> ErrorTable.ofCommand(ErrorTable.withCode("-" + Ascii.string(reader.readLine())));
             case '$' -> string();
-            case '*' -> array(number());
-            case '%' -> map(number());
-            case '~' -> set(number());
+            case '*' -> array(reader.readNumber());
+            case '%' -> map(reader.readNumber());
+            case '~' -> set(reader.readNumber());
             case '_' -> {
-                line();
+                reader.readLine();
                 yield null;
             }
-            case '#' -> line()[0] == 't';
+            case '#' -> reader.readLine()[0] == 't';
             case ',' -> {
                 LuaTable table = machine.newTable(0, 0);
-                table.put("double", NumberText.parse(line(), 0).value());
+                table.put("double", NumberText.parse(reader.readLine(), 0).value());
                 yield table;
             }
-            case '(' -> field("big_number", line());
+            case '(' -> field("big_number", reader.readLine());
             case '=' -> verbatim();
             default -> throw new IllegalStateException("no reply starts with " + type);
         };
-    }
-
-    private byte[] line() {
-        int end = at;
-        while (bytes[end] != '\r') {
-            end++;
-        }
-        byte[] line = Arrays.copyOfRange(bytes, at, end);
-        at = end + 2;
-        return line;
-    }
-
-    private long number() {
-        int end = at;
-        while (bytes[end] != '\r') {
-            end++;
-        }
-        long number = Ascii.toLong(bytes, at, end);
-        at = end + 2;
-        return number;
     }
 
     private LuaTable field(String name, byte[] value) {
@@ -78,14 +58,12 @@ final class ReplyParser {
     }
 
     private Object string() {
-        int length = (int) number();
+        int length = (int) reader.readNumber();
         if (length < 0) {
             return false;
         }
         machine.spendBytes(length);
-        LuaString string = LuaString.of(Arrays.copyOfRange(bytes, at, at + length));
-        at += length + 2;
-        return string;
+        return LuaString.of(reader.readContent(length));
     }
 
     private Object array(long count) {
@@ -121,13 +99,12 @@ final class ReplyParser {
     }
 
     private LuaTable verbatim() {
-        int length = (int) number();
+        byte[] text = reader.readString();
         LuaTable string = machine.newTable(0, 0);
-        string.put("string", LuaString.of(Arrays.copyOfRange(bytes, at + 4, at + length)));
-        string.put("format", LuaString.of(Arrays.copyOfRange(bytes, at, at + 3)));
+        string.put("string", LuaString.of(Arrays.copyOfRange(text, 4, text.length)));
+        string.put("format", LuaString.of(Arrays.copyOfRange(text, 0, 3)));
         LuaTable table = machine.newTable(0, 0);
         table.put("verbatim_string", string);
-        at += length + 2;
         return table;
     }
 }

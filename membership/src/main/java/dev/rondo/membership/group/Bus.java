@@ -319,11 +319,6 @@ final class Bus implements AutoCloseable {
         }
     }
 
-    /** Number of nodes in the view, including this one. */
-    int size() {
-        return addresses.size();
-    }
-
     long refusedCalls() {
         return discovery.refusedCalls() + sockets.violations();
     }

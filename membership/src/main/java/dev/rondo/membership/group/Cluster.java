@@ -77,11 +77,6 @@ public final class Cluster implements AutoCloseable {
         return membership.table();
     }
 
-    /** This node as it announces itself. */
-    public Member self() {
-        return membership.self();
-    }
-
     /** The members that can be reached now, including this one, sorted by id. */
     public List<Member> reachable() {
         return membership.reachable();

@@ -142,10 +142,6 @@ final class Membership implements AutoCloseable {
         return table;
     }
 
-    Member self() {
-        return self;
-    }
-
     Identity identity() {
         return identity;
     }

@@ -15,17 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Agreement {
 
-    private final int version;
+    private final int version; // the highest one that both nodes speak
     private final @Nullable SSLContext tls;
 
     Agreement(int version, @Nullable SSLContext tls) {
         this.version = version;
         this.tls = tls;
-    }
-
-    /** The highest protocol version that both nodes speak. */
-    public int version() {
-        return version;
     }
 
     /** Returns the engine for the rest of the connection; null if the nodes have agreed to use no secret. */

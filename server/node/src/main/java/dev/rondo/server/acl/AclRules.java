@@ -18,10 +18,6 @@ public final class AclRules {
         this.allChannels = allChannels;
     }
 
-    public CommandCatalog catalog() {
-        return catalog;
-    }
-
     /** Creates a user to which no rule was applied. */
     User newUser(String name) {
         return new User(new UserRules(name, allChannels.getAsBoolean()));

@@ -107,32 +107,6 @@ public final class Replication implements SlotHistory, AutoCloseable {
      * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
      */
     public Replication(
-            Keyspace keyspace,
-            NodeId self,
-            ReplicationTransport bus,
-            long firstStreamId,
-            LongSupplier limitBytes,
-            Supplier<SlotTable> table,
-            UnaryOperator<byte[][]> keysOf,
-            EffectApplier applier,
-            ReplicationListener listener,
-            MessageSink messages) {
-        this(
-                ReplicationSettings.DEFAULT,
-                keyspace,
-                self,
-                bus,
-                firstStreamId,
-                limitBytes,
-                table,
-                keysOf,
-                applier,
-                listener,
-                messages);
-    }
-
-    /** As the other constructor, with other settings. */
-    public Replication(
             ReplicationSettings settings,
             Keyspace keyspace,
             NodeId self,

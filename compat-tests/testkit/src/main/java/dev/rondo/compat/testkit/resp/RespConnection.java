@@ -78,16 +78,6 @@ public final class RespConnection implements Closeable {
         return read();
     }
 
-    public Reply command(byte[]... args) {
-        List<String> texts = new ArrayList<>();
-        for (byte[] arg : args) {
-            texts.add(new String(arg, ISO_8859_1));
-        }
-        queue(texts);
-        flush();
-        return read();
-    }
-
     /** Queues a command. {@link #flush} sends all queued commands in one write. */
     public void queue(List<String> args) {
         putAscii("*" + args.size() + "\r\n");

@@ -70,6 +70,7 @@
     <palantir.version>2.74.0</palantir.version>
     <!-- How many classes of unit tests run side by side. Some of them mostly wait. -->
     <test.forks>4</test.forks>
+    <test.agent />
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
     <!-- As in the launcher, Netty may use Unsafe on Java 24 and newer. Otherwise it leaves garbage. -->
     <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Dsun.misc.unsafe.memory.access=allow</test.jvm>
@@ -402,7 +403,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm} -Drondo.hash-seed=1</argLine>
+            <argLine>${test.jvm} @{test.agent} -Drondo.hash-seed=1</argLine>
             <forkCount>${test.forks}</forkCount>
           </configuration>
         </plugin>
@@ -576,6 +577,50 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <!-- ./rondo test quick: commands, data types and the pure engines, and a cluster of each commit mode. -->
+    <profile>
+      <id>quick</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>%regex[.*/(resp|rdb|keyspace|command|types|lua|raft/core|failover)/.*Test.class]</include>
+                <include>%regex[.*/(acl|config|scripting|replication|gateway|docs)/.*Test.class]</include>
+                <include>GuaranteesTest, PromisesTest, ArchitectureTest</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- ./rondo test coverage. The module server/cli writes the report. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>test.agent</propertyName>
+                  <includes>
+                    <include>dev.rondo.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <!-- What a Maven repository wants besides the jars: mvn -Prelease -DskipTests deploy -DaltDeploymentRepository=ID::URL -->

@@ -78,4 +78,58 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>coverage</id>
+      <!-- The report has only the modules that this one names. -->
+      <dependencies>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-membership</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-core</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-types</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-lua</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-raft</artifactId>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+                <configuration>
+                  <title>Rondo</title>
+                  <includeCurrentProject>true</includeCurrentProject>
+                  <outputDirectory>${maven.multiModuleProjectDirectory}/target/coverage</outputDirectory>
+                  <excludes>
+                    <exclude>**/proto/**</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -75,14 +75,6 @@
   </dependencies>
 
   <build>
-    <testResources>
-      <testResource>
-        <directory>..</directory>
-        <includes>
-          <include>logback-test.xml</include>
-        </includes>
-      </testResource>
-    </testResources>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -82,12 +82,15 @@ class DemoIT {
                     "world", RedisCli.run(ports.get(2), "-c", "get", "hello").output());
         });
 
+        Path output = folder.resolve("demo.log");
+        Awaitility.await().until(() -> Files.readString(output).contains(" is gone"));
+
         new ProcessBuilder("kill", "-INT", Long.toString(demo.pid())).start().waitFor();
 
         assertTrue(demo.waitFor(60, TimeUnit.SECONDS), "Ctrl-C ends the demo");
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ports.stream()
                 .noneMatch(DemoIT::answers));
-        List<String> gone = Files.readAllLines(folder.resolve("demo.log")).stream()
+        List<String> gone = Files.readAllLines(output).stream()
                 .filter(line -> line.contains(" is gone"))
                 .toList();
         assertEquals(1, gone.size(), "of those that the demo stops it says nothing: " + gone);

@@ -36,7 +36,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
      */
     static final int MAX_HANDSHAKES = 128;
 
-    /** What becomes of a call from a node of this cluster. */
+    /** Handles a call from a node of this cluster. */
     sealed interface Decision {}
 
     /** {@code taker} gets the channel on {@code loop}. */

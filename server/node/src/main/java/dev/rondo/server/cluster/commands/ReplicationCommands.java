@@ -186,7 +186,7 @@ public final class ReplicationCommands {
         }
     }
 
-    /** The replicas follow several primaries, whose offsets can't be compared. So the reply has none. */
+    /** The replicas follow several primaries. Their offsets can't be compared, so the reply has none. */
     private static void roleOfReplica(ReplyWriter reply, Member primary, List<Member> reachable) {
         reply.array(5);
         reply.bulk("slave");

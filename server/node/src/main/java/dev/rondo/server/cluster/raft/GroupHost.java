@@ -299,7 +299,7 @@ final class GroupHost implements AutoCloseable {
         checkpointer.tick(node);
     }
 
-    /** Reads the stats of all groups. Leaves the groups whose leaders do not count on this node any more. */
+    /** Reads the stats of all groups. Leaves a group if its leader does not count on this node any more. */
     private void look(PeerTable peerTable) {
         List<List<NodeId>> groups = peerTable.groups(FRESH_NS);
         for (int group = 0; group < SlotGroups.GROUPS; group++) {

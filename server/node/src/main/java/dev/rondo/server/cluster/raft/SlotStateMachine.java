@@ -280,7 +280,7 @@ public final class SlotStateMachine implements StateMachine {
     }
 
     /**
-     * Notices slow changes, and lets clients read the replicas again whose last changes are committed now. Must be
+     * Notices slow changes, and lets clients read a replica again once its last changes are committed. Must be
      * called several times a second.
      */
     void tick() {

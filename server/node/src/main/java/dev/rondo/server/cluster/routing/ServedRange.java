@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A range of slots, the node that serves them, and the nodes whose replicas clients can read. Every command that lists
+ * A range of slots, the node that serves them, and the nodes with readable replicas. Every command that lists
  * slots for clients uses these ranges.
  *
  * <p>A replica is listed only if its node has a replica port. Every node serves some slots and keeps replicas

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the id of its cluster; empty if it does not belong to one yet
  * @param member its identity in the Raft groups; null if it does not belong to a cluster yet
  * @param founders the first members of the groups, if this node has founded the cluster; otherwise empty
- * @param loaded the groups whose state it has almost up to the last commit, a bit for each
+ * @param loaded the groups that it has applied almost up to the last commit, a bit for each
  * @param departures how often it has left each group. It is another member after each time
  * @param led the groups that it serves, and those of other leaders that it has heard of
  * @param seen when it last heard each node

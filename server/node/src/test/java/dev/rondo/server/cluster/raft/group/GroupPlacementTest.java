@@ -46,7 +46,7 @@ class GroupPlacementTest {
         return some.stream().filter(each -> !each.equals(one)).toList();
     }
 
-    /** A group whose leader makes the changes, as {@code GroupHost} does. */
+    /** A group. Its leader makes the changes, as {@code GroupHost} does. */
     private static final class Group {
         private final int number;
         private Members members;

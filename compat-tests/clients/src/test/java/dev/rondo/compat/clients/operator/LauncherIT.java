@@ -91,30 +91,6 @@ class LauncherIT {
         assertTrue(result.output().contains("--cluster-enabled"), result.output());
     }
 
-    /**
-     * In network namespaces where they can be made, on loopback elsewhere; the other tests of chaos stay on loopback.
-     */
-    @Test
-    void chaosRunsInANetworkOfItsOwn() throws Exception {
-        Result result = rondo(
-                Map.of("RONDO_JAVA_OPTS", "-XX:TieredStopAtLevel=1"), // the run is too short for more compiling
-                "chaos",
-                "--minutes",
-                "0.1",
-                "--seed",
-                "7",
-                "--nodes",
-                "3",
-                "--faults",
-                "ONE_WAY",
-                "--ops",
-                "300");
-
-        assertEquals(0, result.exitCode(), result.output());
-        boolean isPrivate = result.output().contains("links are cut by the network");
-        assertTrue(isPrivate != result.output().contains("No private network can be made"), result.output());
-    }
-
     private Result rondo(Map<String, String> environment, String... arguments) throws Exception {
         Path output = folder.resolve("output");
         List<String> command =

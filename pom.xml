@@ -448,7 +448,7 @@
               <configuration>
                 <argLine>${test.jvm} -Drondo.reuse-jvms=true</argLine>
                 <forkCount>3</forkCount>
-                <excludedGroups>alone,in-pairs,${excluded.tags}</excludedGroups>
+                <excludedGroups>alone,in-pairs,soak,${excluded.tags}</excludedGroups>
                 <runOrder>alphabetical</runOrder> <!-- the last packages have short tests, so all forks end together -->
               </configuration>
             </execution>
@@ -595,6 +595,36 @@
             </configuration>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+    <!-- ./rondo test soak: only the integration tests with the tag "soak", one at a time. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>soak</id>
+                  <goals>
+                    <goal>integration-test</goal>
+                    <goal>verify</goal>
+                  </goals>
+                  <configuration>
+                    <skipTests>false</skipTests>
+                    <groups>soak</groups>
+                    <excludedGroups>${excluded.tags}</excludedGroups>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <!-- ./rondo test coverage. The module server/cli writes the report. -->

@@ -94,7 +94,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <excludedGroups>${excluded.tags}</excludedGroups>
+          <excludedGroups>soak,${excluded.tags}</excludedGroups>
         </configuration>
       </plugin>
     </plugins>

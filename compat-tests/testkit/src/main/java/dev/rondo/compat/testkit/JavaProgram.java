@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -15,8 +14,6 @@ import org.awaitility.Awaitility;
  * never outlives {@link #close}. For one thread at a time.
  */
 public final class JavaProgram implements AutoCloseable {
-    private static final List<String> JVM_FLAGS =
-            List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true");
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final Class<?> program;
@@ -32,11 +29,7 @@ public final class JavaProgram implements AutoCloseable {
     }
 
     public static JavaProgram start(Class<?> program, String... arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JVM_FLAGS);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
-        command.addAll(List.of(arguments));
+        List<String> command = RondoNodes.commandLine(program, arguments);
         try {
             Path output = Files.createTempFile("program-", ".out");
             Path errors = Files.createTempFile("program-", ".err");

@@ -17,7 +17,7 @@ public final class RondoNodes {
     private static final List<String> JVM_FLAGS = List.of(
             "-Xmx" + HEAP,
             "-XX:+UseSerialGC",
-            "-XX:TLABSize=128k", // as the launcher does
+            "-XX:TLABSize=128k",
             "-XX:TieredStopAtLevel=1",
             "-ea:dev.rondo...",
             "-XX:+PrintConcurrentLocks", // in thread dumps
@@ -219,11 +219,22 @@ public final class RondoNodes {
     }
 
     private static List<String> java(List<String> flags) {
+        List<String> command = program(flags);
+        command.add("server");
+        return command;
+    }
+
+    /** The start of a command line that runs the jar. A subcommand such as {@code admin} follows. */
+    public static List<String> program() {
+        return program(JVM_FLAGS);
+    }
+
+    private static List<String> program(List<String> flags) {
         List<String> command = new ArrayList<>();
         command.add(javaProgram());
         command.addAll(flags);
         command.addAll(StartArchive.flags());
-        command.addAll(List.of("-jar", jar().toString(), "server"));
+        command.addAll(List.of("-jar", jar().toString()));
         return command;
     }
 

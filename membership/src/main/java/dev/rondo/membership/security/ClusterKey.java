@@ -1,7 +1,6 @@
 package dev.rondo.membership.security;
 
 import com.google.protobuf.ByteString;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -10,10 +9,8 @@ import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
@@ -23,17 +20,6 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
-import org.bouncycastle.asn1.ASN1Integer;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.ASN1UTCTime;
-import org.bouncycastle.asn1.DERBitString;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
-import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.asn1.x509.TBSCertificate;
-import org.bouncycastle.asn1.x509.Time;
-import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
-import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 
 /**
  * The Ed25519 key pair that all nodes derive from the cluster's name and secret.
@@ -45,7 +31,6 @@ record ClusterKey(ByteString fingerprint, SSLContext tls) {
 
     static final String TLS_VERSION = "TLSv1.3";
 
-    private static final String ED25519 = "Ed25519";
     private static final int KDF_ITERATIONS = 100_000;
     private static final int KEY_BITS = 256;
 
@@ -56,41 +41,15 @@ record ClusterKey(ByteString fingerprint, SSLContext tls) {
             byte[] seed = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(new PBEKeySpec(secret.toCharArray(), salt, KDF_ITERATIONS, KEY_BITS))
                     .getEncoded();
-            PrivateKey privateKey = KeyFactory.getInstance(ED25519)
+            PrivateKey privateKey = KeyFactory.getInstance(Ed25519Certificates.ED25519)
                     .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, seed));
-            byte[] publicKey =
-                    new Ed25519PrivateKeyParameters(seed).generatePublicKey().getEncoded();
+            byte[] publicKey = Ed25519Certificates.publicKeyOf(seed);
             return new ClusterKey(
                     ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(publicKey)),
-                    context(privateKey, selfSigned(privateKey, publicKey)));
+                    context(privateKey, Ed25519Certificates.selfSigned(privateKey, publicKey)));
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("this JVM cannot make a TLS key from the cluster secret: " + e, e);
         }
-    }
-
-    /** The certificate only carries the key. It expired in 1970, so no test passes if anything checks its dates. */
-    private static Certificate selfSigned(PrivateKey privateKey, byte[] publicKey)
-            throws GeneralSecurityException, IOException {
-        AlgorithmIdentifier algorithm = new AlgorithmIdentifier(new ASN1ObjectIdentifier("1.3.101.112")); // RFC 8410
-        X500Name name = new X500Name("CN=Rondo node");
-        Time epoch = new Time(new ASN1UTCTime("700101000000Z"));
-        V3TBSCertificateGenerator generator = new V3TBSCertificateGenerator();
-        generator.setSerialNumber(new ASN1Integer(1));
-        generator.setIssuer(name);
-        generator.setSubject(name);
-        generator.setStartDate(epoch);
-        generator.setEndDate(epoch);
-        generator.setSignature(algorithm);
-        generator.setSubjectPublicKeyInfo(new SubjectPublicKeyInfo(algorithm, publicKey));
-        TBSCertificate content = generator.generateTBSCertificate();
-
-        Signature signature = Signature.getInstance(ED25519);
-        signature.initSign(privateKey);
-        signature.update(content.getEncoded());
-        byte[] signed = new org.bouncycastle.asn1.x509.Certificate(
-                        content, algorithm, new DERBitString(signature.sign()))
-                .getEncoded();
-        return CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(signed));
     }
 
     private static SSLContext context(PrivateKey key, Certificate certificate)

@@ -28,11 +28,11 @@ import org.jgroups.PhysicalAddress;
 final class ClusterBootstrap {
 
     /** Maximum number of rounds to wait for a node that accepts connections but does not answer. */
-    static final int MAX_ROUNDS = 200;
+    static final int MAX_ROUNDS = 40;
     /** Number of silent rounds after which a node that accepts no connections counts as gone. */
-    static final int LOST_ROUNDS = 10;
+    static final int LOST_ROUNDS = 2;
     /** The bus replaces a silent connection. So a node still counts as connected for this number of rounds. */
-    static final int REDIAL_ROUNDS = 4;
+    static final int REDIAL_ROUNDS = 2;
 
     /**
      * A node that this one has met. It is either starting too, or a stranger, which is a node of another cluster.

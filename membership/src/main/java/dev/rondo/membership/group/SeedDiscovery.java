@@ -46,7 +46,11 @@ public final class SeedDiscovery extends TCPPING {
 
     private static final Logger LOG = LoggerFactory.getLogger(SeedDiscovery.class);
 
-    private static final int ROUND_MS = 50;
+    /**
+     * Each question and each answer takes a thread. With much shorter rounds, nodes that are short of processor time
+     * ask faster than they answer, and start hundreds of threads.
+     */
+    private static final int ROUND_MS = 250;
     /** The JVM keeps addresses for longer, 30 s by default. */
     private static final int LOOKUP_INTERVAL_MS = 5_000;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterBootstrapTest {
 
-    private static final int PATIENCE = 16;
+    private static final int PATIENCE = 3;
 
     private final PhysicalAddress place1 = place(1);
     private final PhysicalAddress place3 = place(3);
@@ -109,7 +109,7 @@ class ClusterBootstrapTest {
         ClusterBootstrap arrivals = arrivalsOf(2);
         listening.add(place1);
         after(1, arrivals, starting(1));
-        assertEquals(Verdict.ASK_AGAIN, after(40, arrivals));
+        assertEquals(Verdict.ASK_AGAIN, after(8, arrivals));
         listening.clear();
         assertEquals(Verdict.ASK_AGAIN, after(ClusterBootstrap.REDIAL_ROUNDS, arrivals));
         assertEquals(Verdict.BEGIN, after(1, arrivals));

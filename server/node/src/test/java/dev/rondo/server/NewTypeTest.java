@@ -145,7 +145,12 @@ class NewTypeTest {
             nodes.start(0, 1);
             nodes.awaitWhole(0, 1);
             through(gateway, this::write);
-            Set<Object> digests = digests(nodes, 0, 1);
+            Set<Object> digests = new HashSet<>();
+            eventually(
+                    () -> { // a node shows only the keys that it serves, and leaders may still change
+                        digests.addAll(digests(nodes, 0, 1));
+                        return digests.size() >= sums.size();
+                    });
             assertEquals(sums.size(), digests.size());
             if (isRaft) { // a long log causes a checkpoint
                 through(gateway, client -> assertEquals("OK", client.call("SET", "{tape1}pad", "x".repeat(9 << 20))));

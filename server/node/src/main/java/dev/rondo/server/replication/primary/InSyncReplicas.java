@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * The peers that receive the effects of each slot. The slot's lock guards its subscriptions. If a subscription ends
  * while its stream stays open, the peer is notified, and its replica is invalid from that point on.
  *
- * <p>The planner works from reports that may be old. It may drop one replica because a report names another one whose
- * subscription has ended since. So a peer is a <em>required replica</em> from the moment when it is in sync, and
+ * <p>The planner works from reports that may be old. It may drop one replica because a report names another one that
+ * has lost its subscription since. So a peer is a <em>required replica</em> from the moment when it is in sync, and
  * the end of its subscription does not change this. It stays required until the slot table drops it or it leaves the
  * view.
  */

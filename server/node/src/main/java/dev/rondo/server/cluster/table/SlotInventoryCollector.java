@@ -78,7 +78,7 @@ public final class SlotInventoryCollector {
                         hold(isReplaced ? unmerged : primary, state);
                         followers.add(slot);
                         if (onlyAcknowledged) {
-                            originFrom(i, isAlone && !state.hasAcknowledgedOwnWrite() ? state.origin() : null);
+                            originFrom(i, isAlone ? state.inheritedFrom() : null);
                             restored.set(i, state.isOnlyFromDisk());
                         }
                     }

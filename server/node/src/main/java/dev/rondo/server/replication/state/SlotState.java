@@ -121,6 +121,7 @@ public final class SlotState {
     // The position of the slot's contents in its history: the term, and the slot's sequence number.
     private @Nullable Term term;
     private TimelineHistory timelines = TimelineHistory.NONE;
+    private @Nullable Identity inheritedFrom;
     private long inheritedSequence; // where the slot stood when this node became its primary
     private boolean isRestored; // the replica is from the disk, and was not compared with any other
     private boolean isServedFromDisk; // this node began to serve such a replica, and has been alone since
@@ -194,6 +195,7 @@ public final class SlotState {
     public void follow(Phase next, NodeId newSource, @Nullable Identity newOrigin) {
         become(next, newSource);
         origin = newOrigin;
+        inheritedFrom = newOrigin;
     }
 
     /** Makes every transition. */
@@ -214,6 +216,9 @@ public final class SlotState {
         }
         if (next == Phase.MERGING) {
             origin = null; // this node may have counted its own writes since, so its position is not that primary's
+            if (slot.isServed() && hasAcknowledgedOwnWrite()) {
+                inheritedFrom = null;
+            }
         }
         phase(next);
         source = newSource;
@@ -311,8 +316,16 @@ public final class SlotState {
                         && timelines.branchOf(sequence) == branch;
     }
 
+    /**
+     * The primary that this one has its data from; null once it has acknowledged a write of its own. Unlike the
+     * {@link #origin}, this outlasts a merge: a node that is cut off can give a slot up and then serve it again.
+     */
+    public @Nullable Identity inheritedFrom() {
+        return hasAcknowledgedOwnWrite() ? null : inheritedFrom;
+    }
+
     /** Whether a write was acknowledged since this node became the primary. */
-    public boolean hasAcknowledgedOwnWrite() {
+    private boolean hasAcknowledgedOwnWrite() {
         return slot.position().acknowledgedSequence() > inheritedSequence;
     }
 

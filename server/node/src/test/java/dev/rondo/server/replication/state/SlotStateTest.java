@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
+import dev.rondo.server.replication.protocol.Term;
 import dev.rondo.server.replication.state.SlotState.Phase;
 import java.util.EnumSet;
 import java.util.Set;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SlotStateTest {
     private static final NodeId PEER = new NodeId("1".repeat(40));
@@ -90,6 +93,23 @@ class SlotStateTest {
         assertNull(state.source());
         assertEquals(0, slot.position().sequence());
         assertFalse(slot.wasComplete());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSlotThatIsGivenUpAndServedAgainStaysInheritedUntilAWriteIsAcknowledged(boolean isAcknowledged) {
+        Identity author = new Identity(PEER, 1);
+        Identity self = new Identity(new NodeId("2".repeat(40)), 1);
+        state.become(Phase.MISSING);
+        state.follow(Phase.IN_SYNC, PEER, author);
+        state.serveNewBranch(new Term(1, self), true, 0);
+        slot.position().sequence(1, 1);
+        slot.position().acknowledgeOnly(isAcknowledged ? 1 : 0, 0);
+
+        state.become(Phase.MERGING);
+        state.serveNewBranch(new Term(2, self), true, 0);
+
+        assertEquals(isAcknowledged ? null : author, state.inheritedFrom());
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /** One client: it runs operations and checks their replies. For one thread. */
 final class Worker implements AutoCloseable {
@@ -238,9 +239,17 @@ final class Worker implements AutoCloseable {
                     List.of(last),
                     fromNs,
                     answer.node(),
-                    "GET answered " + reply + " after " + last.number + " was acknowledged by node " + last.node);
+                    "GET answered " + reply + outcome(log.find(shown)) + " after " + last.number + outcome(last)
+                            + " was acknowledged by node " + last.node);
         }
         see(log, answer.node(), reply);
+    }
+
+    /** With this, a reader of the report can tell a stale read from an unanswered write that came late. */
+    private static String outcome(@Nullable Op op) {
+        return op == null
+                ? ""
+                : " (" + op.status + ", sent " + (System.nanoTime() - op.startNs) / 1_000_000 + " ms ago)";
     }
 
     private static boolean mayComeLate(KeyLog log, Reply reply) {

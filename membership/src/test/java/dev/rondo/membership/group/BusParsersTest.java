@@ -67,13 +67,13 @@ class BusParsersTest {
     }
 
     private static void bear(Parser parser, byte[] bytes) {
-        long startNs = System.nanoTime();
+        long startNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         long allocated = allocatedBy(parser, bytes);
         if (allocated > BusParsers.MAX_ALLOCATED_BYTES) {
             allocated = allocatedBy(parser, bytes); // the first use loads many classes
         }
         assertTrue(allocated <= BusParsers.MAX_ALLOCATED_BYTES, allocated + " bytes allocated");
-        assertTrue(System.nanoTime() - startNs < MAX_NS, "slow");
+        assertTrue(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNs < MAX_NS, "slow");
     }
 
     private static long allocatedBy(Parser parser, byte[] bytes) {

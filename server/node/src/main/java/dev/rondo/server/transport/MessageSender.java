@@ -9,7 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -39,8 +38,6 @@ final class MessageSender {
 
     /** Silence is counted in checks, so a process that stood still does not blame the other node. */
     private static final int MAX_SILENT_CHECKS = 5;
-
-    private static final int MAX_UNFLUSHED_MESSAGES = 256;
 
     private static final long FIRST_PAUSE_MS = 25;
     private static final long MAX_PAUSE_MS = 400;
@@ -141,8 +138,7 @@ final class MessageSender {
         state = State.OPEN;
         connection = new Connection(channel);
         Frames.addCodec(channel.pipeline(), Frames.MAX_HANDSHAKE_BYTES);
-        // Messages that wait for the loop share one system call, so a loop that falls behind can catch up.
-        channel.pipeline().addLast(new FlushConsolidationHandler(MAX_UNFLUSHED_MESSAGES, true), connection);
+        channel.pipeline().addLast(connection);
         connection.write();
     }
 

@@ -147,13 +147,11 @@ public final class Checker {
             blame(log, What.REFUSED_BUT_DONE, "the write of " + shown.number + " to " + log.key());
             return;
         }
-        if (shown != null && shown.status == Op.Status.UNKNOWN
-                || log.mayComeLate(value.isNil() ? null : value.asLong(), startNs)) {
-            return; // a write without a reply may happen at any time
-        }
         long number = shown == null ? 0 : shown.number;
         for (Op op : log.ops()) {
-            if (op.isAcknowledged() && op.number > number) {
+            if (op.isAcknowledged()
+                    && op.number > number
+                    && !log.mayComeLate(value.isNil() ? null : value.asLong(), op.startNs)) {
                 lost(log, op, faults, "is missing, the value is " + value);
             }
         }

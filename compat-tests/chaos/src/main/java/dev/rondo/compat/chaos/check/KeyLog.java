@@ -28,6 +28,9 @@ final class KeyLog {
         }
     }
 
+    /** Maximum delay after which a request without a reply may still take effect. */
+    static final long MAX_DELAY_NS = 60_000_000_000L;
+
     final Kind kind;
     final List<String> keys;
     private final List<Op> ops = new ArrayList<>();
@@ -104,10 +107,11 @@ final class KeyLog {
     }
 
     /**
-     * Whether this value of a register (null if missing) may come from an operation that began after {@code sinceNs}
-     * and was never answered.
+     * Whether this value of a register (null if missing) may come from an unanswered write that took effect after
+     * {@code afterNs}. The time of the read does not matter: such a value stays until the next write.
      */
-    synchronized boolean mayComeLate(@Nullable Long value, long sinceNs) {
+    synchronized boolean mayComeLate(@Nullable Long value, long afterNs) {
+        long sinceNs = afterNs - MAX_DELAY_NS;
         for (int i = ops.size() - 1; i >= 0 && ops.get(i).startNs >= sinceNs; i--) {
             Op op = ops.get(i);
             if (op.status == Op.Status.UNKNOWN && (value == null ? op.deletes : op.number == value)) {

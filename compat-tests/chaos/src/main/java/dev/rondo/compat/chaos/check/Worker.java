@@ -19,8 +19,6 @@ final class Worker implements AutoCloseable {
     private static final int MAX_TOKENS = 300;
     private static final int SOWN = 300;
     private static final int MAX_RESTING = 1500;
-    /** Maximum delay after which a request without a reply may still take effect. */
-    private static final long LATEST_NS = 60_000_000_000L;
 
     /** The number of an operation is a multiple of this, plus the number of its client. */
     static final int MAX_CLIENTS = 1000;
@@ -232,7 +230,7 @@ final class Worker implements AutoCloseable {
         Reply reply = answer.acknowledged();
         Op deletion = reply.isNil() ? log.lastDeletion() : null;
         long shown = reply.isNil() ? deletion == null ? 0 : deletion.number : reply.asLong();
-        if (last != null && shown < last.number && !last.lost && !mayComeLate(log, reply)) {
+        if (last != null && shown < last.number && !last.lost && !mayComeLate(log, reply, last.startNs)) {
             suspect(
                     Suspicion.What.STALE,
                     log,
@@ -252,8 +250,8 @@ final class Worker implements AutoCloseable {
                 : " (" + op.status + ", sent " + (System.nanoTime() - op.startNs) / 1_000_000 + " ms ago)";
     }
 
-    private static boolean mayComeLate(KeyLog log, Reply reply) {
-        return log.mayComeLate(reply.isNil() ? null : reply.asLong(), System.nanoTime() - LATEST_NS);
+    private static boolean mayComeLate(KeyLog log, Reply reply, long afterNs) {
+        return log.mayComeLate(reply.isNil() ? null : reply.asLong(), afterNs);
     }
 
     private void readRegisterAtAnyNode(KeyLog log) {
@@ -278,7 +276,7 @@ final class Worker implements AutoCloseable {
         if (shown > sequence * MAX_CLIENTS + client) {
             suspect(Suspicion.What.PHANTOM, log, List.of(), 0, node, "GET answered " + reply);
         }
-        if (before != null && shown < known && !mayComeLate(log, reply)) {
+        if (before != null && shown < known && !mayComeLate(log, reply, before.atNs)) {
             String words = "GET answered " + reply + " after " + known;
             suspect(Suspicion.What.BACK_IN_TIME, log, List.of(), before.atNs, node, words);
         }

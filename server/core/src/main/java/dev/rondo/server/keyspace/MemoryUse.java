@@ -26,6 +26,10 @@ public final class MemoryUse implements MemoryBudget {
     /** How far a request that was admitted may exceed the allowance. So usual transactions never fail in the middle. */
     private static final long OVERDRAFT_BYTES = 2 << 20;
 
+    /** The part of the limit that new replicas may fill. */
+    public static final int WATERMARK_PERCENT = 90;
+
+    private final SyncBudget syncBudget = new SyncBudget(this);
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
     private final EstimatedSum served = new EstimatedSum(STEP_BYTES);
     private final EstimatedSum copies = new EstimatedSum(STEP_BYTES);
@@ -137,6 +141,33 @@ public final class MemoryUse implements MemoryBudget {
     /** Bytes in use: entries and all other memory that counts. */
     public long usedBytes() {
         return dataBytes() + otherBytes + clientBytes.getAsLong();
+    }
+
+    /** The bytes that count for the limit: the entries of all slots, replicas included, and stored scripts. */
+    public long storedBytes() {
+        return dataBytes() + otherBytes;
+    }
+
+    /** The limit for {@link #storedBytes}: maxmemory, or what the heap can hold if that is less. */
+    public long limitBytes() {
+        long maxBytes = rules.maxBytes();
+        return Math.max(1, maxBytes > 0 ? Math.min(maxBytes, heapBytes) : heapBytes);
+    }
+
+    /** The level up to which this node takes new replicas. */
+    public long watermarkBytes() {
+        return limitBytes() / 100 * WATERMARK_PERCENT;
+    }
+
+    /** Whether evictions can make room: the policy evicts any key, or keys with an expiry and there are some. */
+    public boolean isCache() {
+        EvictionPolicy policy = rules.policy();
+        return policy.evicts() && (!policy.isVolatileOnly() || hasKeys(true));
+    }
+
+    /** The room for the data that other nodes send to make a replica complete. */
+    public SyncBudget syncBudget() {
+        return syncBudget;
     }
 
     /** Bytes of entries that don't count towards the limit. */

@@ -1,0 +1,79 @@
+package dev.rondo.server.keyspace;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node has room for the data of a sync, and reserves that room until the data has arrived.
+ * Thread-safe. It takes no other lock, so callers may hold the lock of a slot.
+ *
+ * <ul>
+ *   <li>A new replica must fit below the {@linkplain MemoryUse#watermarkBytes watermark}. The rest is for writes.
+ *   <li>A replica that the node had before must fit below the limit. Otherwise a restart would cost replicas.
+ *   <li>A cache takes each replica that fits below the limit, because its writes make room for themselves.
+ * </ul>
+ */
+public final class SyncBudget {
+    /** The room for one sync. */
+    public final class Reservation implements AutoCloseable {
+        private long bytes; // guarded by the budget
+
+        private Reservation() {}
+
+        /** Says how much of the data is still to come. */
+        public void expect(long missingBytes) {
+            synchronized (SyncBudget.this) {
+                reservedBytes -= bytes;
+                bytes = Math.max(0, missingBytes);
+                reservedBytes += bytes;
+            }
+        }
+
+        @Override
+        public void close() {
+            expect(0);
+        }
+    }
+
+    private final MemoryUse memory;
+    private long reservedBytes; // guarded by this, like the field below
+    private long refusals;
+
+    SyncBudget(MemoryUse memory) {
+        this.memory = memory;
+    }
+
+    /**
+     * How many bytes further syncs may add.
+     *
+     * @param isNew whether the syncs are for replicas that this node did not have before
+     */
+    public synchronized long roomBytes(boolean isNew) {
+        long mostBytes = isNew && !memory.isCache() ? memory.watermarkBytes() : memory.limitBytes();
+        return Math.max(0, mostBytes - memory.storedBytes() - reservedBytes);
+    }
+
+    /**
+     * Reserves room for a sync; returns null if there is none. A sync that adds nothing always has room.
+     *
+     * @param moreBytes the size of the primary's entries, minus that of the entries that they replace here
+     */
+    public synchronized @Nullable Reservation tryReserve(long moreBytes, boolean isNew) {
+        if (moreBytes > roomBytes(isNew)) {
+            countRefusal();
+            return null;
+        }
+        Reservation reservation = new Reservation();
+        reservation.expect(moreBytes);
+        return reservation;
+    }
+
+    /** Counts data of another node that was refused for lack of memory. */
+    public synchronized void countRefusal() {
+        refusals++;
+    }
+
+    /** The number of refusals since the start. While it grows, a cache makes room down to its watermark. */
+    public synchronized long refusals() {
+        return refusals;
+    }
+}

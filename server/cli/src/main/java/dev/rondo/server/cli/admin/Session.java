@@ -1,0 +1,80 @@
+package dev.rondo.server.cli.admin;
+
+import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.tls.ClientTls;
+import java.io.IOException;
+import java.io.PrintStream;
+import org.jspecify.annotations.Nullable;
+
+/** What an action works with: the output, the node that the user has named, and the way to others. For one thread. */
+final class Session implements AutoCloseable {
+    private static final int TIMEOUT_MS = 10_000;
+
+    private final PrintStream out;
+    private final String address;
+    private final @Nullable String password;
+    private final @Nullable ClientTls tls;
+    private @Nullable RespClient client;
+
+    Session(PrintStream out, String address, @Nullable String password, @Nullable ClientTls tls) {
+        this.out = out;
+        this.address = address;
+        this.password = password;
+        this.tls = tls;
+    }
+
+    PrintStream out() {
+        return out;
+    }
+
+    /** Sends a command to the node that the user has named. After a lost connection, the next command opens a new one. */
+    @Nullable Object command(String... words) throws IOException {
+        if (client == null) {
+            client = connect(address);
+        }
+        try {
+            return client.command(words);
+        } catch (RespClient.ReplyException e) {
+            throw e;
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Opens a connection to HOST:PORT, which the caller must close. */
+    RespClient connect(String node) throws IOException {
+        int colon = node.lastIndexOf(':');
+        int port = colon < 1 ? -1 : port(node.substring(colon + 1));
+        if (port < 0) {
+            throw new IOException("--node " + node + " is not HOST:PORT");
+        }
+        RespClient opened = RespClient.connect(node.substring(0, colon), port, TIMEOUT_MS, tls);
+        if (password != null) {
+            try {
+                opened.command("AUTH", password);
+            } catch (IOException e) {
+                opened.close();
+                throw e;
+            }
+        }
+        return opened;
+    }
+
+    private static int port(String text) {
+        try {
+            int port = Integer.parseInt(text);
+            return port > 0 && port < 1 << 16 ? port : -1;
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+}

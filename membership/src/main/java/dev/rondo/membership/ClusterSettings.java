@@ -36,6 +36,9 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     /** The directive for the maximum number of slots that move for balance at the same time. */
     public static final String MOVING_SLOTS = "rebalance-slots";
 
+    /** The entry for the {@link ClusterVersion}. It is no directive. Older releases pass it on like one. */
+    public static final String VERSION = "cluster-version";
+
     private static final String COMMIT_MODE = "commit-mode";
     private static final String RAFT = "raft";
 
@@ -59,11 +62,24 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         return new ClusterSettings(values);
     }
 
-    /** The values without their versions. */
+    /** The values of the directives, without their versions. */
     public Map<String, String> texts() {
         Map<String, String> texts = new TreeMap<>();
         values.forEach((name, value) -> texts.put(name, value.text));
+        texts.remove(VERSION);
         return texts;
+    }
+
+    /** The version of the cluster. Releases that know only the first version name none. */
+    public ClusterVersion version() {
+        return new ClusterVersion(number(VERSION, ClusterVersion.V1.number()));
+    }
+
+    /** A copy with another version of the cluster. */
+    public ClusterSettings withVersion(ClusterVersion version) {
+        SortedMap<String, Value> next = new TreeMap<>(values);
+        next.put(VERSION, new Value(version.number(), version.toString()));
+        return new ClusterSettings(next);
     }
 
     /** The value of a directive, or {@code otherwise} when there is none. */
@@ -112,10 +128,14 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         return new ClusterSettings(next);
     }
 
-    /** A copy with the later changes from the cluster's table. If versions are equal, the value of the table wins. */
+    /**
+     * A copy with the later changes of directives from the cluster's table. If versions are equal, the value of the
+     * table wins.
+     */
     public ClusterSettings follow(ClusterSettings table) {
         SortedMap<String, Value> next = new TreeMap<>(values);
         table.values.forEach((name, value) -> next.merge(name, value, (a, b) -> b.version >= a.version ? b : a));
+        next.compute(VERSION, (name, merged) -> values.get(name)); // the table may be that of another cluster
         return new ClusterSettings(next);
     }
 

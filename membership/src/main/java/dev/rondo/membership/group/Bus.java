@@ -1,5 +1,6 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
@@ -56,8 +57,14 @@ final class Bus implements AutoCloseable {
      * @param members in the order in which they joined, but stuck ones last; the first one leads
      * @param withdrawn nodes that are alive, but do not count as members while they are stuck
      * @param awaited number of nodes that are known to be starting and have not joined yet
+     * @param supported the newest version that each member supports
      */
-    record ViewOfBus(long id, List<Identity> members, Set<NodeId> withdrawn, int awaited) {}
+    record ViewOfBus(
+            long id,
+            List<Identity> members,
+            Set<NodeId> withdrawn,
+            int awaited,
+            Map<Identity, ClusterVersion> supported) {}
 
     /** The view of JGroups, which also has the nodes that have withdrawn. */
     private record ChannelView(long id, Map<Identity, Address> addresses, int awaited) {}
@@ -206,8 +213,10 @@ final class Bus implements AutoCloseable {
         outsiders.keySet().removeAll(newAddresses.keySet());
         chooseLives(inView, null);
         links.keySet().retainAll(newAddresses.keySet());
-        listener.view(
-                new ViewOfBus(channelView.id, inView, conditions.others(NodeCondition.WITHDRAWN), channelView.awaited));
+        Map<Identity, ClusterVersion> supported = new HashMap<>();
+        newAddresses.forEach((identity, address) -> supported.put(identity, BusAddress.supportedVersion(address)));
+        listener.view(new ViewOfBus(
+                channelView.id, inView, conditions.others(NodeCondition.WITHDRAWN), channelView.awaited, supported));
     }
 
     private void heard(Identity from, ControlCodec.Condition notice) {
@@ -287,6 +296,13 @@ final class Bus implements AutoCloseable {
     /** The incarnation of a node that gets messages; null if the node is not in the view. */
     @Nullable Identity life(NodeId node) {
         return incarnations.get(node);
+    }
+
+    /** See {@link Cluster#supportedVersion}. */
+    @Nullable ClusterVersion supportedVersion(NodeId node) {
+        Identity identity = incarnations.get(node);
+        Address address = identity == null ? null : addresses.get(identity);
+        return address == null ? null : BusAddress.supportedVersion(address);
     }
 
     /** See {@link Cluster#busAddress}. */

@@ -1,5 +1,6 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class BusAddress {
 
     private static final byte[] KEY = {'r'};
+    private static final byte[] VERSION_KEY = {'v'};
     private static final int SIZE_BYTES = NodeId.SIZE_BYTES + Long.BYTES;
 
     private BusAddress() {}
@@ -26,7 +28,17 @@ final class BusAddress {
                 .put(HexFormat.of().parseHex(hex))
                 .putLong(identity.incarnation())
                 .array();
-        return ExtendedUUID.randomUUID(hex).put(KEY, bytes);
+        return ExtendedUUID.randomUUID(hex)
+                .put(KEY, bytes)
+                .put(VERSION_KEY, new byte[] {(byte) ClusterVersion.NEWEST.number()});
+    }
+
+    /** The newest version that the node supports. Releases that know only the first version name none. */
+    static ClusterVersion supportedVersion(Address address) {
+        byte[] bytes = address instanceof ExtendedUUID extended ? extended.get(VERSION_KEY) : null;
+        return bytes == null || bytes.length != 1
+                ? ClusterVersion.V1
+                : new ClusterVersion(Byte.toUnsignedInt(bytes[0]));
     }
 
     /** The identity in an address; null when it is not the address of a Rondo node. */

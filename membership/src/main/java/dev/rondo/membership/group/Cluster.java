@@ -1,5 +1,6 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -102,6 +103,11 @@ public final class Cluster implements AutoCloseable {
         return bus.socketAddress(node);
     }
 
+    /** The newest version that a node's release supports; null if the node is not in the view. Never blocks. */
+    public @Nullable ClusterVersion supportedVersion(NodeId node) {
+        return bus.supportedVersion(node);
+    }
+
     /** The traffic with each other member in the view. */
     public Map<NodeId, LinkStats> links() {
         return bus.links();
@@ -147,6 +153,12 @@ public final class Cluster implements AutoCloseable {
      */
     public void change(Map<String, String> values) {
         membership.change(values);
+    }
+
+    /** Raises the version of the cluster with the next table. Members that don't support it are refused then. */
+    public void raiseVersion(ClusterVersion version) {
+        membership.raiseVersion(version);
+        membership.reportSoon();
     }
 
     /** Announces a new weight. A weight of 0 asks the cluster to move everything off this node. */

@@ -1,6 +1,7 @@
 package dev.rondo.membership.group;
 
 import dev.rondo.membership.ClusterSettings;
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -86,6 +87,7 @@ final class Coordinator {
     private long round;
     private int awaited;
     private Set<NodeId> withdrawn = Set.of();
+    private Map<Identity, ClusterVersion> supported = Map.of();
     private long viewNs;
     private long lastAskNs;
     private long lastTellNs;
@@ -160,6 +162,11 @@ final class Coordinator {
     /** Sets the number of nodes that are known to be starting and are not in the view yet. */
     void awaits(int nodes) {
         awaited = nodes;
+    }
+
+    /** Sets the newest version that each member supports. */
+    void supported(Map<Identity, ClusterVersion> versions) {
+        supported = versions;
     }
 
     /** Sets the nodes that are outside the view only while they are stuck. */
@@ -240,8 +247,11 @@ final class Coordinator {
         admitted.removeIf(report -> isRefused(report, ids.isForeign(report) ? ClusterIds.REFUSAL : null, refuse));
         // A silent member of the other cluster may have such data, too. It keeps that while no table names it.
         admitted.removeIf(report -> ids.isLoser(report) && !answered.contains(Identity.of(report.member())));
-        ClusterSettings settings = ClusterSettings.agreed(
-                newest.settings(), admitted.stream().map(SlotReport::settings).toList());
+        VersionChoice version =
+                new VersionChoice(admitted, newest, ids, node -> supported.getOrDefault(node, ClusterVersion.NEWEST));
+        admitted.removeIf(report -> isRefused(report, version.refusal(report), refuse));
+        ClusterSettings settings = version.applyTo(ClusterSettings.agreed(
+                newest.settings(), admitted.stream().map(SlotReport::settings).toList()));
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
         boolean complete = answered.size() == view.size();
         boolean isPatient = nowNs - viewNs < diskPatienceNs;

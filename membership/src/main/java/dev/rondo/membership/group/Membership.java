@@ -1,6 +1,7 @@
 package dev.rondo.membership.group;
 
 import dev.rondo.membership.ClusterSettings;
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -87,7 +88,7 @@ final class Membership implements AutoCloseable {
 
     private final Suspicions suspicions = new Suspicions();
     private Set<Identity> suspects = Set.of();
-    private Bus.ViewOfBus view = new Bus.ViewOfBus(0, List.of(), Set.of(), 0);
+    private Bus.ViewOfBus view = new Bus.ViewOfBus(0, List.of(), Set.of(), 0, Map.of());
     /** The table that the listener follows, and the members that it was last notified of. */
     private SlotTable actedBy = SlotTable.NONE;
 
@@ -181,6 +182,13 @@ final class Membership implements AutoCloseable {
             settings = settings.changed(values, System.currentTimeMillis());
         }
         reportSoon();
+    }
+
+    /** Names this version in all further reports, unless they have a newer one. */
+    synchronized void raiseVersion(ClusterVersion version) {
+        if (version.allows(settings.version())) {
+            settings = settings.withVersion(version);
+        }
     }
 
     void reportSoon() {
@@ -318,6 +326,7 @@ final class Membership implements AutoCloseable {
         coordinates = !next.members().isEmpty() && next.members().get(0).equals(identity);
         if (coordinates) {
             coordinator.lead(next.id(), next.members(), nowNs);
+            coordinator.supported(next.supported());
             coordinator.awaits(next.awaited());
             coordinator.withdrawn(next.withdrawn());
         } else {
@@ -387,6 +396,9 @@ final class Membership implements AutoCloseable {
         if (next.epoch() > actedBy.epoch()) {
             tellReachable();
             tellSettings();
+            if (next.member(identity.id()) != null) {
+                raiseVersion(next.settings().version());
+            }
             listener.tableChanged(actedBy, next);
             nextReport.request(nowNs); // confirms the table
             actedBy = next;

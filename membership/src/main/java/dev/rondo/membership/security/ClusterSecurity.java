@@ -1,11 +1,13 @@
 package dev.rondo.membership.security;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.proto.Hello;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Decides which peers belong to the cluster. Each connection between nodes begins like this:
@@ -30,6 +32,14 @@ public final class ClusterSecurity {
     private final String clusterName;
     private final List<ClusterKey> keys; // the newest first
     private final boolean requiresTls;
+    private final Supplier<ProtocolVersions> versions;
+
+    private ClusterSecurity(ClusterSecurity other, Supplier<ProtocolVersions> versions) {
+        this.clusterName = other.clusterName;
+        this.keys = other.keys;
+        this.requiresTls = other.requiresTls;
+        this.versions = versions;
+    }
 
     private ClusterSecurity(String clusterName, boolean requiresTls, String... secrets) {
         check(!clusterName.isBlank(), "the cluster name must not be empty");
@@ -44,6 +54,7 @@ public final class ClusterSecurity {
         }
         this.clusterName = clusterName;
         this.requiresTls = requiresTls;
+        this.versions = () -> ProtocolVersions.SUPPORTED;
         this.keys = Arrays.stream(secrets)
                 .map(secret -> ClusterKey.derive(clusterName, secret))
                 .toList();
@@ -62,6 +73,11 @@ public final class ClusterSecurity {
     /** Like {@link #of}, but also accepts nodes without a secret, while the cluster gets its first one. */
     public static ClusterSecurity withOptionalSecret(String clusterName, String secret) {
         return new ClusterSecurity(clusterName, false, secret);
+    }
+
+    /** A copy that also refuses the releases that don't support the present version of the cluster. */
+    public ClusterSecurity requiring(Supplier<ClusterVersion> version) {
+        return new ClusterSecurity(this, () -> ProtocolVersions.from(version.get()));
     }
 
     private static void check(boolean good, String sentence) {
@@ -86,8 +102,8 @@ public final class ClusterSecurity {
 
     private Hello helloWith(List<ClusterKey> named) {
         return Hello.newBuilder()
-                .setLowestVersion(ProtocolVersions.SUPPORTED.lowest())
-                .setHighestVersion(ProtocolVersions.SUPPORTED.highest())
+                .setLowestVersion(versions.get().lowest())
+                .setHighestVersion(versions.get().highest())
                 .setClusterName(clusterName)
                 .addAllKeyFingerprints(
                         named.stream().map(ClusterKey::fingerprint).toList())
@@ -97,8 +113,8 @@ public final class ClusterSecurity {
 
     /** Decides how the connection continues after the peer's hello. Both ends come to the same result. */
     public Agreement agreeWith(Hello peer) throws IncompatiblePeerException {
-        int version = ProtocolVersions.SUPPORTED.highestSharedWith(
-                new ProtocolVersions(peer.getLowestVersion(), peer.getHighestVersion()));
+        int version = versions.get()
+                .highestSharedWith(new ProtocolVersions(peer.getLowestVersion(), peer.getHighestVersion()));
         if (!clusterName.equals(peer.getClusterName())) {
             String printable = peer.getClusterName().replaceAll("[\\p{C}\\p{Z}&&[^ ]]", "?");
             throw new IncompatiblePeerException("belongs to the cluster '" + printable + "' and this one to '"

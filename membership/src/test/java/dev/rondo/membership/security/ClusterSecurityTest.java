@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.proto.Hello;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -110,14 +112,27 @@ class ClusterSecurityTest {
                 "belongs to the cluster 'a?b' and this one to 'rondo'; nodes of one cluster need the same cluster-name",
                 refusal(OPEN, ClusterSecurity.of("a\nb").hello()));
         assertEquals(
-                "speaks cluster protocol versions 2 to 3 and this one version 1;"
+                "speaks cluster protocol versions 7 to 8 and this one versions 1 to 2;"
                         + " nodes of one cluster need releases with a version in common",
                 refusal(
                         NEW,
                         NEW.hello().toBuilder()
-                                .setLowestVersion(2)
-                                .setHighestVersion(3)
+                                .setLowestVersion(7)
+                                .setHighestVersion(8)
                                 .build()));
+    }
+
+    @Test
+    void anOlderReleaseIsRefusedOnlyAfterTheUpgradeIsFinished() throws IOException {
+        AtomicReference<ClusterVersion> version = new AtomicReference<>(ClusterVersion.V1);
+        ClusterSecurity node = OPEN.requiring(version::get);
+        Hello older = OPEN.hello().toBuilder().setHighestVersion(1).build();
+        node.agreeWith(older);
+
+        version.set(ClusterVersion.V2);
+        assertTrue(refusal(node, older).startsWith("speaks cluster protocol version 1 and this one version 2;"));
+        assertEquals(2, node.answerTo(older).getLowestVersion());
+        node.agreeWith(OPEN.hello());
     }
 
     @Test

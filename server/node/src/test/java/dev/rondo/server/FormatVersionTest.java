@@ -116,7 +116,8 @@ class FormatVersionTest {
                 StartException.class, () -> PlainNode.on(folder, directives).close(), file.toString());
         Path named = label.group(1).equals("wal") ? file.getParent() : file;
         assertEquals(
-                named + " has format version " + next + ", but this release reads only version " + label.group(2)
+                named + " has format version " + next + ", but this release reads only "
+                        + (next == 2 ? "version 1" : "versions 1 to " + (next - 1))
                         + "; start the release that wrote it",
                 refusal.getMessage());
         assertArrayEquals(newer, Files.readAllBytes(file), file + " has changed");

@@ -13,6 +13,7 @@ import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.Housekeeping;
+import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.cluster.ClusterService;
@@ -445,8 +446,10 @@ final class NodeAssembly {
         Journal journal = ConfiguredCommits.isRaft(config)
                 ? Journal.NONE
                 : storage.aofJournal(command -> node().commands().keysOf(command), history);
+        NodeIdFile idFile = NodeIdFile.open(directory.path());
         return new ClusterService(
-                address.member(directory),
+                address.member(idFile.id()),
+                idFile,
                 databases.get(0),
                 hooks.tombstoneBudget().get(),
                 () -> config.get(Config.OUTPUT_LIMITS)

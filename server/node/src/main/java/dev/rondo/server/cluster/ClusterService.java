@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -77,6 +78,7 @@ public final class ClusterService implements AutoCloseable {
     private static final long LEASE_PER_HEARTBEAT_TIMEOUT_NS = 500_000;
 
     private final Member self;
+    private final ClusterUpgrade upgrade;
     private final Replication replication;
     private final SlotTableApplier roles;
     private final SlotInventoryCollector heldSlots;
@@ -116,6 +118,7 @@ public final class ClusterService implements AutoCloseable {
      */
     public ClusterService(
             Member self,
+            ClusterUpgrade.Store versionStore,
             Keyspace keyspace,
             TombstoneBudget tombstoneBudget,
             LongSupplier streamLimitBytes,
@@ -128,6 +131,7 @@ public final class ClusterService implements AutoCloseable {
             Consumer<Slot> slotLeft) {
         this.watchdog = watchdog;
         this.self = self;
+        this.upgrade = new ClusterUpgrade(versionStore);
         this.transport = new Transport(Identity.of(self), this::transportAddress);
         this.directMessages = new DirectMessages(transport, this::authority);
         this.keyspace = keyspace;
@@ -170,7 +174,9 @@ public final class ClusterService implements AutoCloseable {
      * @param seam wraps the listener for the membership's events; only tests use it
      * @throws IOException with one sentence for the user if this node can't join
      */
-    public void join(BusConfig config, UnaryOperator<ClusterListener> seam) throws IOException, InterruptedException {
+    public void join(BusConfig configured, UnaryOperator<ClusterListener> seam)
+            throws IOException, InterruptedException {
+        BusConfig config = upgrade.applyTo(configured);
         transport.receive(Purpose.REPLICATION, this::receiveStream);
         transport.receive(Purpose.REPLICATION_CONTROL, this::receiveControl);
         transport.listen(
@@ -184,6 +190,7 @@ public final class ClusterService implements AutoCloseable {
         }
         acceptance.await(bus);
         keepFirstTable.run();
+        tasks.repeat(() -> upgrade.retry(bus::execute), RETRY_MS);
         tasks.repeat(authority::retry, RETRY_MS);
         tasks.repeat(clientRouting::lookWhoIsGone, RETRY_MS);
         tasks.repeat(this::forgetDeletions, FORGET_PERIOD_MS);
@@ -333,6 +340,16 @@ public final class ClusterService implements AutoCloseable {
 
     public Replication replication() {
         return replication;
+    }
+
+    /** Says which formats this node may send and write. Before the join, it is the version of the data folder. */
+    public ClusterVersion version() {
+        return upgrade.version();
+    }
+
+    /** Adds an action that runs on the membership thread after {@link #version} has risen. It must not block. */
+    public void whenVersionRises(Runnable action) {
+        upgrade.whenRisen(action);
     }
 
     /** The newest slot table. */
@@ -561,6 +578,9 @@ public final class ClusterService implements AutoCloseable {
         @Override
         public void tableChanged(SlotTable previous, SlotTable next) {
             boolean named = next.member(self.id()) != null;
+            if (named) {
+                upgrade.follow(next.settings().version());
+            }
             authority.tableChanged(previous, next, () -> {
                 announceMoves(); // before the slots move
                 if (named) {

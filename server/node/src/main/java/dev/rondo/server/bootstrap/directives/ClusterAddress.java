@@ -1,15 +1,12 @@
 package dev.rondo.server.bootstrap.directives;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
-import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.KnownPeers;
-import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.file.FileFormat;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -31,35 +28,24 @@ public final class ClusterAddress {
         this.addresses = addresses;
     }
 
-    /**
-     * This node as a member of its cluster, in a new incarnation.
-     *
-     * @param directory the folder that keeps the node's id
-     */
-    public Member member(DataDirectory directory) throws StartException {
-        try {
-            int announcedPort = config.get(Config.ANNOUNCE_PORT);
-            int announcedTlsPort = config.get(Config.ANNOUNCE_TLS_PORT);
-            int announcedReplicaPort = config.get(Config.ANNOUNCE_REPLICA_PORT);
-            int announcedBusPort = config.get(Config.ANNOUNCE_BUS_PORT);
-            return new Member(
-                    NodeIdFile.loadOrCreate(directory.path()),
-                    System.currentTimeMillis() << 16
-                            | ThreadLocalRandom.current().nextInt(1 << 16),
-                    announcedHost(),
-                    announcedPort == 0 ? config.get(Config.PORT) : announcedPort,
-                    announcedTlsPort == 0 ? config.get(Config.TLS_PORT) : announcedTlsPort,
-                    config.get(Config.REPLICA_PORT) == 0 || announcedReplicaPort == 0
-                            ? config.get(Config.REPLICA_PORT)
-                            : announcedReplicaPort,
-                    announcedBusPort == 0 ? busPort() : announcedBusPort,
-                    config.get(Config.ZONE),
-                    config.get(Config.WEIGHT));
-        } catch (FileFormat.UnknownVersionException e) {
-            throw new StartException(e);
-        } catch (IOException e) {
-            throw new StartException("the node's id can't be kept: " + e.getMessage(), e);
-        }
+    /** This node as a member of its cluster, in a new incarnation. */
+    public Member member(NodeId id) throws StartException {
+        int announcedPort = config.get(Config.ANNOUNCE_PORT);
+        int announcedTlsPort = config.get(Config.ANNOUNCE_TLS_PORT);
+        int announcedReplicaPort = config.get(Config.ANNOUNCE_REPLICA_PORT);
+        int announcedBusPort = config.get(Config.ANNOUNCE_BUS_PORT);
+        return new Member(
+                id,
+                System.currentTimeMillis() << 16 | ThreadLocalRandom.current().nextInt(1 << 16),
+                announcedHost(),
+                announcedPort == 0 ? config.get(Config.PORT) : announcedPort,
+                announcedTlsPort == 0 ? config.get(Config.TLS_PORT) : announcedTlsPort,
+                config.get(Config.REPLICA_PORT) == 0 || announcedReplicaPort == 0
+                        ? config.get(Config.REPLICA_PORT)
+                        : announcedReplicaPort,
+                announcedBusPort == 0 ? busPort() : announcedBusPort,
+                config.get(Config.ZONE),
+                config.get(Config.WEIGHT));
     }
 
     private String announcedHost() {

@@ -1,24 +1,84 @@
 package dev.rondo.server.bootstrap.process;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.acl.SecretFile;
+import dev.rondo.server.cluster.ClusterUpgrade;
+import dev.rondo.server.config.StartException;
 import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.file.Folders;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps the permanent id of a node in the file {@code node-id} of its data folder. */
-public final class NodeIdFile {
-    private NodeIdFile() {}
+/**
+ * Keeps the permanent id of a node in the file {@code node-id} of its data folder. The label of the file has the version
+ * of the cluster. So a release that is too old for the cluster refuses the folder before it reads any data.
+ */
+public final class NodeIdFile implements ClusterUpgrade.Store {
+    private static final String FILE_NAME = "node-id";
 
-    /** Returns the id. At the first start, generates one and waits until it is on disk. */
+    /** This empty file exists until a cluster has accepted the node. Until then, the label means nothing. */
+    private static final String UNJOINED = "unjoined";
+
+    private final Path folder;
+    private final NodeId id;
+    private final @Nullable ClusterVersion versionAtStart;
+
+    private NodeIdFile(Path folder) throws IOException {
+        this.folder = folder;
+        this.id = loadOrCreate(folder);
+        ClusterVersion label = new ClusterVersion(FileFormat.NODE_ID.checkVersion(folder.resolve(FILE_NAME)));
+        boolean isNew = label.equals(ClusterVersion.OLDEST) && Files.exists(folder.resolve(UNJOINED));
+        this.versionAtStart = isNew ? null : label;
+    }
+
+    /** Reads the file, or creates it for a new node. */
+    public static NodeIdFile open(Path folder) throws StartException {
+        try {
+            if (!Files.exists(folder.resolve(FILE_NAME))) {
+                Files.write(folder.resolve(UNJOINED), new byte[0]);
+            }
+            return new NodeIdFile(folder);
+        } catch (FileFormat.UnknownVersionException e) {
+            throw new StartException(e);
+        } catch (IOException e) {
+            throw new StartException("the node's id can't be kept: " + e.getMessage(), e);
+        }
+    }
+
+    public NodeId id() {
+        return id;
+    }
+
+    @Override
+    public @Nullable ClusterVersion versionAtStart() {
+        return versionAtStart;
+    }
+
+    @Override
+    public void keep(ClusterVersion version) throws IOException {
+        write(folder, id, version);
+        if (Files.deleteIfExists(folder.resolve(UNJOINED))) {
+            Folders.forceParentOf(folder.resolve(UNJOINED));
+        }
+    }
+
+    private static void write(Path folder, NodeId id, ClusterVersion version) throws IOException {
+        SecretFile.replace(
+                folder.resolve(FILE_NAME),
+                FileFormat.NODE_ID.withLabel(version.number(), Ascii.bytes(id.hex() + "\n")));
+    }
+
+    /** Returns the id. If there is none, generates one and waits until it is on disk, in the oldest version. */
     public static NodeId loadOrCreate(Path folder) throws IOException {
-        Path file = folder.resolve("node-id");
+        Path file = folder.resolve(FILE_NAME);
         if (!Files.exists(file)) {
             NodeId id = NodeId.random(new SecureRandom());
-            SecretFile.replace(file, FileFormat.NODE_ID.withLabel(Ascii.bytes(id.hex() + "\n")));
+            write(folder, id, ClusterVersion.OLDEST);
             return id;
         }
         try {

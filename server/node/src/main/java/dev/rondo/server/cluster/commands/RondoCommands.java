@@ -63,6 +63,7 @@ public final class RondoCommands {
                         sub("heal-link", 3, this::healLink),
                         sub("heal-all", 2, this::healAll),
                         sub("rebalance", 2, this::rebalance),
+                        sub("upgrade", 3, call -> new UpgradeCommand(service()).run(call)),
                         sub("digest", -2, this::digest),
                         sub("help", 2, RondoCommands::help))
                 .subcommands(ofGateway.toArray(CommandSpec[]::new))
@@ -345,6 +346,8 @@ public final class RondoCommands {
                 "    Have the slots planned anew.",
                 "SLOTS",
                 "    Return the slot ranges, their owners and their owners to be.",
+                "UPGRADE (STATUS|FINISH)",
+                "    Return the cluster version, or raise it to that of this release. It can't be lowered again.",
                 "HELP",
                 "    Print this help.",
                 "<node> is a node's id, the beginning of it, or host:port.");

@@ -12,12 +12,14 @@ import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
 import dev.rondo.raft.wal.PacketCodec;
 import dev.rondo.raft.wal.WriteAheadLog;
+import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.command.Clock;
+import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -69,9 +71,10 @@ class RaftClusterTest {
     }
 
     @BeforeEach
-    void prepare() {
+    void prepare(@TempDir Path dataFolder) throws StartException {
         service = new ClusterService(
                 SELF,
+                NodeIdFile.open(dataFolder),
                 databases.get(0),
                 new TombstoneBudget(),
                 () -> 0,

@@ -1,0 +1,33 @@
+package dev.rondo.membership;
+
+/**
+ * Says which formats the nodes of a cluster may send and write. A new cluster has the newest version that its founders
+ * support. After that, only the operator raises it, and it never falls. So older releases can return until then.
+ *
+ * <p>Nodes learn of a new version at slightly different times. So a node always reads all formats that it knows.
+ */
+public record ClusterVersion(int number) implements Comparable<ClusterVersion> {
+    public static final ClusterVersion V1 = new ClusterVersion(1);
+    public static final ClusterVersion V2 = new ClusterVersion(2);
+
+    /** The oldest version that this release supports. */
+    public static final ClusterVersion OLDEST = V1;
+
+    /** The newest version that this release supports. */
+    public static final ClusterVersion NEWEST = V2;
+
+    /** Whether this version includes the formats that came with the other one. */
+    public boolean allows(ClusterVersion other) {
+        return number >= other.number;
+    }
+
+    @Override
+    public int compareTo(ClusterVersion other) {
+        return Integer.compare(number, other.number);
+    }
+
+    @Override
+    public String toString() {
+        return Integer.toString(number);
+    }
+}

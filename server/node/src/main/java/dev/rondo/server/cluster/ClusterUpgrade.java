@@ -1,0 +1,97 @@
+package dev.rondo.server.cluster;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.rondo.membership.ClusterSettings;
+import dev.rondo.membership.ClusterVersion;
+import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.group.RateLimitedWarning;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link ClusterVersion} that this node uses. It follows the slot tables, but rises only after the data folder has
+ * it. So no older release ever opens a folder with newer files. Thread-safe.
+ */
+public final class ClusterUpgrade {
+    private static final Logger log = LoggerFactory.getLogger(ClusterUpgrade.class);
+
+    /** Keeps the version in the data folder. */
+    public interface Store {
+        /** Null if the node has never been a member of a cluster. */
+        @Nullable ClusterVersion versionAtStart();
+
+        /** Returns when the version is on disk. */
+        void keep(ClusterVersion version) throws IOException;
+    }
+
+    private final Store store;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final RateLimitedWarning failures =
+            new RateLimitedWarning(log, "failed attempts to keep the cluster version in the data folder");
+    private volatile @Nullable ClusterVersion kept;
+    private volatile ClusterVersion wanted = ClusterVersion.OLDEST;
+
+    ClusterUpgrade(Store store) {
+        this.store = store;
+        this.kept = store.versionAtStart();
+    }
+
+    ClusterVersion version() {
+        return requireNonNullElse(kept, ClusterVersion.OLDEST);
+    }
+
+    void whenRisen(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** Makes the bus report the version of the folder, and refuse older releases. */
+    BusConfig applyTo(BusConfig config) {
+        Map<String, String> settings = new HashMap<>(config.others());
+        if (kept != null) {
+            settings.put(ClusterSettings.VERSION, version().toString());
+        }
+        return config.withOthers(settings).withSecurity(config.security().requiring(this::version));
+    }
+
+    /** Takes the version of a table that names this node. Only for the membership thread. */
+    void follow(ClusterVersion next) {
+        wanted = next;
+        if (!isBehind()) {
+            return;
+        }
+        try {
+            store.keep(next);
+        } catch (IOException e) {
+            failures.happened(e.toString());
+            return;
+        }
+        if (kept != null) {
+            log.info(
+                    "The upgrade is finished: the cluster version is {}. Older releases are refused from now on", next);
+        }
+        boolean hasRisen = !version().allows(next);
+        kept = next;
+        if (hasRisen) {
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    /** Tries again if the disk has failed. */
+    void retry(Executor membershipThread) {
+        if (isBehind()) {
+            membershipThread.execute(() -> follow(wanted));
+        }
+    }
+
+    private boolean isBehind() {
+        return kept == null || !version().allows(wanted);
+    }
+}

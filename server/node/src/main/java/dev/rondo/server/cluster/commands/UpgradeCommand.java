@@ -1,0 +1,72 @@
+package dev.rondo.server.cluster.commands;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.rondo.membership.ClusterVersion;
+import dev.rondo.membership.Member;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.Collection;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** RONDO UPGRADE STATUS|FINISH: shows and raises the {@link ClusterVersion}. */
+record UpgradeCommand(ClusterService cluster) {
+    void run(Call call) {
+        switch (Ascii.string(call.argument(2)).toLowerCase(Locale.ROOT)) {
+            case "status" -> status(call.reply());
+            case "finish" -> finish(call.reply());
+            default -> throw CommandException.syntax();
+        }
+    }
+
+    private void status(ReplyWriter reply) {
+        reply.map(4);
+        reply.bulk("cluster-version");
+        reply.integer(cluster.version().number());
+        reply.bulk("supported-version");
+        reply.integer(ClusterVersion.NEWEST.number());
+        reply.bulk("obstacle");
+        reply.bulk(requireNonNullElse(obstacle(), ""));
+        reply.bulk("nodes");
+        Collection<Member> members = cluster.known();
+        reply.array(members.size());
+        for (Member member : members) {
+            ClusterVersion supported = cluster.bus().supportedVersion(member.id());
+            reply.map(2);
+            reply.bulk("id");
+            reply.bulk(member.id().hex());
+            reply.bulk("supported-version");
+            reply.integer(supported == null ? 0 : supported.number());
+        }
+    }
+
+    /** The nodes follow with the next slot table. STATUS on a node says when it has the version on disk. */
+    private void finish(ReplyWriter reply) {
+        String obstacle = obstacle();
+        if (obstacle != null) {
+            throw new CommandException("ERR The upgrade can't be finished: " + obstacle);
+        }
+        cluster.bus().raiseVersion(ClusterVersion.NEWEST);
+        reply.ok();
+    }
+
+    private @Nullable String obstacle() {
+        if (cluster.version().allows(ClusterVersion.NEWEST)) {
+            return null;
+        }
+        for (Member member : cluster.known()) {
+            ClusterVersion supported = cluster.bus().supportedVersion(member.id());
+            if (supported == null) {
+                return "node " + member.address() + " is away, and may return with an older release";
+            }
+            if (!supported.allows(ClusterVersion.NEWEST)) {
+                return "node " + member.address() + " runs an older release";
+            }
+        }
+        return null;
+    }
+}

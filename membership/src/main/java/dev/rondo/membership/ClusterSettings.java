@@ -35,6 +35,8 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     public static final String LOST_SLOTS = "lost-slots";
     /** The directive for the maximum number of slots that move for balance at the same time. */
     public static final String MOVING_SLOTS = "rebalance-slots";
+    /** The directive for the seconds during which a node that is away keeps its places. */
+    public static final String AWAY_TIMEOUT = "away-timeout";
 
     /** The entry for the {@link ClusterVersion}. It is no directive. Older releases pass it on like one. */
     public static final String VERSION = "cluster-version";
@@ -95,6 +97,11 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         } catch (NumberFormatException e) {
             return otherwise;
         }
+    }
+
+    /** How long a node that is away keeps its places; 0 if the cluster has no such directive. */
+    public long awayTimeoutMs() {
+        return number(AWAY_TIMEOUT, 0) * 1000L;
     }
 
     /** Whether Raft groups decide who serves the slots. Then the tables of the coordinator only name the members. */

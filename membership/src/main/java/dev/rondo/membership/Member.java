@@ -96,6 +96,11 @@ public record Member(
         return new Member(id, incarnation, host, port, tlsPort, replicaPort, busPort, zone, newWeight);
     }
 
+    /** The same member in another zone. */
+    public Member withZone(String newZone) {
+        return new Member(id, incarnation, host, port, tlsPort, replicaPort, busPort, newZone, weight);
+    }
+
     /** The port for clients with or without TLS; 0 = there is none. */
     public int port(boolean withTls) {
         return withTls ? tlsPort : port;

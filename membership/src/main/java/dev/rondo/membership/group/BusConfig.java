@@ -4,6 +4,7 @@ import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.TablePlanner;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
+import dev.rondo.membership.placement.table.MemberStates;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.membership.security.ClusterSecurity;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
  *     next two belong to the cluster, see {@link ClusterSettings}
  * @param lostSlots what happens to a slot when all its holders are gone
  * @param maxMovingSlots maximum number of slots that change owners for balance at the same time
- * @param others other directives that belong to the cluster, by name; the bus does not use them
+ * @param others other directives that belong to the cluster, by name
  * @param joinTimeoutMs how long a starting node looks for nodes that show no sign of life before it continues without
  *     them
  * @param heartbeatTimeoutMs time after which a silent (hung) node counts as dead; a killed one is noticed at once
@@ -176,7 +177,13 @@ public record BusConfig(
      * @param complete whether every member has reported
      * @param isPatient whether slots without a primary wait for nodes with data on disk
      */
-    TablePlanner.Config planning(ClusterSettings settings, boolean complete, boolean isPatient, Set<NodeId> withdrawn) {
+    TablePlanner.Config planning(
+            ClusterSettings settings,
+            boolean complete,
+            boolean isPatient,
+            Set<NodeId> withdrawn,
+            MemberStates states,
+            boolean isCalm) {
         boolean reset = LostSlotPolicy.RESET
                 .name()
                 .equalsIgnoreCase(settings.text(ClusterSettings.LOST_SLOTS, lostSlots.name()));
@@ -186,7 +193,10 @@ public record BusConfig(
                 settings.number(ClusterSettings.MOVING_SLOTS, maxMovingSlots),
                 complete,
                 isPatient,
-                withdrawn);
+                withdrawn,
+                states,
+                settings.waitsForReplicas(),
+                isCalm);
     }
 
     private BusConfig with(Consumer<Draft> change) {

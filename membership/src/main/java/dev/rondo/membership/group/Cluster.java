@@ -3,7 +3,9 @@ package dev.rondo.membership.group;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,6 +13,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A table may be older than a handover. An old primary does not take the slot back because a table still names
  *       it, as long as the table contains the new primary in the same incarnation. A handover carries the epoch of the
  *       table that caused it. For that slot, the new primary ignores older tables that arrive later.
- *   <li>A node may delete a slot when it is no longer among the owners.
+ *   <li>A node may delete a slot when it is no longer among the owners, and has no place in it.
  * </ul>
  */
 public final class Cluster implements AutoCloseable {
@@ -108,6 +111,11 @@ public final class Cluster implements AutoCloseable {
         return bus.supportedVersion(node);
     }
 
+    /** What this node would report now. The membership thread completes the result, unless it is stuck or closed. */
+    public CompletableFuture<SlotReport> report() {
+        return membership.freshReport();
+    }
+
     /** The traffic with each other member in the view. */
     public Map<NodeId, LinkStats> links() {
         return bus.links();
@@ -134,14 +142,17 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Asks another member to hand over its slots and to stop.
+     * Asks another member to hand over its slots and to stop. A member that is away is gone with the next table.
      *
-     * @return false if the member is not in the view
+     * @return false if the member is neither in the view nor away
      */
     public boolean askToLeave(NodeId node) {
         Identity life = bus.life(node);
-        if (life == null || membership.isClosed()) {
+        if (membership.isClosed()) {
             return false;
+        }
+        if (life == null) {
+            return membership.dismiss(node);
         }
         bus.post(life, ControlCodec.leaveRequest());
         return true;
@@ -161,9 +172,17 @@ public final class Cluster implements AutoCloseable {
         membership.reportSoon();
     }
 
-    /** Announces a new weight. A weight of 0 asks the cluster to move everything off this node. */
-    public void setWeight(int weight) {
-        membership.setWeight(weight);
+    /** Announces a new zone and weight. The slots are divided anew if one of them has changed. */
+    public void setZoneAndWeight(String zone, int weight) {
+        membership.setZoneAndWeight(zone, weight);
+    }
+
+    /** Announces that this node is up, unfit, stopping or leaving. It never goes back from one of the last two. */
+    public void setState(MemberState state) {
+        if (state == MemberState.AWAY || state == MemberState.GONE) {
+            throw new IllegalArgumentException("only other nodes can find a node " + state);
+        }
+        membership.setState(state);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.rondo.membership.group;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.List;
@@ -23,6 +24,11 @@ public interface ClusterListener {
      * such as promotions and slots that start empty.
      */
     SlotInventory slotInventory();
+
+    /** How full this node is. Called for each report, after {@link #slotInventory}. */
+    default MemoryReport memory() {
+        return MemoryReport.UNKNOWN;
+    }
 
     /**
      * Called when there is a newer table. When this method returns, the node follows {@code next}, and

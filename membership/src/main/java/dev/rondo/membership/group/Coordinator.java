@@ -4,13 +4,17 @@ import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.AwayPolicy;
 import dev.rondo.membership.placement.TablePlanner;
 import dev.rondo.membership.placement.failover.FailoverPolicy;
 import dev.rondo.membership.placement.report.RestoredReplicas;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.table.AwayMember;
 import dev.rondo.membership.placement.table.LastOwners;
+import dev.rondo.membership.placement.table.MemberStates;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +50,8 @@ final class Coordinator {
     private static final long BIRTH_PATIENCE_NS = 5_000_000_000L;
     /** Number of report timeouts that a new cluster, or one of a single node, waits for silent members. */
     private static final int SILENT_ROUNDS = 5;
+    /** How long the view and the memory limits must be unchanged before slots move to balance bytes. */
+    private static final long CALM_NS = 10_000_000_000L;
 
     private static final long NS_PER_MS = 1_000_000;
     private static final long NS_PER_S = 1_000_000_000;
@@ -79,6 +86,7 @@ final class Coordinator {
     private final long diskPatienceNs;
     private final int seeds;
     private final RandomGenerator random;
+    private final LongSupplier wallClockMs;
     private final Epochs epochs;
     private final Debounce nextPlan = new Debounce(PLAN_INTERVAL_NS);
 
@@ -89,6 +97,8 @@ final class Coordinator {
     private Set<NodeId> withdrawn = Set.of();
     private Map<Identity, ClusterVersion> supported = Map.of();
     private long viewNs;
+    private long calmAtNs;
+    private boolean awaitsCalm; // whether the last plan knew sizes, and was too early to balance them
     private long lastAskNs;
     private long lastTellNs;
     private boolean mustExplainWait;
@@ -104,13 +114,15 @@ final class Coordinator {
     /**
      * @param known a table from before a restart, or {@link SlotTable#NONE}
      * @param random source of the numbers of rounds and tables
+     * @param wallClockMs times absences, which outlast a coordinator
      */
-    Coordinator(BusConfig config, SlotTable known, RandomGenerator random) {
+    Coordinator(BusConfig config, SlotTable known, RandomGenerator random, LongSupplier wallClockMs) {
         this.config = config;
         this.reportTimeoutNs = config.reportTimeoutMs() * NS_PER_MS;
         this.diskPatienceNs = config.diskPatienceMs() * NS_PER_MS;
         this.seeds = BusStack.others(config).size();
         this.random = random;
+        this.wallClockMs = wallClockMs;
         this.newest = known;
         this.epochs = new Epochs(known.epoch(), random);
         adopt(known);
@@ -151,6 +163,7 @@ final class Coordinator {
         viewId = newViewId;
         round = random.nextLong();
         viewNs = nowNs;
+        calmAtNs = nowNs + CALM_NS;
         asked = false;
         planned = false;
         answered.clear();
@@ -208,6 +221,10 @@ final class Coordinator {
         if (known != null && known.number >= number) {
             return;
         }
+        if (known != null
+                && known.report.memory().limitBytes() != report.memory().limitBytes()) {
+            calmAtNs = nowNs + CALM_NS;
+        }
         reports.put(from, new Entry(report, number));
         if (report.table().epoch() > 0 && !isStranger(report)) {
             adopt(report.table());
@@ -255,11 +272,7 @@ final class Coordinator {
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
         boolean complete = answered.size() == view.size();
         boolean isPatient = nowNs - viewNs < diskPatienceNs;
-        SlotTable base = FailoverPolicy.base(newest, shared, admitted);
-        SlotTable plan = settings.isRaft()
-                ? SlotTable.builder(0, admitted.stream().map(SlotReport::member).toList())
-                        .build()
-                : TablePlanner.plan(0, base, admitted, config.planning(settings, complete, isPatient, withdrawn));
+        SlotTable plan = plan(admitted, settings, isPatient, nowNs);
         long epoch = epochs.next(viewId, plan, settings.waitsForReplicas() && answered.size() <= 1);
         SlotTable next = plan.numbered(ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epoch)
                 .with(settings);
@@ -269,12 +282,47 @@ final class Coordinator {
         planned = true;
         nextPlan.running(nowNs);
         if (news) {
+            logAbsences(next);
             adopt(next);
             lastTellNs = nowNs;
             return new Step(ask, List.of(), next, refuse, reportTimeoutNs);
         }
         Step step = remind(ask, idleNs(complete, nowNs), nowNs);
         return new Step(step.ask, step.remind, null, refuse, step.waitNs);
+    }
+
+    private SlotTable plan(List<SlotReport> admitted, ClusterSettings settings, boolean isPatient, long nowNs) {
+        SlotTable base = FailoverPolicy.base(newest, shared, admitted);
+        MemberStates states = AwayPolicy.next(base, admitted, settings.awayTimeoutMs(), wallClockMs.getAsLong());
+        if (settings.isRaft()) {
+            List<Member> members = admitted.stream().map(SlotReport::member).toList();
+            return SlotTable.builder(0, members).states(states).build();
+        }
+        boolean complete = answered.size() == view.size();
+        boolean isCalm = nowNs - calmAtNs >= 0;
+        awaitsCalm =
+                !isCalm && admitted.stream().anyMatch(report -> report.memory().isKnown());
+        return TablePlanner.plan(
+                0, base, admitted, config.planning(settings, complete, isPatient, withdrawn, states, isCalm));
+    }
+
+    private void logAbsences(SlotTable next) {
+        for (AwayMember each : next.away()) {
+            if (newest.state(each.member().id()) != MemberState.AWAY) {
+                LOG.info(
+                        "Node {} is away, and keeps its places for {} s (away-timeout)",
+                        each.member().address(),
+                        next.settings().awayTimeoutMs() / 1000);
+            }
+        }
+        for (AwayMember each : newest.away()) {
+            if (next.state(each.member().id()) == MemberState.GONE) {
+                LOG.warn(
+                        "Node {} at {} has not returned. Other nodes take its places, as far as they have room",
+                        each.member().id(),
+                        each.member().address());
+            }
+        }
     }
 
     /** Logs why this node waits alone, but not while others may just be starting. Returns the time until it does. */
@@ -352,8 +400,18 @@ final class Coordinator {
 
     /** How long there is nothing to do if no report comes. */
     private long idleNs(boolean complete, long nowNs) {
-        long untilPatienceEndsNs = isAwaiting ? Math.max(0, viewNs + diskPatienceNs - nowNs) : Long.MAX_VALUE;
-        return Math.min(untilPatienceEndsNs, complete ? Long.MAX_VALUE : reportTimeoutNs);
+        long idleNs = complete ? Long.MAX_VALUE : reportTimeoutNs;
+        if (isAwaiting) {
+            idleNs = Math.min(idleNs, viewNs + diskPatienceNs - nowNs);
+        }
+        if (awaitsCalm) {
+            idleNs = Math.min(idleNs, calmAtNs - nowNs);
+        }
+        for (AwayMember each : newest.away()) {
+            long leftMs = each.sinceMs() + newest.settings().awayTimeoutMs() - wallClockMs.getAsLong();
+            idleNs = Math.min(idleNs, leftMs * NS_PER_MS);
+        }
+        return Math.max(0, idleNs);
     }
 
     /** Whether all members have restarted, and some of them have data on disk. */
@@ -487,7 +545,7 @@ final class Coordinator {
         }
         Member member = newest.member(identity.id());
         return member != null && member.incarnation() == identity.incarnation()
-                ? new SlotReport(member, 0, SlotTable.NONE, SlotInventory.NONE)
+                ? new SlotReport(member, 0, SlotTable.NONE, SlotInventory.NONE).with(newest.state(member.id()))
                 : null;
     }
 

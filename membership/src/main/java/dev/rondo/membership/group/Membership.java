@@ -4,8 +4,10 @@ import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.table.AwayMember;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
 import java.io.IOException;
@@ -16,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -66,6 +70,9 @@ final class Membership implements AutoCloseable {
 
     // Read by all threads.
     private volatile Member self;
+    private volatile MemberState state = MemberState.UP;
+    /** The nodes that an operator has declared gone here, as long as the table counts on them. */
+    private final Set<Identity> dismissed = ConcurrentHashMap.newKeySet();
     /** The cluster's directives, including changes that were made here since the newest table. */
     private volatile ClusterSettings settings;
 
@@ -112,7 +119,7 @@ final class Membership implements AutoCloseable {
         this.reachable = List.of(self);
         this.told = reachable;
         this.clusterId = knownTable.clusterId();
-        this.coordinator = new Coordinator(config, knownTable, new SplittableRandom());
+        this.coordinator = new Coordinator(config, knownTable, new SplittableRandom(), System::currentTimeMillis);
         long aloneNs = config.heartbeatTimeoutMs() * ALONE_PER_HEARTBEAT_TIMEOUT_NS;
         this.membershipCheck = new MembershipCheck(identity, this::post, listener, this::apply, aloneNs);
         this.inbox = new ControlInbox(membershipCheck, this::wake);
@@ -169,11 +176,41 @@ final class Membership implements AutoCloseable {
         }
     }
 
-    void setWeight(int weight) {
+    void setZoneAndWeight(String zone, int weight) {
         synchronized (this) {
-            self = self.withWeight(weight);
+            if (self.zone().equals(zone) && self.weight() == weight) {
+                return;
+            }
+            self = self.withZone(zone).withWeight(weight);
         }
         reportSoon();
+    }
+
+    void setState(MemberState next) {
+        synchronized (this) {
+            boolean isRunning = state == MemberState.UP || state == MemberState.UNFIT;
+            if (next == state || !isRunning && next != MemberState.LEAVING) {
+                return;
+            }
+            state = next;
+        }
+        reportSoon();
+    }
+
+    /** Declares a node gone. Returns false if it is not away. */
+    boolean dismiss(NodeId node) {
+        for (AwayMember each : table.away()) {
+            if (each.member().id().equals(node)) {
+                dismissed.add(Identity.of(each.member()));
+                reportSoon();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    CompletableFuture<SlotReport> freshReport() {
+        return CompletableFuture.supplyAsync(() -> myReport(SlotTable.NONE), executor);
     }
 
     /** Changes directives for the whole cluster. */
@@ -417,7 +454,7 @@ final class Membership implements AutoCloseable {
     /** Notifies the listener of the members of the view with known addresses, if they have changed. */
     private void tellReachable() {
         List<Member> next = new ArrayList<>();
-        next.add(self);
+        next.add(state == MemberState.UP ? self : self.withWeight(0));
         for (Identity other : view.members()) {
             Member member = known.get(other);
             if (member != null && !other.id().equals(identity.id())) {
@@ -500,7 +537,17 @@ final class Membership implements AutoCloseable {
     }
 
     private SlotReport myReport(SlotTable with) {
-        return new SlotReport(self, actedBy.epoch(), with, listener.slotInventory(), settings, clusterId);
+        dismissed.removeIf(node -> table.state(node.id()) != MemberState.AWAY);
+        return new SlotReport(
+                self,
+                actedBy.epoch(),
+                with,
+                listener.slotInventory(),
+                settings,
+                clusterId,
+                state,
+                listener.memory(),
+                dismissed);
     }
 
     private void reportToMyself() {

@@ -87,7 +87,7 @@ public final class MoveRules {
         for (int i = 0; i < failoverPolicy.members().size(); i++) {
             if (failoverPolicy.slotInventory(i).isInSync(slot)
                     || i == oldOwner
-                    || lacking && (isListed(i, slot) || isReserve(i, slot))) {
+                    || lacking && (isFetching(i, slot) || isReserve(i, slot))) {
                 addOnce(owners, id(i));
             }
         }
@@ -107,6 +107,16 @@ public final class MoveRules {
         if (!list.contains(id)) {
             list.add(id);
         }
+    }
+
+    /** Whether the member has no room for the slot, and does not fetch it. */
+    boolean refuses(int index, int slot) {
+        return failoverPolicy.memory(index).refused().get(slot);
+    }
+
+    /** Whether the member was told to keep a replica, and does not refuse. The replica may be complete already. */
+    boolean isFetching(int index, int slot) {
+        return isListed(index, slot) && !refuses(index, slot);
     }
 
     /** Whether the newest table lists the member, in its current incarnation, among the slot's owners. */
@@ -154,19 +164,21 @@ public final class MoveRules {
     }
 
     /**
-     * Whether a handover in the newest table will never begin. A primary begins no handover to a member that is leaving
-     * according to the primary's table. So it is enough that the primary has seen this table and still serves the slot.
+     * Whether a handover in the newest table will never begin. A primary begins no handover to a member that refuses
+     * the slot, or has the weight 0 in the primary's table. So it is enough that the primary has seen this table and
+     * still serves the slot.
      */
     boolean isCalledOff(int slot, int primary) {
         int newOwner = failoverPolicy.handedTo(slot);
         return newOwner != NOBODY
                 && newOwner != primary
-                && newest.target(slot).get(0).weight() == 0
+                && (newest.target(slot).get(0).weight() == 0 || refuses(newOwner, slot))
                 && primary != NOBODY
                 && failoverPolicy.hasSeenNewest(primary)
                 && failoverPolicy.slotInventory(primary).isPrimary(slot);
     }
 
+    /** Whether the member gives up the slots that it serves: it is stopping, unfit or leaving. */
     boolean isLeaving(int index) {
         return failoverPolicy.members().get(index).weight() == 0;
     }

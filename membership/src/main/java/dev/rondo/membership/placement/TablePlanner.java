@@ -5,9 +5,11 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.failover.FailoverPolicy;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
 import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.report.SlotSizes;
 import dev.rondo.membership.placement.ring.Assignment;
-import dev.rondo.membership.placement.ring.HashRing;
 import dev.rondo.membership.placement.table.LastOwners;
+import dev.rondo.membership.placement.table.MemberStates;
+import dev.rondo.membership.placement.table.Placement;
 import dev.rondo.membership.placement.table.SlotRuns;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.ArrayList;
@@ -27,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The <em>real primary</em> of a slot is the member that serves it, or the member that takes over if nobody does.
  *       {@link FailoverPolicy} decides who that is.
- *   <li>The <em>target</em> is what {@link HashRing} computes from the real primaries and the existing replicas. Moves
- *       that have started continue, unless they are {@linkplain MoveRules#isCalledOff called off}.
+ *   <li>The <em>placement</em> says where the slots belong. {@link PlacementPolicy} decides when it changes.
+ *   <li>The <em>target</em> is as much of the placement as the live members have room for; see {@link TargetPolicy}.
+ *       Moves that have started continue, unless they are {@linkplain MoveRules#isCalledOff called off}.
  *   <li>The <em>owners</em> are the real primary, the members with replicas, and the members that must make one. They
  *       become the target when all its members are in sync and its first one is the primary. Until then, no complete
  *       replica is given up. While there are too few replicas, no full sync in progress is given up either, because it
@@ -52,6 +55,9 @@ public final class TablePlanner {
      * @param isPatient whether a slot that nobody serves waits for its last owners that are away; they may have its
      *     newest data on disk
      * @param withdrawn nodes that are stuck and still have their data; only a replica in sync replaces it
+     * @param states the nodes that are stopping, unfit or away, from {@link AwayPolicy}
+     * @param needsReplica whether a slot takes writes only while it has a replica
+     * @param isCalm whether the members and their limits have been the same for a while, so that bytes may be balanced
      */
     public record Config(
             int replicas,
@@ -59,16 +65,33 @@ public final class TablePlanner {
             int maxMovingSlots,
             boolean isComplete,
             boolean isPatient,
-            Set<NodeId> withdrawn) {
-        /** The goals while no node has withdrawn. */
+            Set<NodeId> withdrawn,
+            MemberStates states,
+            boolean needsReplica,
+            boolean isCalm) {
+        /** The goals while no node has withdrawn or is expected back. */
         public Config(
                 int replicas, LostSlotPolicy lostSlots, int maxMovingSlots, boolean isComplete, boolean isPatient) {
-            this(replicas, lostSlots, maxMovingSlots, isComplete, isPatient, Set.of());
+            this(replicas, lostSlots, maxMovingSlots, isComplete, isPatient, Set.of(), MemberStates.NONE, false, false);
         }
 
         /** The goals for a plan with the reports of all members. */
         public Config(int replicas, LostSlotPolicy lostSlots, int maxMovingSlots) {
             this(replicas, lostSlots, maxMovingSlots, true, false);
+        }
+
+        /** The same with other values for the last three components. */
+        Config with(MemberStates states, boolean needsReplica, boolean isCalm) {
+            return new Config(
+                    replicas,
+                    lostSlots,
+                    maxMovingSlots,
+                    isComplete,
+                    isPatient,
+                    withdrawn,
+                    states,
+                    needsReplica,
+                    isCalm);
         }
     }
 
@@ -128,29 +151,26 @@ public final class TablePlanner {
         TablePlanner planner = new TablePlanner(newest, reports, config, runs);
         return planner.members.isEmpty()
                 ? SlotTable.builder(newEpoch, List.of()).build()
-                : planner.plan(newEpoch);
+                : planner.plan(newEpoch, SlotSizes.inCluster(reports));
     }
 
-    private SlotTable plan(long newEpoch) {
+    private SlotTable plan(long newEpoch, SlotSizes sizes) {
         failoverPolicy.split(runs);
         for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
             findRealPrimary(first, runs.end(first));
         }
-        Assignment ideal = HashRing.assign(
-                Assignment.ofRuns(runs, this::ringInput),
-                Assignment.ofRuns(runs, this::staleReplicas),
-                members,
-                config.replicas);
-        ideal.split(runs);
+        Placement placement = new PlacementPolicy(newest, failoverPolicy, config)
+                .next(runs, this::ringInput, this::staleReplicas, sizes);
+        TargetPolicy targets = new TargetPolicy(failoverPolicy, moves, config, placement, sizes);
+        targets.split(runs);
         for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
             if (real[first] == NOBODY && !lost.get(first)) {
-                promote(
-                        first,
-                        runs.end(first),
-                        failoverPolicy.indexOf(ideal.owners(first).get(0)));
+                promote(first, runs.end(first), targets.preferredPrimary(first));
             }
         }
-        return publish(newEpoch, ideal);
+        SlotTable.Builder table =
+                SlotTable.builder(newEpoch, members).states(config.states).placement(placement);
+        return publish(table, targets.targets(runs, real));
     }
 
     // ---- 1. who serves the slot ----------------------------------------------------------------------------------
@@ -201,8 +221,8 @@ public final class TablePlanner {
     }
 
     /**
-     * Chooses the real primary from the freshest replicas: the ring's choice, or the least loaded member. A slot that
-     * starts empty gets the ring's choice.
+     * Chooses the real primary from the freshest replicas: the preferred one, or the least loaded member. A slot that
+     * starts empty gets the preferred member.
      */
     private int choose(int slot, int preferred) {
         int[] freshest = candidates[slot];
@@ -295,8 +315,7 @@ public final class TablePlanner {
 
     // ---- 3. who owns it meanwhile ----------------------------------------------------------------------------------
 
-    private SlotTable publish(long newEpoch, Assignment ideal) {
-        SlotTable.Builder table = SlotTable.builder(newEpoch, members);
+    private SlotTable publish(SlotTable.Builder table, Assignment ideal) {
         int budget = config.maxMovingSlots;
         List<Integer> waiting = new ArrayList<>(); // the first slots of runs
         for (int first = 0; first < SlotTable.SLOTS; first = runs.end(first)) {
@@ -353,7 +372,8 @@ public final class TablePlanner {
         }
         List<NodeId> target = new ArrayList<>();
         for (Member member : newest.target(slot)) {
-            if (target.size() < best.size() && failoverPolicy.sameIncarnation(member) != NOBODY) {
+            int index = failoverPolicy.sameIncarnation(member);
+            if (target.size() < best.size() && index != NOBODY && (index == newOwner || !moves.refuses(index, slot))) {
                 target.add(member.id());
             }
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.group.LocalCluster.FakeServer;
 import dev.rondo.membership.placement.Samples;
 import dev.rondo.membership.placement.table.SlotTable;
@@ -188,7 +189,7 @@ class ClusterTest {
         List<FakeServer> servers = cluster.startNodes(3);
         eventually(() -> cluster.isSettled(servers, 1));
         FakeServer leaving = servers.get(1);
-        leaving.cluster().setWeight(0);
+        leaving.cluster().setState(MemberState.LEAVING);
         eventually(() -> servers.stream().allMatch(s -> s.table().ranges().stream()
                 .noneMatch(range -> s.table().isOwner(leaving.id(), range.first()))));
         assertEquals(Set.of(0, 8192), shares(servers.get(0).table()));

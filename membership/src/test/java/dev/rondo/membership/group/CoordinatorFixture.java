@@ -25,7 +25,7 @@ abstract class CoordinatorFixture {
     long number;
 
     static Coordinator coordinator(BusConfig config, SlotTable known) {
-        return new Coordinator(config, known, new SplittableRandom(1));
+        return new Coordinator(config, known, new SplittableRandom(1), () -> 0);
     }
 
     static BusConfig alone() {

@@ -3,6 +3,7 @@ package dev.rondo.membership.placement.failover;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.SlotRuns;
@@ -212,6 +213,11 @@ public final class FailoverPolicy {
     /** What a member holds. */
     public SlotInventory slotInventory(int index) {
         return inventory[index];
+    }
+
+    /** How full a member is. */
+    public MemoryReport memory(int index) {
+        return reports.get(index).memory();
     }
 
     /** Whether a member has reported that it follows a slot table. */

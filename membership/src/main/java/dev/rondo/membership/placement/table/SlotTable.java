@@ -2,6 +2,7 @@ package dev.rondo.membership.placement.table;
 
 import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.proto.PlacementProtos;
 import java.io.IOException;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code owners}: the primary first, then the members that have a replica or must fetch one.
  *   <li>{@code target}: the owners after the current moves.
  * </ul>
+ *
+ * <p>Both lists name only live members. The {@link Placement} also names the nodes that are {@linkplain #away away}.
  *
  * <p>A slot without owners is <em>lost</em>: no reachable member has its data. The table remembers its last owners,
  * which may have the data on disk.
@@ -64,6 +67,8 @@ public final class SlotTable {
     /** The lost slots, by their last owners. */
     private final Map<LastOwners, BitSet> lost;
 
+    private final MemberStates states;
+    private final Placement placement;
     private final ClusterSettings settings;
     private final SlotRuns runs; // of equal owners and equal target
     private final List<Range> ranges;
@@ -78,6 +83,8 @@ public final class SlotTable {
             SlotRuns runs,
             BitSet born,
             Map<LastOwners, BitSet> lost,
+            MemberStates states,
+            Placement placement,
             ClusterSettings settings) {
         this.clusterId = clusterId;
         this.epoch = epoch;
@@ -87,6 +94,8 @@ public final class SlotTable {
         this.target = target;
         this.born = born;
         this.lost = lost;
+        this.states = states;
+        this.placement = placement;
         this.settings = settings;
         this.runs = runs;
         this.ranges = computeRanges(owners, runs);
@@ -123,7 +132,7 @@ public final class SlotTable {
         return epoch;
     }
 
-    /** The members of this table, sorted by id. */
+    /** The live members, sorted by id. */
     public List<Member> members() {
         return members;
     }
@@ -131,6 +140,34 @@ public final class SlotTable {
     /** The member with this id, or null. */
     public @Nullable Member member(NodeId id) {
         return byId.get(id);
+    }
+
+    /** The state of any node. */
+    public MemberState state(NodeId id) {
+        Member member = byId.get(id);
+        if (member != null) {
+            return states.of(member);
+        }
+        return states.isExpectedBack(id) ? MemberState.AWAY : MemberState.GONE;
+    }
+
+    /** The nodes that are not among the members now, and are expected back; sorted by id. */
+    public List<AwayMember> away() {
+        return states.away();
+    }
+
+    MemberStates states() {
+        return states;
+    }
+
+    /** Where the slots belong. */
+    public Placement placement() {
+        return placement;
+    }
+
+    /** Whether the slot belongs on the node. Then the node should keep its data, even while it is not an owner. */
+    public boolean hasPlace(NodeId id, int slot) {
+        return placement.owners(slot).contains(id);
     }
 
     /** The member that serves the slot, or null when the slot is lost. */
@@ -144,7 +181,7 @@ public final class SlotTable {
         return owners[slot];
     }
 
-    /** The ideal owners; equal to {@link #owners} when no move is pending. */
+    /** The owners after the current moves; equal to {@link #owners} when no move is pending. */
     public List<Member> target(int slot) {
         return target[slot];
     }
@@ -272,17 +309,23 @@ public final class SlotTable {
 
     /** The same table with other settings. */
     public SlotTable with(ClusterSettings others) {
-        return new SlotTable(clusterId, epoch, members, byId, owners, target, runs, born, lost, others);
+        return new SlotTable(
+                clusterId, epoch, members, byId, owners, target, runs, born, lost, states, placement, others);
     }
 
     /** The same table with another {@link #clusterId} and epoch. */
     public SlotTable numbered(long newClusterId, long newEpoch) {
-        return new SlotTable(newClusterId, newEpoch, members, byId, owners, target, runs, born, lost, settings);
+        return new SlotTable(
+                newClusterId, newEpoch, members, byId, owners, target, runs, born, lost, states, placement, settings);
     }
 
     /** Whether the other table is equal except for its numbers, its settings and its born slots. */
     public boolean sameOwners(SlotTable other) {
-        return members.equals(other.members) && lost.equals(other.lost) && !anyRun(first -> differsInRun(other, first));
+        return members.equals(other.members)
+                && states.equals(other.states)
+                && placement.equals(other.placement)
+                && lost.equals(other.lost)
+                && !anyRun(first -> differsInRun(other, first));
     }
 
     /**
@@ -354,6 +397,8 @@ public final class SlotTable {
         private final BitSet born = new BitSet(SLOTS);
         private final Map<LastOwners, BitSet> lost = new LinkedHashMap<>();
         private final SlotRuns pieces = new SlotRuns(); // as they were set; neighbours may be equal
+        private MemberStates states = MemberStates.NONE;
+        private Placement placement = Placement.NONE;
         private List<NodeId> lastIds = List.of();
         private List<Member> lastMembers = List.of();
 
@@ -374,6 +419,18 @@ public final class SlotTable {
             List<Member>[] lists = new List[SLOTS];
             SlotRuns.fill(lists, 0, SLOTS, List.of());
             return lists;
+        }
+
+        /** Sets which nodes are stopping, unfit or away. */
+        public Builder states(MemberStates value) {
+            states = value;
+            return this;
+        }
+
+        /** Sets where the slots belong. */
+        public Builder placement(Placement value) {
+            placement = value;
+            return this;
         }
 
         /** Sets owners and target of the slot to the same list. */
@@ -458,7 +515,18 @@ public final class SlotTable {
                 }
             }
             return new SlotTable(
-                    0, epoch, members, Map.copyOf(byId), owners, target, runs, born, lost, ClusterSettings.NONE);
+                    0,
+                    epoch,
+                    members,
+                    Map.copyOf(byId),
+                    owners,
+                    target,
+                    runs,
+                    born,
+                    lost,
+                    states,
+                    placement,
+                    ClusterSettings.NONE);
         }
     }
 }

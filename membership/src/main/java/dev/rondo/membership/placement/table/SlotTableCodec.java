@@ -22,6 +22,8 @@ final class SlotTableCodec {
                 .setClusterId(table.clusterId())
                 .setEpoch(table.epoch())
                 .addAllSettings(table.settings().toProto())
+                .setStates(table.states().toProto())
+                .setPlacement(table.placement().toProto())
                 .setBorn(SlotSetCodec.toProto(table.born()));
         table.members().forEach(member -> proto.addMembers(member.toProto()));
         table.lost().forEach((last, slots) -> proto.addLost(toProto(last, slots)));
@@ -52,7 +54,9 @@ final class SlotTableCodec {
     static SlotTable fromProto(PlacementProtos.SlotTable proto) {
         List<Member> members =
                 proto.getMembersList().stream().map(Member::fromProto).toList();
-        SlotTable.Builder builder = SlotTable.builder(proto.getEpoch(), members);
+        SlotTable.Builder builder = SlotTable.builder(proto.getEpoch(), members)
+                .states(MemberStates.fromProto(proto.getStates()))
+                .placement(Placement.fromProto(proto.getPlacement()));
         addRuns(proto, members, builder);
         builder.born(SlotSetCodec.fromProto(proto.getBorn()));
         for (PlacementProtos.SlotTable.LostSlots lost : proto.getLostList()) {

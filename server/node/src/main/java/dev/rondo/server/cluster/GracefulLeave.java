@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
@@ -80,7 +81,7 @@ public final class GracefulLeave {
         underWay = true;
         long startNs = System.nanoTime();
         log.info("Leaving the cluster: {} slots to hand over", served());
-        cluster.bus().setWeight(0);
+        cluster.bus().setState(MemberState.LEAVING);
         try {
             String outcome = await(startNs, timeoutMs * 1_000_000L);
             long tookMs = (System.nanoTime() - startNs) / 1_000_000L;

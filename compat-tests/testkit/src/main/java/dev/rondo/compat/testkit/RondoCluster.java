@@ -1,5 +1,6 @@
 package dev.rondo.compat.testkit;
 
+import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import java.io.UncheckedIOException;
@@ -129,6 +130,11 @@ public final class RondoCluster implements AutoCloseable {
         return startWithSecondPorts(RondoNodes::launch, "--console-port", size, directives);
     }
 
+    /** Like {@link #start}, with metrics and probes on each node. {@link #metricsPortOf} tells their port. */
+    public static RondoCluster startWithMetrics(int size, String... directives) {
+        return startWithSecondPorts(RondoNodes::launch, "--metrics-port", size, directives);
+    }
+
     private static RondoCluster startWithSecondPorts(Launch plain, String directive, int size, String... directives) {
         Launch launch = (port, others, all) -> {
             List<String> own = new ArrayList<>(List.of(all));
@@ -146,6 +152,11 @@ public final class RondoCluster implements AutoCloseable {
     /** The URL of the console of a node. */
     public static String consoleOf(ServerProcess node) {
         return "http://127.0.0.1:" + (node.port() + FreePorts.GATEWAY_OFFSET) + "/";
+    }
+
+    /** The metrics port of a node. */
+    public static int metricsPortOf(ServerProcess node) {
+        return node.port() + FreePorts.GATEWAY_OFFSET;
     }
 
     /** The replica port of a node. */
@@ -192,7 +203,7 @@ public final class RondoCluster implements AutoCloseable {
 
     /**
      * Waits until the cluster is whole: every running node sees all running nodes and all slots, the slots are spread
-     * evenly and have their replicas, and every copy is complete.
+     * evenly and have their replicas, and every copy is complete. It is not whole while a node is away.
      */
     public RondoCluster awaitOk() {
         try {
@@ -208,8 +219,7 @@ public final class RondoCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until the running nodes serve all slots. Unlike {@link #awaitOk}, the slots need not be spread evenly: with
-     * Raft, they are not while a node is away.
+     * Waits until the running nodes serve all slots. Unlike {@link #awaitOk}, this also ends while a node is away.
      */
     public void awaitServed() {
         Awaitility.await()
@@ -217,6 +227,15 @@ public final class RondoCluster implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(50))
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .until(() -> sum(SERVED) == SLOTS && owners().stream().allMatch(RondoCluster::hasPrimary));
+    }
+
+    /** Lets the time for a return end at once, from now on, and waits until the running nodes are a whole cluster. */
+    public void awaitOkWithoutAwayNodes() {
+        Reply reply = anyNode().ask("CONFIG", "SET", "away-timeout", "0");
+        if (reply.isError()) {
+            throw new IllegalStateException(reply.asText());
+        }
+        awaitOk();
     }
 
     private static boolean hasPrimary(List<ServerProcess> owners) {

@@ -90,6 +90,10 @@ final class Health {
         if (!stuck.isEmpty()) {
             return "The node is stuck. These threads make no progress: " + String.join(", ", stuck) + ".";
         }
+        String ofDisk = cluster == null ? null : cluster.diskWatch().obstacle();
+        if (ofDisk != null) {
+            return ofDisk;
+        }
         if (raft != null) {
             return raft.obstacle();
         }

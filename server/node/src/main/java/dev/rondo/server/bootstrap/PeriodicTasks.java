@@ -4,6 +4,7 @@ import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.DiskWatch;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;
@@ -85,6 +86,8 @@ final class PeriodicTasks {
         });
         if (cluster != null) {
             cluster.renewAllowances(housekeeping::every);
+            DiskWatch diskWatch = cluster.diskWatch();
+            housekeeping.every(TICK_MS, () -> diskWatch.tick(storage.aof().failure(), System.nanoTime()));
         }
         if (raft != null) {
             housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.Cluster;
@@ -89,6 +90,7 @@ public final class ClusterService implements AutoCloseable {
     private final JoinOutcome acceptance;
     private final Watchdog watchdog;
     private final StuckNodePolicy withdrawal = new StuckNodePolicy();
+    private final DiskWatch diskWatch = new DiskWatch(state -> bus().setState(state));
     private final ClusterTasks tasks = new ClusterTasks();
     private volatile SlotTable table = SlotTable.NONE;
     private SlotTable reported = SlotTable.NONE; // by reportPeers; confined to the thread of the tasks
@@ -310,6 +312,11 @@ public final class ClusterService implements AutoCloseable {
         bus().announce(withdrawal.next(verdict, authority.yieldTo(successors)));
     }
 
+    /** Decides whether the disk lets this node have slots. */
+    public DiskWatch diskWatch() {
+        return diskWatch;
+    }
+
     /** How often this node has given up its slots because it was stuck. */
     public long withdrawals() {
         return withdrawal.count();
@@ -521,7 +528,7 @@ public final class ClusterService implements AutoCloseable {
     private List<String> busAddresses(SlotTable of, boolean leaving) {
         List<String> addresses = new ArrayList<>();
         for (Member each : of.members()) {
-            if (!each.id().equals(self.id()) && leaving == (each.weight() == 0)) {
+            if (!each.id().equals(self.id()) && leaving == (of.state(each.id()) == MemberState.LEAVING)) {
                 addresses.add(each.host() + ":" + each.busPort());
             }
         }

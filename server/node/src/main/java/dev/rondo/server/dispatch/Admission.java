@@ -12,6 +12,7 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotTransactions;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
@@ -149,7 +150,7 @@ final class Admission {
     }
 
     /** The error for a request while the node loads its keys, or can't save them; null if the request may run. */
-    @Nullable String refusalOfStorage(Client client, CommandSpec spec) {
+    @Nullable String refusalOfStorage(Client client, CommandSpec spec, byte[][] arguments) {
         if (storage.isHealthy()) {
             return null;
         }
@@ -158,7 +159,16 @@ final class Admission {
         }
         boolean writes = spec.is(Flag.WRITE)
                 || execution.isExec(spec) && client.transaction().writes();
-        return writes || spec.is(Flag.HEALTH_CHECK) ? storage.refusal() : null;
+        return writes && !isHandedOver(spec, arguments) || spec.is(Flag.HEALTH_CHECK) ? storage.refusal() : null;
+    }
+
+    /** Whether other nodes serve all that a request can write. Then the client must learn of them, not of the disk. */
+    private boolean isHandedOver(CommandSpec spec, byte[][] arguments) {
+        Keyspace keyspace = node.databases().get(0);
+        byte[][] keys = spec.hasKeys() ? spec.keys(arguments) : null;
+        return keys == null || keys.length == 0
+                ? keyspace.slots().stream().noneMatch(Slot::isPrimary)
+                : !keyspace.slot(KeySlot.of(keys[0])).isPrimary();
     }
 
     /** The error for a write that is too large, alone or with those of its transaction; null if it may run. */

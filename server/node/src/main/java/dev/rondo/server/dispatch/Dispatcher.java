@@ -380,7 +380,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             execution.reject(client, spec, reply, Errors.READ_ONLY_REPLICA);
             return;
         }
-        String unable = admission.refusalOfStorage(client, spec);
+        String unable = admission.refusalOfStorage(client, spec, arguments);
         if (unable != null) {
             execution.reject(client, spec, reply, unable);
             return;

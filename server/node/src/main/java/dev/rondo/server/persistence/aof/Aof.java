@@ -120,7 +120,11 @@ public final class Aof implements AofJournal.Target {
         }
         long position = present.append(unit);
         if (!isHoldingBack && present.isBehind()) {
-            balance();
+            if (present.failure() == null) {
+                balance();
+            } else { // clients are refused, but the changes of other nodes go on and must not pile up
+                present.discard(new IOException("too many changes have waited for the disk"));
+            }
         }
         return mustSync ? position : 0;
     }
@@ -173,11 +177,11 @@ public final class Aof implements AofJournal.Target {
         listeners.forEach(Runnable::run);
     }
 
-    /** Holds writes back, or lets them go on, if that has to change. */
+    /** Holds writes back, or lets them go on, if that has to change. Nobody waits for a disk that has failed. */
     private void balance() {
         synchronized (backpressure) {
             AofWriter present = writer;
-            boolean isBehind = present != null && present.isBehind();
+            boolean isBehind = present != null && present.isBehind() && present.failure() == null;
             if (isBehind != isHoldingBack) {
                 isHoldingBack = isBehind;
                 backpressure.accept(isBehind);
@@ -277,6 +281,10 @@ public final class Aof implements AofJournal.Target {
 
     /** Called ten times a second. Starts what is due. */
     public void tick() {
+        AofWriter present = writer;
+        if (present != null) {
+            present.tick();
+        }
         if (isOver || snapshots.present() != null) {
             return;
         }

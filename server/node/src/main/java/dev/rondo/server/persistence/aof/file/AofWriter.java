@@ -36,12 +36,20 @@ public final class AofWriter implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Ticks do not count while the whole process stands still, as a clock would. */
+    static final int STALL_TICKS = 300;
+
+    private static final AofFailure STALLED = new AofFailure("the disk has not answered for 30 seconds", false);
+
     private final long maxUnwrittenBytes;
     private final long periodNs;
     private final Runnable listener;
     private final Thread thread = new Thread(this::run, "append-only-log");
     private volatile FsyncPolicy policy;
     private volatile long appended; // changed under the lock
+    private volatile boolean isStalled;
+    private long doneAtTick; // this field and the next one are confined to the thread that ticks
+    private int ticksWithoutProgress;
 
     private final Object lock = new Object(); // guards the following fields
     private final Deque<Block> full = new ArrayDeque<>();
@@ -80,8 +88,8 @@ public final class AofWriter implements AutoCloseable {
      * Starts to write at the end of a file.
      *
      * @param maxUnwrittenBytes amount of unwritten commands above which the writer {@linkplain #isBehind is behind}
-     * @param listener called by the writer thread after each change of a position, of {@link #isBehind} or of {@link
-     *     #failure}. Must not block
+     * @param listener called after each change of a position, of {@link #isBehind} or of {@link #failure}. Must not
+     *     block
      */
     public static AofWriter start(AofFile file, FsyncPolicy policy, long maxUnwrittenBytes, Runnable listener)
             throws IOException {
@@ -116,13 +124,35 @@ public final class AofWriter implements AutoCloseable {
                         lock.notifyAll(); // gathering more would save nothing
                     }
                 } catch (RuntimeException | Error e) {
-                    isDiscarding = true;
-                    current.lose(e);
-                    appended++;
+                    discard(e);
                 }
                 wakeIfIdle();
             }
             return appended;
+        }
+    }
+
+    /** Ignores all commands until the next file. The AOF then needs a new base file. */
+    public void discard(Throwable cause) {
+        synchronized (lock) {
+            if (!isDiscarding) {
+                isDiscarding = true;
+                current.lose(cause);
+                appended++;
+                wakeIfIdle();
+            }
+        }
+    }
+
+    /** Notices a disk that hangs. One thread must call this ten times a second. */
+    public void tick() {
+        long position = policy == FsyncPolicy.NO ? written() : synced();
+        boolean waits = position == doneAtTick && position < appended;
+        doneAtTick = position;
+        ticksWithoutProgress = waits ? Math.min(STALL_TICKS, ticksWithoutProgress + 1) : 0;
+        if (isStalled != (ticksWithoutProgress == STALL_TICKS)) {
+            isStalled = !isStalled;
+            listener.run();
         }
     }
 
@@ -226,7 +256,8 @@ public final class AofWriter implements AutoCloseable {
 
     /** Why the AOF does not accept data now; null if it does. */
     public @Nullable AofFailure failure() {
-        return out.failure();
+        AofFailure failure = out.failure();
+        return failure == null && isStalled ? STALLED : failure;
     }
 
     /** Number of failures since the start. Repeated attempts after a failure do not count. */

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
@@ -262,6 +263,44 @@ class AofWriterTest {
         writer.close();
         assertTrue(file.isClosed());
         assertEquals(List.of("0:SET b 2"), Logs.read(folder, next.bytes()));
+    }
+
+    @Test
+    void aDiskThatHangsIsAFailureUntilItAnswers() throws IOException {
+        try (AofWriter writer = Logs.writer(file, FsyncPolicy.EVERYSEC)) {
+            IntStream.range(0, AofWriter.STALL_TICKS).forEach(i -> writer.tick());
+            assertNull(writer.failure(), "nothing waits for the disk");
+
+            file.stickForce(true);
+            append(writer, 0, "SET a 1");
+            IntStream.range(0, AofWriter.STALL_TICKS).forEach(i -> writer.tick());
+            assertNotNull(writer.failure());
+
+            file.stickForce(false);
+            assertTrue(writer.flush(TIMEOUT));
+            writer.tick();
+            assertNull(writer.failure());
+        }
+    }
+
+    @Test
+    void discardedCommandsNeedANewBaseEvenWhenTheDiskHasRoomAgain() throws IOException {
+        file.capacity(10);
+        FaultyFile next = new FaultyFile();
+        try (AofWriter writer = Logs.writer(file, FsyncPolicy.ALWAYS)) {
+            append(writer, 0, "SET a 1");
+            eventually(() -> assertNotNull(writer.failure()));
+            writer.discard(new IOException("too much"));
+            append(writer, 0, "SET b 2");
+            file.capacity(Long.MAX_VALUE);
+            eventually(() ->
+                    assertTrue(writer.failure() != null && writer.failure().needsNewBase()));
+
+            writer.baseCovers(writer.rotate(next));
+            append(writer, 0, "SET c 3");
+            eventually(() -> assertNull(writer.failure()));
+        }
+        assertEquals(List.of("0:SET c 3"), Logs.read(folder, next.bytes()));
     }
 
     @Test

@@ -41,6 +41,9 @@ public final class LocalCluster implements AutoCloseable {
     /** What suits short tests. The caller's directives override it. */
     private static final List<String> DEFAULTS = List.of("io-threads 1", "rebalance-slots 16384", "loglevel warning");
 
+    /** A stopped node of this class never returns. But Raft groups must not shrink when a node only pauses. */
+    private static final List<String> NO_RETURN = List.of("away-timeout 0");
+
     private final TestHooks hooks;
     private final List<String> directives;
     private final List<RondoServer> nodes = new CopyOnWriteArrayList<>();
@@ -117,6 +120,7 @@ public final class LocalCluster implements AutoCloseable {
         RondoServer node = RondoServer.builder()
                 .with(hooks)
                 .lines(DEFAULTS)
+                .lines(isRaft() ? List.of() : NO_RETURN)
                 .lines(directives)
                 .set("port", Integer.toString(port))
                 .set("join", seeds)
@@ -126,6 +130,10 @@ public final class LocalCluster implements AutoCloseable {
             node.crash(0);
         }
         return node;
+    }
+
+    private boolean isRaft() {
+        return directives.stream().anyMatch(line -> line.matches("(?i)\\s*commit-mode\\W+raft\\W*"));
     }
 
     /** The running nodes. */

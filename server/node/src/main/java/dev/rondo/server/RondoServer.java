@@ -67,7 +67,7 @@ public final class RondoServer implements AutoCloseable {
     }
 
     /**
-     * Stops the node:
+     * Stops the node, which keeps its places in the cluster for away-timeout:
      *
      * <ol>
      *   <li>It hands over its slots, for at most leave-timeout. Meanwhile, it continues to serve clients.

@@ -49,7 +49,7 @@ class GatewayRequestsTest {
     @BeforeAll
     static void start() throws IOException {
         port = PlainNode.freePort();
-        String[] directives = PlainNode.clusterOfOne("gateway-port", Integer.toString(port));
+        String[] directives = PlainNode.clusterOfOne("gateway-port", Integer.toString(port), "away-timeout", "0");
         seed = "127.0.0.1:" + directives[3];
         node = new PlainNode(directives);
         other = new PlainNode(PlainNode.clusterOfOne("join", seed));

@@ -71,6 +71,9 @@ public final class Chaos implements Callable<Integer> {
     @Option(names = "--mode", description = "the commit mode: async, replica or raft (default: ${DEFAULT-VALUE})")
     private String mode = "async";
 
+    @Option(names = "--aof", description = "in the modes async and replica: nodes return with their data from disk")
+    private boolean hasAof;
+
     @Option(names = "--nodes", description = "nodes at the start, at least 3 (default: ${DEFAULT-VALUE})")
     private int nodes = 4;
 
@@ -125,8 +128,8 @@ public final class Chaos implements Callable<Integer> {
             System.err.println("chaos: --nodes must be at least 3");
             return 2;
         }
-        if (faults != null && !FaultKind.allFor(mode).containsAll(faults)) {
-            System.err.println("chaos: with mode " + mode + ", the faults can be " + FaultKind.allFor(mode));
+        if (faults != null && !FaultKind.allFor(mode, hasAof).containsAll(faults)) {
+            System.err.println("chaos: with mode " + mode + ", the faults can be " + FaultKind.allFor(mode, hasAof));
             return 2;
         }
         if (scenarios != null && !ScenarioKind.allFor(mode).containsAll(scenarios)) {
@@ -144,6 +147,9 @@ public final class Chaos implements Callable<Integer> {
                     "chaos: checking such a long run needs more memory; set RONDO_JAVA_OPTS=-Xmx" + historyMb + "m");
             return 2;
         }
+        if (hasAof) {
+            directives.addAll(List.of("--appendonly", "yes"));
+        }
         if (inside != null) {
             ProcessHandle.current().parent().ifPresent(parent -> parent.onExit().thenRun(() -> System.exit(3)));
             return run(Namespaces.existing(inside, nodes + 1));
@@ -160,7 +166,7 @@ public final class Chaos implements Callable<Integer> {
     }
 
     private int run(Network network) throws IOException {
-        Set<FaultKind> chosen = faults == null ? FaultKind.allFor(mode) : EnumSet.copyOf(faults);
+        Set<FaultKind> chosen = faults == null ? FaultKind.allFor(mode, hasAof) : EnumSet.copyOf(faults);
         List<LoopDisk> disks = new ArrayList<>();
         try {
             if (chosen.stream().anyMatch(FaultKind.OF_DISKS::contains) && !createAll(disks)) {

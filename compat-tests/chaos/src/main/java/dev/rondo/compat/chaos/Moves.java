@@ -43,9 +43,17 @@ final class Moves {
         });
     }
 
-    /** Asks the node to stop. It hands over its slots and exits. */
+    /** Asks the node to leave for good. It hands over its slots and exits. */
     Phase leave(int place) {
-        return untilWhole("node " + place + " leaves", () -> cluster.stop(place));
+        return untilWhole("node " + place + " leaves", () -> cluster.leave(place));
+    }
+
+    /** Stops a node and starts it again. It keeps its places meanwhile. */
+    Phase stopAndRestart(int place) {
+        return untilWhole("node " + place + " restarts", () -> {
+            cluster.stop(place);
+            cluster.restart(place);
+        });
     }
 
     /** Restarts a node that has left, with its old folder. */

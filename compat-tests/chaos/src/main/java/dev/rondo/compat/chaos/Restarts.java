@@ -48,8 +48,7 @@ final class Restarts implements Callable<Integer> {
                 moves.quiet("before", Duration.ofSeconds(5));
                 for (int round = 0; round < rounds; round++) {
                     for (int place = 0; place < lab.nodes; place++) {
-                        moves.leave(place);
-                        moves.restart(place);
+                        moves.stopAndRestart(place);
                     }
                 }
                 load.stop();

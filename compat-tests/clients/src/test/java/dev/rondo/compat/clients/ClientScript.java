@@ -90,7 +90,7 @@ final class ClientScript implements AutoCloseable {
             cluster.awaitServed();
             Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> primaries(cluster) == count);
         } else {
-            cluster.awaitOk();
+            cluster.awaitOkWithoutAwayNodes();
         }
     }
 

@@ -65,6 +65,7 @@ class GatewayProgramsIT {
         othersGoOn.run();
         bullmq.awaitPoint("going on");
 
+        cluster.awaitOkWithoutAwayNodes();
         cluster.addNode();
         cluster.awaitOk();
         bullmq.tell("joined");

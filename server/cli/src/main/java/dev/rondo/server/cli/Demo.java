@@ -256,7 +256,7 @@ public final class Demo {
                 if (!node.process.isAlive() && !stopping) {
                     alive.remove(node);
                     out.println();
-                    out.println("Node " + node.port + " is gone; the others serve its slots. Bring it back with:");
+                    out.println("Node " + node.port + " is away; the others serve its slots. Bring it back with:");
                     out.println(
                             "  ./rondo server " + String.join(" ", serverArguments(node.port, ports, node.directory)));
                 }

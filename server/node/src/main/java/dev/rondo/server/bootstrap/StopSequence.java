@@ -133,11 +133,13 @@ final class StopSequence {
         new Thread(this::close, "stop").start();
     }
 
-    /** Like {@link #stop}, for a node that will not return. With Raft, other nodes first take its places. */
+    /** Like {@link #stop}, for a node that will not return. Other nodes first take its places. */
     void leave() {
         Runnable leave = () -> {
             if (raft != null) {
                 end(() -> raft.retire(Duration.ofSeconds(config.get(Config.LEAVE_TIMEOUT))));
+            } else if (gracefulLeave != null && !gracefulLeave.leave(config.get(Config.LEAVE_TIMEOUT) * MS_PER_S)) {
+                gracefulLeave.hurry();
             }
             close();
         };

@@ -8,23 +8,25 @@ import dev.rondo.server.keyspace.Keyspace;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a node out of its cluster gracefully:
+ * Takes a node out of its cluster gracefully, for a restart or for good:
  *
  * <ol>
- *   <li>The node announces that it takes no more slots.
+ *   <li>The node announces that it takes no more slots, and whether it will return.
  *   <li>It hands its slots over, to their replicas if possible. It serves each slot until then.
- *   <li>It keeps its replicas until no slot depends on them.
+ *   <li>It keeps its replicas until no slot depends on them. For a restart, the planner replaces only those that the
+ *       cluster can't do without.
  *   <li>It continues to redirect clients until they know the new primaries. Clients take a closed connection for a
  *       failure, and wait before they try again.
  * </ol>
  *
  * <p>In commit mode {@code raft}, the groups change their leaders, and only the last step is done here.
  *
- * <p>Used once, by the thread that stops the node. Any thread may call {@link #hurry} and the queries.
+ * <p>Thread-safe: a node can be told to stop while it leaves.
  */
 public final class GracefulLeave {
     private static final Logger log = LoggerFactory.getLogger(GracefulLeave.class);
@@ -35,11 +37,14 @@ public final class GracefulLeave {
 
     private static final long LONGEST_LINGER_NS = TimeUnit.SECONDS.toNanos(3);
 
+    /** If the planner moves nothing for this time, it has no place for the rest. A silent node is excluded sooner. */
+    private static final long STANDSTILL_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final ClusterService cluster;
     private final Keyspace keyspace;
     private final LongSupplier redirectTime;
     private final CountDownLatch hurried = new CountDownLatch(1);
-    private volatile boolean underWay;
+    private volatile MemberState announced = MemberState.UP;
 
     /**
      * Prepares the departure.
@@ -54,16 +59,16 @@ public final class GracefulLeave {
 
     /** Whether the node is leaving. */
     public boolean isUnderWay() {
-        return underWay;
+        return announced != MemberState.UP;
     }
 
-    /** Ends {@link #handOver} and {@link #redirectClients}, or makes them do nothing if they have not begun. */
+    /** Ends all waits of this class, also those that have not begun. */
     public void hurry() {
         hurried.countDown();
     }
 
     /**
-     * Hands over everything that this node serves or keeps for other nodes. Returns when one of these is true:
+     * Hands over what the cluster needs until this node returns. Ends when one of these is true:
      *
      * <ul>
      *   <li>Everything is handed over.
@@ -75,38 +80,75 @@ public final class GracefulLeave {
      * @return the time that is left for {@link #redirectClients}, in milliseconds
      */
     public long handOver(long timeoutMs) {
-        if (timeoutMs <= 0 || hurried.getCount() == 0 || isFree() || !hasSuccessors()) {
+        if (timeoutMs <= 0 || hurried.getCount() == 0 || !hasSuccessors()) {
             return 0;
         }
-        underWay = true;
-        long startNs = System.nanoTime();
-        log.info("Leaving the cluster: {} slots to hand over", served());
-        cluster.bus().setState(MemberState.LEAVING);
-        try {
-            String outcome = await(startNs, timeoutMs * 1_000_000L);
-            long tookMs = (System.nanoTime() - startNs) / 1_000_000L;
-            if (isFree()) {
-                log.info("Everything is handed over after {} ms", tookMs);
-            } else {
-                log.warn("Leaving after {} ms, because {}: {}", tookMs, outcome, remainder());
-            }
-            return timeoutMs - tookMs;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            log.warn("Leaving after an interrupt: {}", remainder());
-            return 0;
+        if (isFree()) {
+            return isUnderWay() ? timeoutMs : 0;
+        }
+        announce(MemberState.STOPPING);
+        return timeoutMs - awaitHandover(timeoutMs);
+    }
+
+    /**
+     * Like {@link #handOver}, but other nodes take this node's places for good. May be called again.
+     *
+     * @return whether nothing depends on this node any more
+     */
+    public boolean leave(long timeoutMs) {
+        if (hasSuccessors()) {
+            announce(MemberState.LEAVING);
+            awaitHandover(timeoutMs);
+        }
+        return isFree();
+    }
+
+    private synchronized void announce(MemberState next) {
+        if (announced != next && announced != MemberState.LEAVING) {
+            announced = next;
+            log.info(
+                    "Leaving the cluster {}: {} slots to hand over",
+                    next == MemberState.LEAVING ? "for good" : "for a restart",
+                    served());
+            cluster.bus().setState(next);
         }
     }
 
-    private String await(long startNs, long timeoutNs) throws InterruptedException {
+    /** Returns how long it has waited, in milliseconds. */
+    private long awaitHandover(long timeoutMs) {
+        long startNs = System.nanoTime();
+        String obstacle;
+        try {
+            obstacle = await(startNs, TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            obstacle = "it was interrupted";
+        }
+        long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        if (obstacle == null) {
+            log.info("Everything is handed over after {} ms", tookMs);
+        } else {
+            log.warn("The handover is incomplete after {} ms, because {}: {}", tookMs, obstacle, remainder());
+        }
+        return tookMs;
+    }
+
+    /** Returns why the wait has ended early; null if everything is handed over. */
+    private @Nullable String await(long startNs, long timeoutNs) throws InterruptedException {
         long reportedNs = startNs;
-        while (!isFree()) {
+        long movedNs = startNs;
+        while (!isHeard() || !isFree()) {
             long nowNs = System.nanoTime();
             if (!hasSuccessors()) {
                 return "no other node stays";
             }
             if (nowNs - startNs > timeoutNs) {
                 return "leave-timeout is over";
+            }
+            if (!isHeard() || cluster.table().hasMoves() || cluster.isMerging()) {
+                movedNs = nowNs;
+            } else if (nowNs - movedNs > STANDSTILL_NS) {
+                return "no other node has room for the rest";
             }
             if (nowNs - reportedNs > REPORT_NS) {
                 reportedNs = nowNs;
@@ -116,7 +158,13 @@ public final class GracefulLeave {
                 return "it was told to leave now";
             }
         }
-        return "done";
+        return null;
+    }
+
+    /** Whether the planner knows of the announcement, or goes on without this node. */
+    private boolean isHeard() {
+        MemberState planned = cluster.table().state(cluster.self().id());
+        return planned != MemberState.UP && planned != MemberState.UNFIT;
     }
 
     /** What still depends on this node, for the log. */

@@ -162,7 +162,7 @@ public final class ChaosCluster implements AutoCloseable {
         process(place).kill();
     }
 
-    /** Asks the node to stop, and waits until it has exited. */
+    /** Asks the node to stop for a restart, and waits until it has exited. */
     public void stop(int place) {
         setMember(place, false);
         process(place).terminate();
@@ -170,17 +170,24 @@ public final class ChaosCluster implements AutoCloseable {
     }
 
     /** Asks the node to leave for good, and waits until it has exited. */
-    void leave(int place) {
-        if (!isRaft) {
-            stop(place);
-            return;
-        }
+    public void leave(int place) {
         setMember(place, false);
         Reply reply = process(place).ask("CLUSTER", "LEAVE");
         if (reply.isError()) {
             throw new IllegalStateException("node " + place + " does not leave: " + reply);
         }
         process(place).awaitExit(LEAVE_TIMEOUT);
+    }
+
+    /** Changes a directive of the cluster, and returns its former value. */
+    String configure(String directive, String value) {
+        ServerProcess node = process(members.get(0));
+        String former = node.ask("CONFIG", "GET", directive).asTexts().get(1);
+        Reply reply = node.ask("CONFIG", "SET", directive, value);
+        if (reply.isError()) {
+            throw new IllegalStateException(directive + " can't be changed: " + reply);
+        }
+        return former;
     }
 
     /** Restarts a killed or stopped node with its old folder, and waits until it answers. */

@@ -5,9 +5,11 @@ import java.util.Set;
 
 /** The kinds of faults, and which acknowledged writes each may cost if the commit mode promises nothing more. */
 public enum FaultKind {
-    /** A node is killed without warning and comes back empty. */
+    /** A node is killed without warning and comes back while it still has its places. */
     KILL(Cost.LAST_WRITES_OF_THE_VICTIM),
-    /** A node is cut off from all others, too briefly for them to notice, and is then killed. It comes back empty. */
+    /** A node is killed, and comes back about when its away-timeout ends, or later. */
+    LATE_RETURN(Cost.LAST_WRITES_OF_THE_VICTIM),
+    /** A node is cut off from all others, too briefly for them to notice, and is then killed. It comes back. */
     KILL_CUT_OFF(Cost.LAST_WRITES_OF_THE_VICTIM),
     /** All nodes are killed at the same time. They come back with their disks. */
     KILL_ALL(Cost.NOTHING),
@@ -27,7 +29,7 @@ public enum FaultKind {
     ROLLING_RESTART(Cost.NOTHING),
     /** A new node joins, with an empty folder. */
     JOIN(Cost.NOTHING),
-    /** A node is asked to stop and does not come back. */
+    /** A node leaves for good. */
     LEAVE(Cost.NOTHING),
     /** The wall clock of a node jumps, and later jumps back. */
     CLOCK_JUMP(Cost.NOTHING),
@@ -69,13 +71,15 @@ public enum FaultKind {
     }
 
     /**
-     * The faults after which a cluster with this commit mode can be whole again. Without Raft, the nodes keep nothing
-     * on disk by default.
+     * The faults after which a cluster with this commit mode can be whole again. Without Raft, the nodes have at most
+     * an AOF that lacks the last writes.
      */
-    public static Set<FaultKind> allFor(String mode) {
-        return mode.equals("raft")
-                ? EnumSet.allOf(FaultKind.class)
-                : EnumSet.complementOf(EnumSet.of(KILL_ALL, POWER_CUT, FULL_DISK));
+    public static Set<FaultKind> allFor(String mode, boolean hasAof) {
+        Set<FaultKind> all = EnumSet.allOf(FaultKind.class);
+        if (!mode.equals("raft")) {
+            all.removeAll(hasAof ? Set.of(KILL_ALL, POWER_CUT) : Set.of(KILL_ALL, POWER_CUT, FULL_DISK));
+        }
+        return all;
     }
 
     /** The name as words of a sentence. */

@@ -102,6 +102,7 @@ public final class Scheduler implements Agenda {
                 pause(200, 5000);
                 cluster.restart(victim);
             }
+            case LATE_RETURN -> lateReturn(fault);
             case KILL_CUT_OFF -> {
                 int victim = anyMember();
                 killCutOff(cluster, fault, victim);
@@ -158,6 +159,14 @@ public final class Scheduler implements Agenda {
             case CLOCK_JUMP -> clockJump(fault);
             case ISOLATE, HALVES, BRIDGE, RING, ONE_WAY -> split(fault);
         }
+    }
+
+    private void lateReturn(Fault fault) {
+        String usual = cluster.configure("away-timeout", "3");
+        int victim = kill(fault, "");
+        pause(1000, 8000);
+        cluster.restart(victim);
+        cluster.configure("away-timeout", usual);
     }
 
     private void freeze(Fault fault, long minMs, long maxMs) {

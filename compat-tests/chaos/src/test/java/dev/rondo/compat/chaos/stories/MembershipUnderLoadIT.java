@@ -69,7 +69,7 @@ class MembershipUnderLoadIT {
 
         ServerProcess victim = cluster.node(1);
         cluster.kill(victim);
-        cluster.awaitOk();
+        cluster.awaitServed();
         cluster.restart(victim);
         cluster.awaitOk();
         acknowledged.clear(); // the killed node's last unsent milliseconds may be lost
@@ -82,12 +82,12 @@ class MembershipUnderLoadIT {
     }
 
     @Test
-    void aNodeThatIsStoppedLosesNothing() throws Exception {
+    void aNodeThatIsStoppedAndDoesNotReturnLosesNothing() throws Exception {
         List<Thread> writers = startWriters(this::count);
         awaitSomeWrites();
 
         assertEquals(0, cluster.node(2).stop());
-        cluster.awaitOk();
+        cluster.awaitOkWithoutAwayNodes();
 
         awaitSomeWrites();
         stopWriters(writers);
@@ -102,7 +102,6 @@ class MembershipUnderLoadIT {
 
         for (ServerProcess node : cluster.nodes()) {
             assertEquals(0, node.stop());
-            cluster.awaitOk();
             awaitSomeWrites();
             cluster.restart(node);
             cluster.awaitOk();

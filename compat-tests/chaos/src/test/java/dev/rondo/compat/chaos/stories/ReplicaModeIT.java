@@ -259,7 +259,7 @@ class ReplicaModeIT {
             keys.removeIf(key -> !client.read().equals(Reply.status("OK")));
             cluster.kill(primary);
         }
-        cluster.awaitOk();
+        cluster.awaitServed();
         for (String key : keys) {
             assertEquals(Reply.bulk("late"), cluster.primaryOf(key).ask("GET", key), key);
         }

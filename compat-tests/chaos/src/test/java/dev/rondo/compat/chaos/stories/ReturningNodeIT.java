@@ -45,7 +45,7 @@ class ReturningNodeIT {
             long equalBefore = sum(List.of(away), "sync_equal_bytes");
             away.pause();
             try {
-                eventually().until(() -> others.stream().allMatch(node -> holdsAll(node)));
+                eventually().until(() -> sum(others, "cluster_slots_primary") == SLOTS);
                 for (int tag = 0; tag < TAGS; tag++) {
                     write(others, tag, CHANGED_PER_TAG, data);
                     delete(others, tag, KEYS_PER_TAG - 1, data);
@@ -112,11 +112,6 @@ class ReturningNodeIT {
             }
         }
         return taken;
-    }
-
-    /** Whether the node has every slot, as it must when only two are left. */
-    private static boolean holdsAll(ServerProcess node) {
-        return figure(node, "cluster_slots_primary") + figure(node, "cluster_slots_replica") == SLOTS;
     }
 
     private static long sum(List<ServerProcess> nodes, String field) {

@@ -84,7 +84,7 @@ class FoundingStoryIT {
                     .untilAsserted(() -> everythingIsServed(conversation, expected));
         }
         everythingIsReadableAndWritable(expected);
-        cluster.awaitOk();
+        cluster.awaitServed();
         manyKeysAreAllThere();
 
         cluster.restart(victim);

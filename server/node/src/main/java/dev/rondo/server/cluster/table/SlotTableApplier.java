@@ -217,9 +217,12 @@ public final class SlotTableApplier {
             follow(state, primary, pendingWork);
         } else if (state.phase().isReplica() && primary != null && next.member(self) != null) {
             // a node that is not in the table keeps the replica and waits for its turn
-            drop(state, pendingWork.isSettled);
+            drop(state, pendingWork.isSettled && !next.hasPlace(self, slot.index()));
             pendingWork.dropped++;
-        } else if (state.phase() == Phase.ABSENT && pendingWork.isSettled && hasRemains(state)) {
+        } else if (state.phase() == Phase.ABSENT
+                && pendingWork.isSettled
+                && hasRemains(state)
+                && !next.hasPlace(self, slot.index())) {
             replication.clear(slot);
             state.hasOldEntries(false);
         }
@@ -336,7 +339,7 @@ public final class SlotTableApplier {
                     state.become(Phase.MISSING);
                     requests.set(slot.index());
                 } else if (merged) {
-                    drop(state, settled);
+                    drop(state, settled && !table.get().hasPlace(self, slot.index()));
                 }
             } catch (RuntimeException | Error e) {
                 log.error("Slot {} could not be given up to {}; it is tried again", slot.index(), winner.hex(), e);
@@ -358,8 +361,8 @@ public final class SlotTableApplier {
 
     /**
      * Gives up the replica. If {@code forGood} is false, its entries stay for a later comparison, because this node may
-     * get the slot back while slots are still moving. This is likely after the node has returned. Clients can't see
-     * these entries, and the planner is notified of them.
+     * get the slot back: it keeps its place during a restart, or slots are still moving. Clients can't see these
+     * entries, and the planner is notified of them.
      */
     private void drop(SlotState state, boolean forGood) {
         Slot slot = state.slot();

@@ -45,6 +45,11 @@ public final class AofCommits implements CommitMode {
     }
 
     @Override
+    public boolean mayWrite(Slot slot) {
+        return inner.mayWrite(slot);
+    }
+
+    @Override
     public CommitStats stats() {
         return inner.stats();
     }

@@ -29,6 +29,11 @@ public final class SlotDigest {
     /** Maximum number of buckets. Their sums take 512 KB. */
     static final int MAX_BUCKETS = 1 << 16;
 
+    /** A bucket of large entries has about this size. Its sum then takes less than a hundredth of that. */
+    private static final int BUCKET_BYTES = 2048;
+    /** With so many buckets for each entry, most entries are alone in theirs. */
+    private static final int MAX_BUCKETS_PER_ENTRY = 16;
+
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final long seed;
@@ -46,9 +51,13 @@ public final class SlotDigest {
         this.bytes = new long[sums.length];
     }
 
-    /** The number of buckets for a slot with {@code entries} entries. */
-    public static int buckets(int entries, int bucketEntries) {
-        int wanted = Math.min(MAX_BUCKETS, entries / bucketEntries);
+    /**
+     * The number of buckets for a slot with {@code entries} entries of {@code bytes} in all. Large entries get more
+     * buckets, because a changed key brings all others of its bucket along.
+     */
+    public static int buckets(int entries, long bytes, int bucketEntries) {
+        long bySize = Math.min(bytes / BUCKET_BYTES, (long) entries * MAX_BUCKETS_PER_ENTRY);
+        int wanted = (int) Math.min(MAX_BUCKETS, Math.max(entries / bucketEntries, bySize));
         return wanted < 2 ? 1 : Integer.highestOneBit(wanted - 1) << 1;
     }
 

@@ -161,6 +161,12 @@ public final class InSyncReplicas {
         return count;
     }
 
+    /** Whether the table has other members, but none of them gets a replica of the slot. Any thread. */
+    boolean isPlannedWithoutReplica(int slot) {
+        SlotTable now = table.get();
+        return now.owners(slot).size() == 1 && now.members().size() > 1;
+    }
+
     /** Begins to collect the followers that the newest table names. */
     public ConfirmedReplicas followers() {
         return new ConfirmedReplicas(this, table.get());

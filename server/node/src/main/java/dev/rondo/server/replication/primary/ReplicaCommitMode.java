@@ -64,6 +64,13 @@ public final class ReplicaCommitMode implements CommitMode {
         return inSyncReplicas.followers(slot.index());
     }
 
+    /** Also refuses a write that would wait in vain, because no other node has room for a replica. */
+    @Override
+    public boolean mayWrite(Slot slot) {
+        return CommitMode.super.mayWrite(slot)
+                && !(rules.requiresConfirmation() && inSyncReplicas.isPlannedWithoutReplica(slot.index()));
+    }
+
     @Override
     public CommitStats stats() {
         return stats;

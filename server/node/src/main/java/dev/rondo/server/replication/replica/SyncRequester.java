@@ -301,7 +301,8 @@ public final class SyncRequester {
         request.sequence = slot.position().sequence();
         request.version = slot.position().lastVersion();
         request.cursor = 0;
-        SlotDigest digest = new SlotDigest(request.number, SlotDigest.buckets(slot.size(), settings.bucketEntries()));
+        SlotDigest digest =
+                new SlotDigest(request.number, SlotDigest.buckets(slot.size(), slot.bytes(), settings.bucketEntries()));
         request.digest = digest;
         return digest;
     }

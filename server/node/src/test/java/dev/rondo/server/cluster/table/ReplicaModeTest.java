@@ -11,6 +11,7 @@ import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulatedRules;
 import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.ReplicaCondition;
 import dev.rondo.server.commit.ReplicaCondition.State;
@@ -349,5 +350,16 @@ class ReplicaModeTest {
         first.hear();
         settle();
         assertEquals(1, first.replication.progress(new BitSet()).replicas());
+    }
+
+    @Test
+    void aWriteIsRefusedAtOnceIfTheTablePlansNoReplica() {
+        CommitMode mode = first.replication.replicaMode(rules);
+        firstWithFollowers();
+        assertFalse(mode.mayWrite(first.keyspace.slot(SLOT)));
+
+        table(2, List.of(first, second), List.of(first, second), first, second, third);
+        assertTrue(mode.mayWrite(first.keyspace.slot(SLOT)), "it can wait for the full sync");
+        settle();
     }
 }

@@ -26,7 +26,7 @@ class DigestComparisonTest {
             Entry entry = slot.add(key(i), Ascii.bytes("value" + i));
             slot.setVersion(entry, i);
         }
-        SlotDigest theirs = new SlotDigest(1, SlotDigest.buckets(KEYS, 8));
+        SlotDigest theirs = new SlotDigest(1, SlotDigest.buckets(KEYS, 0, 8));
         slot.forEach(entry -> theirs.add(entry));
         return new DigestComparison(slot, theirs);
     }
@@ -74,7 +74,7 @@ class DigestComparisonTest {
         assertFalse(comparison.step(4096));
         slot.flush(KEYS, false);
         finish(comparison);
-        assertEquals(SlotDigest.buckets(KEYS, 8), comparison.differences().cardinality());
+        assertEquals(SlotDigest.buckets(KEYS, 0, 8), comparison.differences().cardinality());
     }
 
     @Test
@@ -85,7 +85,7 @@ class DigestComparisonTest {
                         new SlotStates(new Keyspace(0, BuiltIns.TYPES)), () -> SlotTable.NONE, peer -> null, () -> {})
                 .endAll(slot);
         finish(comparison);
-        assertEquals(SlotDigest.buckets(KEYS, 8), comparison.differences().cardinality());
+        assertEquals(SlotDigest.buckets(KEYS, 0, 8), comparison.differences().cardinality());
     }
 
     @Test

@@ -278,11 +278,17 @@ class SlotDigestTest {
 
     @Test
     void bucketsAreAPowerOfTwoAndBounded() {
-        assertEquals(1, SlotDigest.buckets(1, 8));
-        assertEquals(1, SlotDigest.buckets(15, 8));
-        assertEquals(2, SlotDigest.buckets(16, 8));
-        assertEquals(128, SlotDigest.buckets(1000, 8));
-        assertEquals(SlotDigest.MAX_BUCKETS, SlotDigest.buckets(Integer.MAX_VALUE, 8));
+        assertEquals(1, SlotDigest.buckets(1, 0, 8));
+        assertEquals(1, SlotDigest.buckets(15, 0, 8));
+        assertEquals(2, SlotDigest.buckets(16, 0, 8));
+        assertEquals(128, SlotDigest.buckets(1000, 0, 8));
+        assertEquals(SlotDigest.MAX_BUCKETS, SlotDigest.buckets(Integer.MAX_VALUE, 0, 8));
+    }
+
+    @Test
+    void largeEntriesRarelyShareABucket() {
+        assertEquals(16, SlotDigest.buckets(3, 30_000, 8));
+        assertEquals(32, SlotDigest.buckets(2, 1L << 30, 8));
     }
 
     @Test

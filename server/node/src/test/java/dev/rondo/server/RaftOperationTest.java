@@ -76,7 +76,7 @@ class RaftOperationTest {
     }
 
     @Test
-    void eachSlotHasThreeCopiesWhateverReplicasSays() {
+    void eachSlotHasAtLeastThreeCopies() {
         write(cluster, "copied", "1").close();
 
         cluster.nodes().forEach(node -> await().atMost(PATIENCE).until(() -> "1".equals(readCopy(node, "copied"))));
@@ -194,23 +194,34 @@ class RaftOperationTest {
     }
 
     @Test
-    void aNewClusterBeginsWithHalfOfTheOtherNodes() throws Exception {
+    void emptiedNodesWaitForTheNodeThatHasTheData(@TempDir Path folder) throws Exception {
         List<Integer> ports = List.copyOf(FreePorts.take(3));
         String seeds = ports.stream()
-                .map(port -> "127.0.0.1:" + (port + FreePorts.BUS_OFFSET))
+                .map(port -> "localhost:" + (port + FreePorts.BUS_OFFSET))
                 .collect(Collectors.joining(" "));
-        FutureTask<RondoServer> first = new FutureTask<>(() -> startNode(ports.get(0), seeds));
-        new Thread(first).start();
+        RondoServerBuilder withData = RondoServer.builder()
+                .lines(List.of("commit-mode raft", "leave-timeout 0", "port " + ports.get(0), "dir " + folder));
+        try (RondoServer node = withData.start()) {
+            assertEquals("OK", ask(node, "SET", "k", "kept"));
+        }
+        List<FutureTask<RondoServer>> empty = ports.stream()
+                .skip(1)
+                .map(port -> new FutureTask<>(() -> startNode(port, seeds)))
+                .toList();
+        empty.forEach(start -> new Thread(start).start());
         try {
-            await().during(Duration.ofSeconds(4)).atMost(PATIENCE).until(() -> !first.isDone());
+            await().during(Duration.ofSeconds(4)).atMost(PATIENCE).until(() -> empty.stream()
+                    .noneMatch(FutureTask::isDone));
 
-            try (RondoServer second = startNode(ports.get(1), seeds);
-                    RondoServer started = first.get()) {
-                await().atMost(PATIENCE).until(() -> Stream.of(started, second)
-                        .anyMatch(node -> "OK".equals(ask(node, "SET", "k", "1"))));
+            try (RondoServer first = withData.set("join", seeds).start();
+                    RondoServer second = empty.get(0).get();
+                    RondoServer third = empty.get(1).get()) {
+                await().atMost(PATIENCE).until(() -> Stream.of(first, second, third)
+                        .allMatch(node -> "kept".equals(readCopy(node, "k"))));
+                Stream.of(first, second, third).forEach(node -> node.crash(0));
             }
         } finally {
-            first.cancel(true);
+            empty.forEach(start -> start.cancel(true));
         }
     }
 

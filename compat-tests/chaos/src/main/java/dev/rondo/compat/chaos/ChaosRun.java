@@ -118,7 +118,7 @@ final class ChaosRun {
         Thread onExit = new Thread(cluster::killAll);
         Runtime.getRuntime().addShutdownHook(onExit);
         try {
-            IntStream.range(0, settings.nodes()).forEach(cluster::launchNew);
+            cluster.launchFounders(settings.nodes());
             IntStream.range(0, settings.nodes()).forEach(cluster::awaitPong);
             String flaw = cluster.awaitWhole(settings.wholeTimeout(), FORMED);
             if (flaw != null) {

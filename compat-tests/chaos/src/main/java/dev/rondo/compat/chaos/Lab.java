@@ -49,7 +49,7 @@ final class Lab {
                 allDirectives());
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::killAll));
         try {
-            IntStream.range(0, nodes).forEach(cluster::launchNew);
+            cluster.launchFounders(nodes);
             IntStream.range(0, nodes).forEach(cluster::awaitPong);
             awaitWhole(cluster);
             return cluster;

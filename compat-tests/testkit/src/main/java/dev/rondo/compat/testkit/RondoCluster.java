@@ -55,8 +55,14 @@ public final class RondoCluster implements AutoCloseable {
         this.directives = TestedCommitMode.addTo(all);
         boolean isRaft = List.of(this.directives).contains("raft");
         int replicasAt = all.indexOf("--replicas");
-        this.copies = isRaft ? 3 : 1 + (replicasAt < 0 ? 1 : Integer.parseInt(all.get(replicasAt + 1)));
+        int replicas = replicasAt < 0 ? 1 : Integer.parseInt(all.get(replicasAt + 1));
+        this.copies = isRaft ? raftVoters(replicas) : 1 + replicas;
         this.unit = isRaft ? 256 : 1;
+    }
+
+    /** The size of a Raft group for a value of {@code replicas}. */
+    public static int raftVoters(int replicas) {
+        return replicas < 3 ? 3 : 5;
     }
 
     /** Starts a node, given its port, the bus ports of the other nodes, and further directives. */

@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
@@ -22,6 +23,7 @@ import dev.rondo.server.cluster.commands.ClusterCommands;
 import dev.rondo.server.cluster.commands.ReplicationCommands;
 import dev.rondo.server.cluster.commands.RondoCommands;
 import dev.rondo.server.cluster.raft.ClusterClock;
+import dev.rondo.server.cluster.raft.PlacementSettings;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.status.ClusterInfo;
 import dev.rondo.server.cluster.status.ClusterMetrics;
@@ -74,6 +76,7 @@ import dev.rondo.server.scripting.LibraryAnnouncement;
 import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -420,6 +423,15 @@ final class NodeAssembly {
         return storage.commits(cluster.replication().replicaMode(rules));
     }
 
+    private PlacementSettings placementSettings(ClusterService of) {
+        return new PlacementSettings(
+                config.get(Config.ZONE),
+                config.get(Config.WEIGHT),
+                config.get(Config.REPLICAS),
+                Duration.ofSeconds(config.get(Config.AWAY_TIMEOUT)),
+                of.version().allows(ClusterVersion.V2));
+    }
+
     private RaftCluster raftCluster(ClusterService of, Databases databases, ClusterClock time, StartupCleanup rollback)
             throws StartException {
         try {
@@ -430,7 +442,8 @@ final class NodeAssembly {
                     new ConfiguredCommits(config),
                     time,
                     directory.path(),
-                    address.otherSeeds(),
+                    config.get(Config.JOIN),
+                    () -> placementSettings(of),
                     this::slotLeft,
                     this::holdBack,
                     this::stopRefused);

@@ -286,7 +286,7 @@ public final class Config {
     /** The announced bus port; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_BUS_PORT =
             add(atStart("cluster-announce-bus-port", 0, integer(0, 65_535)));
-    /** Replicas of each slot, 0 to 5. Mode {@code raft} ignores it. */
+    /** Replicas of each slot, 0 to 5. Mode {@code raft} has three voters, and five from 3 on. */
     public static final Directive<Integer> REPLICAS = add(ofCluster("replicas", 1, integer(0, 5)));
     /** When a write is acknowledged: {@code async}, {@code replica} or {@code raft}. */
     public static final Directive<String> COMMIT_MODE =

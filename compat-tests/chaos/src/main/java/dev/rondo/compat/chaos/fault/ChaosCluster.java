@@ -2,6 +2,7 @@ package dev.rondo.compat.chaos.fault;
 
 import dev.rondo.compat.testkit.ClockedNode;
 import dev.rondo.compat.testkit.ReplicaCheck;
+import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.SlotOwners;
@@ -39,7 +40,6 @@ public final class ChaosCluster implements AutoCloseable {
     /** Number of slots of every cluster. */
     public static final int SLOTS = 16384;
 
-    private static final int RAFT_REPLICAS = 2;
     private static final Duration LOOK = Duration.ofMillis(200);
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(60);
     private static final int CONTROL_TIMEOUT_MS = 3000;
@@ -113,12 +113,21 @@ public final class ChaosCluster implements AutoCloseable {
 
     /** Starts a new node with an empty folder. The node becomes a member when {@link #awaitPong} returns. */
     public void launchNew(int place) {
+        launch(place, places());
+    }
+
+    /** Like {@link #launchNew}, for the first nodes. With Raft, a new cluster waits for all nodes that they name. */
+    public void launchFounders(int count) {
+        IntStream.range(0, count).forEach(place -> launch(place, isRaft ? count : places()));
+    }
+
+    private void launch(int place, int seedPlaces) {
         ServerProcess old = processes[place];
         if (old != null && old.isAlive()) {
             throw new IllegalStateException("node " + place + " runs already");
         }
-        String seeds = IntStream.range(0, places())
-                .filter(other -> other != place)
+        String seeds = IntStream.range(0, seedPlaces)
+                .filter(other -> other != place || seedPlaces == 1)
                 .mapToObj(network::busAddress)
                 .collect(Collectors.joining(","));
         Path folder = root.resolve("node-" + place + "-" + ++folders);
@@ -335,12 +344,7 @@ public final class ChaosCluster implements AutoCloseable {
                 }
                 primary += number(facts, "cluster_slots_primary");
                 inSync += number(facts, "cluster_slots_replica");
-                replicas = isRaft
-                        ? RAFT_REPLICAS
-                        : Integer.parseInt(connection
-                                .command("CONFIG", "GET", "replicas")
-                                .asTexts()
-                                .get(1));
+                replicas = replicas(connection.command("CONFIG", "GET", "replicas"));
                 List<List<Integer>> owners = owners(connection);
                 if (!agreed.isEmpty() && !agreed.equals(owners)) {
                     return "node " + place + " has another table than the nodes before it";
@@ -354,6 +358,12 @@ public final class ChaosCluster implements AutoCloseable {
             return primary + " slots have a primary and " + inSync + " a complete replica";
         }
         return spreadFlaw(agreed);
+    }
+
+    /** The replicas of each slot, by the reply to CONFIG GET. A Raft group has three or five voters. */
+    private int replicas(Reply configured) {
+        int replicas = Integer.parseInt(configured.asTexts().get(1));
+        return isRaft ? RondoCluster.raftVoters(replicas) - 1 : replicas;
     }
 
     private @Nullable String spreadFlaw(List<List<Integer>> owners) {
@@ -388,7 +398,9 @@ public final class ChaosCluster implements AutoCloseable {
     public @Nullable String differenceOfCopies(Duration patience) {
         try (ReplicaCheck check =
                 new ReplicaCheck(members.stream().map(this::process).toList())) {
-            int replicas = isRaft ? Math.min(RAFT_REPLICAS, members.size() - 1) : 0;
+            int replicas = isRaft
+                    ? Math.min(replicas(process(members.get(0)).ask("CONFIG", "GET", "replicas")), members.size() - 1)
+                    : 0;
             return check.difference(SLOTS * replicas, patience);
         }
     }

@@ -27,7 +27,9 @@ final class Session implements AutoCloseable {
         return out;
     }
 
-    /** Sends a command to the node that the user has named. After a lost connection, the next command opens a new one. */
+    /**
+     * Sends a command to the node that the user has named. After a lost connection, the next command opens a new one.
+     */
     @Nullable Object command(String... words) throws IOException {
         if (client == null) {
             client = connect(address);

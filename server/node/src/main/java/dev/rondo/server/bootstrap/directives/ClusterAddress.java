@@ -7,8 +7,6 @@ import dev.rondo.membership.placement.failover.LostSlotPolicy;
 import dev.rondo.server.bootstrap.process.KnownPeers;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -65,13 +63,6 @@ public final class ClusterAddress {
                             + " name it with --cluster-announce-ip");
         }
         return announced;
-    }
-
-    /** The number of nodes that {@code join} names, without this node's own address. */
-    public int otherSeeds() throws StartException {
-        Set<String> seeds = new HashSet<>(config.get(Config.JOIN));
-        seeds.remove(busHost() + ":" + busPort());
-        return seeds.size();
     }
 
     private int busPort() throws StartException {

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.directives;
 
+import dev.rondo.server.cluster.raft.group.GroupPlanner;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -7,7 +8,6 @@ import dev.rondo.server.config.ConfigException;
 /** The rules for commits, as the directives define them at present. Thread-safe. */
 public final class ConfiguredCommits implements CommitRules {
     private static final String REPLICA = "replica";
-    private static final int MAX_REPLICAS_OF_RAFT = 2;
 
     private final Config config;
     // Every command reads these, and finding a directive takes longer than a field.
@@ -67,8 +67,9 @@ public final class ConfiguredCommits implements CommitRules {
         if (config.get(Config.APPEND_ONLY)) {
             throw new ConfigException("commit-mode raft keeps the data in a log of its own; leave out appendonly yes");
         }
-        if (config.get(Config.MIN_REPLICAS_TO_WRITE) > MAX_REPLICAS_OF_RAFT) {
-            throw new ConfigException("commit-mode raft: a slot has at most " + MAX_REPLICAS_OF_RAFT
+        int followers = GroupPlanner.votersFor(config.get(Config.REPLICAS)) - 1;
+        if (config.get(Config.MIN_REPLICAS_TO_WRITE) > followers) {
+            throw new ConfigException("commit-mode raft: a slot has at most " + followers
                     + " replicas, so every write would be refused; lower min-replicas-to-write");
         }
     }

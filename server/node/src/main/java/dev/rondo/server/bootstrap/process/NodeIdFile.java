@@ -15,8 +15,8 @@ import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the permanent id of a node in the file {@code node-id} of its data folder. The label of the file has the version
- * of the cluster. So a release that is too old for the cluster refuses the folder before it reads any data.
+ * Keeps the permanent id of a node in the file {@code node-id} of its data folder. The label of the file has the
+ * version of the cluster. So a release that is too old for the cluster refuses the folder before it reads any data.
  */
 public final class NodeIdFile implements ClusterUpgrade.Store {
     private static final String FILE_NAME = "node-id";

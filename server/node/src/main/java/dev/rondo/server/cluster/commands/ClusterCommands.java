@@ -244,6 +244,11 @@ public final class ClusterCommands {
         if (call.count() > 3) {
             throw new CommandException("ERR wrong number of arguments for 'cluster|leave' command");
         }
+        if (call.count() == 3 && service().authority().absentVoters().contains(Ascii.string(call.argument(2)))) {
+            service().authority().removeVoter(Ascii.string(call.argument(2)));
+            call.reply().ok();
+            return;
+        }
         Member member =
                 call.count() == 2 ? service().self() : new MemberLookup(service()).find(Ascii.string(call.argument(2)));
         if (member.id().equals(service().self().id())) {

@@ -15,6 +15,7 @@ import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.server.cluster.raft.checkpoint.Checkpointer;
 import dev.rondo.server.cluster.raft.group.GroupPlacement;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
+import dev.rondo.server.cluster.raft.group.HashedPlan;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
@@ -25,8 +26,8 @@ import dev.rondo.server.metrics.Watchdog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,7 +36,6 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,17 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GroupHost.class);
-    /** A member that was away for longer is replaced if there is another node. */
-    static final long REPLACE_NS = TimeUnit.MINUTES.toNanos(5);
-
-    /**
-     * How long nodes tell each other when they last heard a node. A node that starts later must learn that the others
-     * have replaced it.
-     */
-    static final long REMEMBER_NS = 2 * REPLACE_NS;
-    /** After its start, a node changes no group before it knows all leaders, but waits for at most this time. */
-    private static final long MAX_SURVEY_NS = TimeUnit.SECONDS.toNanos(30);
-
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
     /** A leader stays for at least this time, so that leaderships do not move back and forth. */
     private static final long MIN_LEADERSHIP_NS = TimeUnit.SECONDS.toNanos(2);
@@ -70,10 +59,12 @@ final class GroupHost implements AutoCloseable {
     private static final int WRITE_TIMEOUT_S = 10;
 
     /**
-     * The circumstances in which the members and the leader of a group were right. While the term lasts, only this node
-     * changes the members.
+     * The members of a group at the last look of its leader.
+     *
+     * @param needed the members that must not leave
+     * @param caughtUp those that answer, and have almost all entries
      */
-    private record Settled(LeaderTerm term, List<MemberId> known, GroupPlan plan) {}
+    private record Roster(LeaderTerm term, Members members, List<MemberId> needed, List<MemberId> caughtUp) {}
 
     private final String cluster;
     private final WriteAheadLog store;
@@ -85,19 +76,14 @@ final class GroupHost implements AutoCloseable {
     private final Checkpointer checkpointer;
     private final ServedGroups served;
     private final SlotStateMachine slots;
-    private final AtomicReferenceArray<@Nullable Members> members = new AtomicReferenceArray<>(SlotGroups.GROUPS);
-    /** The members that must not leave, by group. */
-    private final AtomicReferenceArray<@Nullable List<MemberId>> needed = new AtomicReferenceArray<>(SlotGroups.GROUPS);
+    /** By group; changed by the raft thread. */
+    private final AtomicReferenceArray<@Nullable Roster> rosters = new AtomicReferenceArray<>(SlotGroups.GROUPS);
+    /** The sizes of the groups that this node leads, at the last look. */
+    private final long[] bytes = new long[SlotGroups.GROUPS];
 
     private final @Nullable LeaderTerm[] terms = new LeaderTerm[SlotGroups.GROUPS]; // at the last tick
     private final GroupStats stats = new GroupStats();
-    /** By group; changed by the raft thread. */
-    private final AtomicReferenceArray<@Nullable Settled> settled = new AtomicReferenceArray<>(SlotGroups.GROUPS);
-
-    private @Nullable GroupPlan plan; // for the thread of tick()
-
     private final LongSupplier nanoTime;
-    private final long startedNs;
     private volatile boolean isLeaving;
     private final int[] notCounted = new int[SlotGroups.GROUPS];
     private long lookedAtNs;
@@ -115,8 +101,7 @@ final class GroupHost implements AutoCloseable {
             LongSupplier nanoTime) {
         this.identities = identities;
         this.nanoTime = nanoTime;
-        this.startedNs = nanoTime.getAsLong();
-        this.lookedAtNs = startedNs;
+        this.lookedAtNs = nanoTime.getAsLong();
         this.cluster = cluster;
         this.store = store;
         this.checkpointer = checkpointer;
@@ -171,9 +156,14 @@ final class GroupHost implements AutoCloseable {
      * left them.
      */
     void found(List<MemberId> founders) {
-        GroupPlan firstPlan = GroupPlan.ofMembers(founders);
+        GroupPlan firstPlan =
+                HashedPlan.of(founders.stream().map(MemberId::node).toList());
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            List<MemberId> first = GroupPlacement.wanted(group, firstPlan, founders);
+            List<Long> nodes = firstPlan.voters(group);
+            List<MemberId> first = founders.stream()
+                    .filter(each -> nodes.contains(each.node()))
+                    .sorted(Comparator.comparingLong(MemberId::node))
+                    .toList();
             if (first.contains(identities.in(group))) {
                 node.found(group, new Members(first, List.of()));
             }
@@ -198,9 +188,9 @@ final class GroupHost implements AutoCloseable {
     int replicasOfWrites() {
         int least = Integer.MAX_VALUE;
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            Members known = members.get(group);
+            Roster known = rosters.get(group);
             if (served.of(group) != null && known != null) {
-                least = Math.min(least, known.voters().size() / 2);
+                least = Math.min(least, known.members.voters().size() / 2);
             }
         }
         return least == Integer.MAX_VALUE ? 0 : least;
@@ -232,8 +222,8 @@ final class GroupHost implements AutoCloseable {
 
     /** The number of other nodes that have a group's committed changes, or will get them. */
     int replicas(int group) {
-        Members known = members.get(group);
-        return known == null ? GroupPlacement.REPLICAS - 1 : known.voters().size() - 1;
+        Roster known = rosters.get(group);
+        return known == null ? HashedPlan.VOTERS - 1 : known.members.voters().size() - 1;
     }
 
     // ---- regular work ----
@@ -247,17 +237,20 @@ final class GroupHost implements AutoCloseable {
         List<Heartbeat.Led> led = new ArrayList<>(heard);
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             LeaderTerm term = served.of(group);
-            List<MemberId> known = needed.get(group);
             if (term != null) {
-                List<Long> others = known == null ? List.of() : otherNodes(known);
-                led.add(new Heartbeat.Led(group, term.term(), store.self().node(), 0, others));
+                Roster roster = rosters.get(group);
+                List<Long> others = roster == null ? List.of() : otherNodes(roster.needed);
+                Heartbeat.Condition condition = roster == null || roster.term != term
+                        ? Heartbeat.Condition.PROVISIONAL
+                        : condition(group, roster);
+                led.add(new Heartbeat.Led(group, term.term(), store.self().node(), 0, others, condition));
             }
         }
         return new Heartbeat(
                 cluster,
                 store.self(),
                 founders,
-                isLeaving || isStuck ? 0 : slots.loaded(),
+                isLeaving || isStuck || isDiskFailing() ? 0 : slots.loaded(),
                 identities.departures(),
                 led,
                 seen);
@@ -273,30 +266,39 @@ final class GroupHost implements AutoCloseable {
         return others;
     }
 
-    void tick(PeerTable peerTable) {
+    private Heartbeat.Condition condition(int group, Roster roster) {
+        List<MemberId> lagging = new ArrayList<>(roster.needed);
+        lagging.removeAll(roster.caughtUp);
+        return new Heartbeat.Condition(otherNodes(roster.members.learners()), otherNodes(lagging), bytes[group], false);
+    }
+
+    void tick(PeerTable peerTable, PlanGossip plans) {
         slots.tick();
 
         long nowNs = nanoTime.getAsLong();
-        GroupPlan wanted = plan(peerTable);
+        boolean isLookDue = nowNs - lookedAtNs > LOOK_NS;
+        GroupPlan plan = plans.plan();
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             LeaderTerm term = served.of(group);
             if (term != terms[group]) {
                 terms[group] = term;
                 servedSinceNs[group] = nowNs;
             }
-            if (term != null) {
-                List<MemberId> known = peerTable.candidates(group, REPLACE_NS);
-                if (!isSettled(group, term, wanted, known)) {
-                    boolean maySettle = nowNs - servedSinceNs[group] > MIN_LEADERSHIP_NS;
-                    arrange(group, term, wanted, known, maySettle ? peerTable.steady(group, FRESH_NS) : List.of());
-                }
+            if (term != null && (isLookDue || !isSettled(group, term, plan.voters(group)))) {
+                bytes[group] = slots.bytes(group);
+                arrange(term, placement(group, peerTable, plans));
             }
         }
-        if (nowNs - lookedAtNs > LOOK_NS) {
+        if (isLookDue) {
             lookedAtNs = nowNs;
             look(peerTable);
         }
-        checkpointer.tick(node);
+        checkpointer.tick(node, plans::awaitsVoter);
+    }
+
+    /** Whether the disk refuses checkpoints. Then this node passes its leaderships on, and gets none. */
+    boolean isDiskFailing() {
+        return checkpointer.isDiskFailing();
     }
 
     /** Reads the stats of all groups. Leaves a group if its leader does not count on this node any more. */
@@ -304,7 +306,7 @@ final class GroupHost implements AutoCloseable {
         List<List<NodeId>> groups = peerTable.groups(FRESH_NS);
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             int number = group;
-            if (stats.isLeader(group) && served.of(group) == null) {
+            if (stats.isLeader(group) && (served.of(group) == null || isDiskFailing())) {
                 decline(group, peerTable.ready(group, FRESH_NS));
             }
             List<NodeId> others = groups.get(group);
@@ -325,7 +327,7 @@ final class GroupHost implements AutoCloseable {
     }
 
     /**
-     * Passes on a group that this node leads and does not serve, because its state is behind.
+     * Passes on a group that this node leads, if its state is behind or its disk fails.
      *
      * @param ready the members whose states are almost current
      */
@@ -358,84 +360,54 @@ final class GroupHost implements AutoCloseable {
         node.forget(group).thenRun(() -> stats.forget(group));
     }
 
-    /** The plan for the nodes that count; null if this node does not know them yet. */
-    private @Nullable GroupPlan plan(PeerTable peerTable) {
-        if (nanoTime.getAsLong() - startedNs < MAX_SURVEY_NS && !peerTable.areAllLed(FRESH_NS)) {
-            return null;
-        }
-        Set<Long> nodes = peerTable.counted(REPLACE_NS);
-        if (nodes.isEmpty()) {
-            return null; // this node has stood still for minutes
-        }
-        if (plan == null || !plan.isFor(nodes)) {
-            plan = GroupPlan.of(nodes);
-        }
-        return plan;
+    /** Whether {@link #arrange} can wait for the next look. That is the usual case, and spares the raft thread. */
+    private boolean isSettled(int group, LeaderTerm term, List<Long> planned) {
+        Roster last = rosters.get(group);
+        return last != null
+                && last.term == term
+                && last.members.learners().isEmpty()
+                && last.caughtUp.size() == last.needed.size()
+                && last.needed.size() == planned.size()
+                && planned.get(0) == store.self().node()
+                && planned.containsAll(otherNodes(last.needed));
     }
 
-    /** Whether {@link #arrange} would do nothing. That is the usual case, and it needs no work of the raft thread. */
-    private boolean isSettled(int group, LeaderTerm term, @Nullable GroupPlan wanted, List<MemberId> known) {
-        Settled last = settled.get(group);
-        return last != null && last.term == term && last.plan == wanted && last.known.equals(known);
+    private GroupPlacement placement(int group, PeerTable peerTable, PlanGossip plans) {
+        List<MemberId> heard = peerTable.candidates(group, FRESH_NS);
+        boolean mayHandOver = nanoTime.getAsLong() - servedSinceNs[group] > MIN_LEADERSHIP_NS;
+        return new GroupPlacement(
+                group,
+                plans.plan(),
+                heard,
+                heard.stream().filter(each -> plans.admits(each.node(), group)).toList(),
+                mayHandOver ? peerTable.steady(group, FRESH_NS) : List.of());
     }
 
-    /**
-     * Brings the members of a group a step closer to the wanted ones. If they are right, the wanted leader takes over.
-     *
-     * @param wanted null if nothing may change yet
-     * @param known the nodes that are there, or were until recently
-     * @param candidates the nodes that may take over now
-     */
-    private void arrange(
-            int group, LeaderTerm term, @Nullable GroupPlan wanted, List<MemberId> known, List<MemberId> candidates) {
-        node.<@Nullable MemberId>execute(group, raft -> {
-                    List<MemberId> staying = raft.neededMembers();
-                    members.set(group, raft.members());
-                    needed.set(group, staying);
-                    settled.set(group, null);
-                    if (wanted == null || raft.role() != RaftGroup.Role.LEADER) {
-                        return null;
-                    }
-                    List<MemberId> present = withAbsent(known, raft.members());
-                    GroupPlacement.Change change = GroupPlacement.next(group, wanted, raft.members(), present);
-                    if (change == null
-                            || change instanceof GroupPlacement.Change.Remove remove
-                                    && isSelf(group, remove.member())) {
-                        MemberId leader = GroupPlacement.leader(group, wanted, raft.members(), present);
-                        boolean isRemoving = !raft.members().all().containsAll(staying);
-                        if (isSelf(group, leader) && !isRemoving) {
-                            settled.set(group, new Settled(term, known, wanted));
-                        }
-                        return raft.hasCaughtUp(leader) ? leader : null;
-                    }
-                    make(change, raft);
-                    return null;
-                })
-                .thenAccept(leader -> {
-                    if (leader != null && !isSelf(group, leader) && candidates.contains(leader)) {
-                        node.transfer(group, leader);
-                    }
-                });
-    }
-
-    /** Adds the members that this node has not heard lately. Whether they stay is up to the plan. */
-    private static List<MemberId> withAbsent(List<MemberId> known, Members present) {
-        Stream<MemberId> absent =
-                present.all().stream().filter(member -> known.stream().noneMatch(each -> each.node() == member.node()));
-        return Stream.concat(known.stream(), absent).toList();
+    /** Notes the members of a group, and brings it a step closer to its plan. */
+    private void arrange(LeaderTerm term, GroupPlacement placement) {
+        int group = placement.group();
+        node.execute(group, raft -> {
+            if (raft.role() != RaftGroup.Role.LEADER) {
+                return false;
+            }
+            List<MemberId> needed = raft.neededMembers();
+            List<MemberId> caughtUp = needed.stream().filter(raft::hasCaughtUp).toList();
+            placement.next(raft.self(), raft.members(), caughtUp).ifPresent(change -> make(group, change, raft));
+            rosters.set(group, new Roster(term, raft.members(), raft.neededMembers(), caughtUp));
+            return true;
+        });
     }
 
     private boolean isSelf(int group, MemberId member) {
         return member.equals(identities.in(group));
     }
 
-    private static void make(GroupPlacement.Change change, RaftGroup raft) {
-        if (change instanceof GroupPlacement.Change.Add add) {
-            raft.addLearner(add.member());
-        } else if (change instanceof GroupPlacement.Change.Promote promote) {
-            raft.promote(promote.learner());
-        } else if (change instanceof GroupPlacement.Change.Remove remove) {
-            raft.remove(remove.member());
+    private void make(int group, GroupPlacement.Change change, RaftGroup raft) {
+        switch (change.action()) {
+            case ADD -> raft.addLearner(change.member());
+            case PROMOTE -> raft.promote(change.member());
+            case REMOVE -> raft.remove(change.member());
+            case HAND_OVER -> node.transfer(group, change.member());
         }
     }
 
@@ -475,8 +447,8 @@ final class GroupHost implements AutoCloseable {
     }
 
     private boolean isVoter(int group, MemberId member) {
-        Members known = members.get(group);
-        return known != null && known.voters().contains(member);
+        Roster known = rosters.get(group);
+        return known != null && known.members.voters().contains(member);
     }
 
     private boolean areElsewhere(List<Integer> groups, PeerTable peerTable) {

@@ -120,11 +120,8 @@ public final class LibraryReplicator {
                 .toList();
     }
 
-    /** Also requires most of all nodes, since a new leader names the members of its group only after a moment. */
     private boolean isSafe(Request sent) {
-        return peerTable.haveAllGroups(sent.keepers, RaftCluster.SILENT_NS)
-                && 2 * sent.keepers.size()
-                        > peerTable.counted(GroupHost.REPLACE_NS).size();
+        return peerTable.haveAllGroups(sent.keepers, RaftCluster.SILENT_NS);
     }
 
     /** Another node has sent its libraries. */

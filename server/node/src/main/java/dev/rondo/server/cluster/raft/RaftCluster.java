@@ -15,7 +15,6 @@ import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
 import dev.rondo.server.cluster.raft.checkpoint.Checkpointer;
 import dev.rondo.server.cluster.raft.checkpoint.RaftLogBudget;
-import dev.rondo.server.cluster.raft.group.GroupPlacement;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
@@ -29,6 +28,7 @@ import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
@@ -41,6 +41,7 @@ import dev.rondo.server.replication.protocol.EffectApplier;
 import dev.rondo.server.replication.protocol.SlotChangeCodec;
 import dev.rondo.server.transport.Purpose;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +49,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,7 +64,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +116,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final CheckpointTransfers transfers;
     private final Databases databases;
     private final Consumer<String> stop;
-    private final int seeds;
+    private final Seeds seeds;
+    private volatile List<String> missingSeeds;
+    private final PlanGossip plans;
+    private final GroupHealth health;
     private final ExecutorService loader = Executors.newFixedThreadPool(LOADERS, daemon("raft-loader"));
     private final ExecutorService replayer = Executors.newFixedThreadPool(REPLAYERS, daemon("raft-replayer"));
     private final ExecutorService files = Executors.newSingleThreadExecutor(daemon("raft-copies"));
@@ -152,7 +157,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      * Opens what the node has on disk.
      *
      * @param folder the node's data folder
-     * @param seeds the number of other nodes that this one was told to join
+     * @param seeds the bus addresses that this node was told to join
      * @param slotLeft called, under the slot's lock, when this node no longer serves the slot
      * @param holdBack called with true when too many writes wait for a majority, and with false when there is room
      *     again
@@ -165,15 +170,19 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             CommitRules rules,
             ClusterClock clock,
             Path folder,
-            int seeds,
+            List<String> seeds,
+            Supplier<PlacementSettings> settings,
             Consumer<Slot> slotLeft,
             Consumer<Boolean> holdBack,
             Consumer<String> stop)
             throws IOException {
         this.holdBack = holdBack;
-        this.seeds = seeds;
+        this.seeds = new Seeds(seeds);
+        this.missingSeeds = seeds;
         this.service = service;
         this.peerTable = new PeerTable(service.self().id(), System::nanoTime);
+        this.plans = new PlanGossip(service.self(), peerTable, databases.get(0), settings, System::nanoTime);
+        this.health = new GroupHealth(peerTable, plans);
         this.databases = databases;
         this.stop = stop;
         this.leaderless = new LeaderlessSlots(databases.get(0), service::isServedElsewhere, leaderWaitTimeout::mayWait);
@@ -256,6 +265,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         info.add(InfoSection.of("Raft", text -> {
             GroupHost running = host;
             if (running != null) {
+                text.field("raft_absent_voters", String.join(",", absentVoters()));
                 running.describe(text);
             }
         }));
@@ -274,19 +284,42 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         if (host == null) {
             return "The node does not belong to a cluster yet.";
         }
-        List<List<NodeId>> groups = peerTable.groups(SILENT_NS);
-        long withoutLeader = groups.stream().filter(List::isEmpty).count();
-        if (withoutLeader > 0) {
-            return withoutLeader + " of " + groups.size() + " Raft groups have no leader.";
-        }
-        if (!clock.isAgreed(clock.nowMs())) {
-            return "The clocks of the nodes do not agree on the time.";
-        }
-        long behind = IntStream.range(0, groups.size())
-                .filter(group -> peerTable.ready(group, SILENT_NS).size()
-                        < groups.get(group).size())
-                .count();
-        return behind == 0 ? null : behind + " of " + groups.size() + " Raft groups lack members.";
+        String obstacle = diskFault() == null ? health.obstacle() : diskFault();
+        return obstacle != null || clock.isAgreed(clock.nowMs())
+                ? obstacle
+                : "The clocks of the nodes do not agree on the time.";
+    }
+
+    /** Why this node has given all its leaderships away, as a sentence; null if its disk is not the cause. */
+    public @Nullable String diskFault() {
+        GroupHost running = host;
+        return running != null && running.isDiskFailing() && served.any() < 0
+                ? "The disk is full or failing: the checkpoints of the Raft groups can't be written."
+                : null;
+    }
+
+    /** The number of slots that would lack a voter for want of memory, if some nodes were gone. Runs the planner. */
+    public int slotsWithoutRoom(Set<NodeId> lost) {
+        return health.groupsWithoutRoom(lost) * SlotGroups.SLOTS_PER_GROUP;
+    }
+
+    @Override
+    public SyncProgress syncProgress() {
+        int loading = databases.get(0).tally().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
+        return new SyncProgress(
+                Math.max(loading, health.incompleteGroups() * SlotGroups.SLOTS_PER_GROUP),
+                (long) health.movingGroups() * SlotGroups.SLOTS_PER_GROUP,
+                transfers.sentBytes());
+    }
+
+    @Override
+    public List<String> absentVoters() {
+        return health.absentVoters().stream().map(HexFormat.of()::toHexDigits).toList();
+    }
+
+    @Override
+    public void removeVoter(String voter) {
+        plans.remove(HexFormat.fromHexDigitsToLong(voter));
     }
 
     /** Keeps the function libraries on disk. */
@@ -323,11 +356,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             if (System.nanoTime() - remindAtNs > 0) {
                 remindAtNs = System.nanoTime() + REMINDER_NS;
                 if (host != null) {
-                    log.warn("Not all slots have a leader: a majority of the nodes with their data must be there");
+                    log.warn("Not all slots have a leader: a majority of the nodes with their data must be there."
+                            + " If their folders are lost, see rondo recover");
                     return; // this node may be able to serve the others
                 }
-                log.warn("This node does not belong to a cluster yet. A new one begins when most of the nodes that were"
-                        + " named to join are there");
+                log.warn(
+                        "This node does not belong to a cluster yet. A new one begins only when all nodes of --join are"
+                                + " there, because any of them may have data. Missing here: {}",
+                        missingSeeds);
             }
         }
     }
@@ -357,12 +393,16 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         GroupHost running = host;
         Heartbeat own = running == null
                 ? NOTHING
-                : running.heartbeat(founders(), peerTable.heardOf(SILENT_NS), peerTable.seen(GroupHost.REMEMBER_NS));
+                : running.heartbeat(founders(), peerTable.heardOf(SILENT_NS), peerTable.seen(plans.rememberNs()));
         peerTable.heard(service.self().id(), own);
         clock.tick();
-        sendToAll(PeerSender.Kind.HEARTBEAT, own.toMessage(clock.reading()).toByteArray());
+        NodeStatus status = own.toMessage(clock.reading()).toBuilder()
+                .setPlacement(plans.status().setAwaitsSeeds(running == null && !missingSeeds.isEmpty()))
+                .build();
+        plans.heard(service.self().id(), status);
+        sendToAll(PeerSender.Kind.HEARTBEAT, status.toByteArray());
         if (isRetiring) {
-            peerTable.retires(service.self().id());
+            peerTable.retires(PeerTable.number(service.self().id()));
             sendToAll(PeerSender.Kind.RETIRING, new byte[0]);
         }
         if (running == null) {
@@ -371,7 +411,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             if (!hasFounded) {
                 found(running, reachableOthers());
             }
-            running.tick(peerTable);
+            plans.tick();
+            running.tick(peerTable, plans);
             transfers.tick();
             transactions.tick();
         }
@@ -403,9 +444,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 .map(Heartbeat::cluster)
                 .findFirst()
                 .orElse(null);
-        boolean areMostHere = 2 * others.size() >= seeds;
-        boolean mayFound = areMostHere && !heard.contains(null) && service.bus().isCoordinator();
-        if (theirs == null && !mayFound) {
+        if (theirs == null
+                && !(areAllSeedsHere(others)
+                        && !heard.contains(null)
+                        && service.bus().isCoordinator())) {
             return;
         }
         try {
@@ -420,6 +462,20 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         } catch (IOException e) {
             fail(e);
         }
+    }
+
+    /** Whether neither this node nor one of the others misses a node that it was told to join. */
+    private boolean areAllSeedsHere(List<NodeId> others) {
+        if (!seeds.addresses().isEmpty()) {
+            missingSeeds = seeds.missing(service.reachable().stream()
+                    .filter(each -> others.contains(each.id())
+                            || each.id().equals(service.self().id()))
+                    .flatMap(each -> Stream.concat(
+                            Stream.of(new InetSocketAddress(each.host(), each.busPort())),
+                            Stream.ofNullable(service.bus().busAddress(each.id()))))
+                    .toList());
+        }
+        return missingSeeds.isEmpty() && others.stream().noneMatch(plans::awaitsSeeds);
     }
 
     private void fail(IOException e) {
@@ -453,7 +509,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         List<@Nullable Heartbeat> heard =
                 others.stream().map(id -> peerTable.heartbeatOf(id, FRESH_NS)).toList();
         boolean areAllReady = heard.stream().allMatch(heartbeat -> heartbeat != null && heartbeat.member() != null);
-        if (file.founders() != null && founders().isEmpty() && areAllReady && 2 * others.size() >= seeds) {
+        if (file.founders() != null && founders().isEmpty() && areAllReady && areAllSeedsHere(others)) {
             try {
                 file.choose(peerTable.present(FRESH_NS));
             } catch (IOException e) {
@@ -576,6 +632,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                     NodeStatus status = NodeStatus.parseFrom(message);
                     Heartbeat heartbeat = Heartbeat.of(status);
                     clock.heard(from, status.getClock()); // only now, because a malformed message must not set the time
+                    plans.heard(from, status);
                     peerTable.heard(from, heartbeat);
                 }
                 case RAFT -> {
@@ -590,7 +647,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case TRANSACTION -> transactions.received(from, body.get());
                 case LIBRARIES -> libraries.received(from, body.get());
                 case LIBRARIES_KEPT -> libraries.kept(from, body.get());
-                case RETIRING -> peerTable.retires(from);
+                case RETIRING -> peerTable.retires(PeerTable.number(from));
             }
         } catch (IOException | RuntimeException e) {
             log.warn("A message of {} about the Raft groups can't be used", from.hex(), e);
@@ -747,22 +804,21 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     /**
-     * Lets other nodes take this node's places in the groups, if there are enough of them. Returns when they have, or
-     * after the timeout. Meanwhile, clients are still served.
+     * Takes this node out of its groups. Other nodes take its places, or the groups shrink. Meanwhile, clients are
+     * still served. May be called again.
+     *
+     * @return false if a group still counts on this node after the timeout
      */
-    public void retire(Duration timeout) {
-        NodeId self = service.self().id();
+    public boolean retire(Duration timeout) {
         isRetiring = true;
-        peerTable.retires(self);
         long endNs = System.nanoTime() + timeout.toNanos();
-        while (peerTable.groups(SILENT_NS).stream().anyMatch(members -> members.isEmpty() || members.contains(self))) {
-            if (System.nanoTime() - endNs > 0 || peerTable.present(SILENT_NS).size() <= GroupPlacement.REPLICAS) {
-                log.warn("This node stops while Raft groups still count on it. Until they have other members, the loss"
-                        + " of one more node can stop them");
-                return;
+        while (health.needs(PeerTable.number(service.self().id()))) {
+            if (System.nanoTime() - endNs > 0 || timer.isShutdown()) {
+                return false;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
         }
+        return true;
     }
 
     /** Hands the leadership of all groups to other nodes, if there are any. Meanwhile, clients are still served. */

@@ -329,6 +329,11 @@ public final class SlotStateMachine implements StateMachine {
         return loaded;
     }
 
+    /** The memory that the keys of a group take. */
+    long bytes(int group) {
+        return SlotGroups.bytes(keyspace, group);
+    }
+
     // ---- events ----
 
     @Override

@@ -52,6 +52,26 @@ public interface SlotAuthority {
     /** Whether {@link #replicaCount} replicas always have a write before its client gets the reply. */
     boolean commitsByQuorum();
 
+    /**
+     * How far the slots are from their places.
+     *
+     * @param incompleteSlots slots that lack a complete replica: on this node, or with Raft on any node
+     * @param copiedBytes what this node has sent in full syncs or checkpoints
+     */
+    record SyncProgress(int incompleteSlots, long movingSlots, long copiedBytes) {}
+
+    SyncProgress syncProgress();
+
+    /** The voters of Raft groups that no node hears, each as the first 16 digits of its id. */
+    default List<String> absentVoters() {
+        return List.of();
+    }
+
+    /** Begins to take one of the {@link #absentVoters} out of its groups. */
+    default void removeVoter(String voter) {
+        throw new IllegalArgumentException(voter + " is no voter");
+    }
+
     /** A message from another node's authority has arrived. The buffer must not be kept. Called by any thread. */
     void received(NodeId from, byte[] buffer, int offset, int length);
 

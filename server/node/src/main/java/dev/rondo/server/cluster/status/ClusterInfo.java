@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.status;
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.ReplicaLag;
+import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.metrics.Info;
@@ -100,16 +101,17 @@ public final class ClusterInfo {
 
     private void cluster(InfoText text) {
         SlotCounts slots = SlotCounts.of(keyspace);
+        SlotAuthority.SyncProgress progress = cluster.authority().syncProgress();
         Replication replication = cluster.replication();
         text.field("cluster_enabled", true)
                 .field("cluster_leaving", isLeaving.getAsBoolean())
                 .field("cluster_withdrawals", cluster.withdrawals())
                 .field("cluster_slots_primary", slots.primary())
                 .field("cluster_slots_replica", slots.replica())
-                .field("cluster_slots_incomplete", slots.incomplete())
-                .field("cluster_slots_moving", replication.slotsMoving())
+                .field("cluster_slots_incomplete", progress.incompleteSlots())
+                .field("cluster_slots_moving", progress.movingSlots())
                 .field("cluster_slots_copied", replication.slotsSynced())
-                .field("cluster_bytes_copied", replication.bytesSynced())
+                .field("cluster_bytes_copied", progress.copiedBytes())
                 .field("cluster_slots_handed_over", replication.slotsHandedOver())
                 .field("cluster_slots_taken_outdated", cluster.slotsTakenOutdated())
                 .field("cluster_effects_applied", replication.effectsApplied())

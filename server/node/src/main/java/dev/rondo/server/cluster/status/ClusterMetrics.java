@@ -5,6 +5,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.LinkStats;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.metrics.Metrics;
@@ -53,18 +54,19 @@ public final class ClusterMetrics {
 
     private void slots(Metrics metrics) {
         SlotCounts slots = SlotCounts.of(keyspace);
+        SlotAuthority.SyncProgress progress = cluster.authority().syncProgress();
         Replication replication = cluster.replication();
         metrics.gauges("rondo_slots", "Slots of this node by its role", values -> {
                     values.add(slots.primary(), "role", "primary");
                     values.add(slots.replica(), "role", "replica");
-                    values.add(slots.incomplete(), "role", "incomplete_replica");
+                    values.add(progress.incompleteSlots(), "role", "incomplete_replica");
                 })
                 .gauge(
                         "rondo_slots_moving",
                         "Slots that this node copies or hands over at the moment",
-                        replication.slotsMoving())
+                        progress.movingSlots())
                 .counter("rondo_slots_copied", "Slots copied to other nodes", replication.slotsSynced())
-                .counter("rondo_slots_copied_bytes", "Bytes of these copies", replication.bytesSynced())
+                .counter("rondo_slots_copied_bytes", "Bytes of these copies", progress.copiedBytes())
                 .counter("rondo_slots_handed_over", "Slots handed over to other nodes", replication.slotsHandedOver())
                 .counter(
                         "rondo_slots_taken_outdated",

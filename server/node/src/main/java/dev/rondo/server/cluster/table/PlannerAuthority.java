@@ -5,6 +5,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.routing.ClientRouting;
 import dev.rondo.server.cluster.routing.SlotAuthority;
+import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.Replication;
 import java.util.List;
@@ -64,6 +65,12 @@ public final class PlannerAuthority implements SlotAuthority {
     @Override
     public void retry() {
         roles.requestMissing();
+    }
+
+    @Override
+    public SyncProgress syncProgress() {
+        int incomplete = replication.states().keyspace().tally().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
+        return new SyncProgress(incomplete, replication.slotsMoving(), replication.bytesSynced());
     }
 
     @Override

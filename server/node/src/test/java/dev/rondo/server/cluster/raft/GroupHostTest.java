@@ -5,18 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
-import dev.rondo.raft.core.Members;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
 import dev.rondo.server.cluster.raft.checkpoint.Checkpointer;
 import dev.rondo.server.cluster.raft.checkpoint.RaftLogBudget;
-import dev.rondo.server.cluster.raft.group.GroupPlacement;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
+import dev.rondo.server.cluster.raft.group.HashedPlan;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
@@ -24,6 +24,7 @@ import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.proto.RaftProtos.NodeStatus;
 import dev.rondo.server.replication.protocol.SlotChangeCodec;
 import dev.rondo.server.replication.state.PlainStates;
 import dev.rondo.server.types.BuiltIns;
@@ -61,6 +62,8 @@ class GroupHostTest {
     /** Whether the leaders may change the members of their groups, and pass groups on to other nodes. */
     private volatile boolean mayChange = true;
 
+    private volatile boolean isPlanned = true;
+
     /** How much time has passed that the test has not waited for. */
     private volatile long skippedNs;
 
@@ -76,11 +79,19 @@ class GroupHostTest {
         final ExecutorService replayer = Executors.newSingleThreadExecutor();
         final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
         final SlotChangeCodec changes = new SlotChangeCodec((slot, version, nowMs, command) -> false, BuiltIns.TYPES);
+        final PlanGossip plans;
         final GroupHost host;
 
         Node(int number) throws IOException {
             id = new NodeId(Integer.toHexString(number).repeat(40));
             peerTable = new PeerTable(id, GroupHostTest.this::nanoTime);
+            Member member = new Member(id, 1, "127.0.0.1", 7000 + number, 17_000 + number, "", 1);
+            plans = new PlanGossip(
+                    member,
+                    peerTable,
+                    databases.get(0),
+                    () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5), isPlanned),
+                    GroupHostTest.this::nanoTime);
             Path folder = parent.resolve(Integer.toString(number));
             CheckpointFolder checkpoints = new CheckpointFolder(folder.resolve("checkpoints"));
             CheckpointTransfers copies = new CheckpointTransfers(
@@ -181,11 +192,16 @@ class GroupHostTest {
         try {
             for (Node from : nodes) {
                 Heartbeat heartbeat = from.host.heartbeat(
-                        List.of(), from.peerTable.heardOf(MAX_AGE_NS), from.peerTable.seen(GroupHost.REMEMBER_NS));
+                        List.of(), from.peerTable.heardOf(MAX_AGE_NS), from.peerTable.seen(from.plans.rememberNs()));
+                NodeStatus status = NodeStatus.newBuilder()
+                        .setPlacement(from.plans.status())
+                        .build();
+                nodes.forEach(to -> to.plans.heard(from.id, status));
                 nodes.forEach(to -> to.peerTable.heard(from.id, heartbeat));
             }
             if (mayChange) {
-                nodes.forEach(node -> node.host.tick(node.peerTable));
+                nodes.forEach(node -> node.plans.tick());
+                nodes.forEach(node -> node.host.tick(node.peerTable, node.plans));
             }
         } catch (RuntimeException | Error e) {
             failures.add(e);
@@ -202,21 +218,21 @@ class GroupHostTest {
 
     /** Whether every group has the leader that it should have, so that no leadership moves any more. */
     private boolean isSettled() {
-        return nodes.stream().allMatch(node -> node.led().equals(wanted(node)));
+        return nodes.stream().allMatch(node -> node.led().equals(wanted(node)))
+                && nodes.stream().mapToInt(node -> node.led().size()).sum() == SlotGroups.GROUPS;
     }
 
     private List<Integer> wanted(Node node) {
-        Members members = new Members(founders, List.of());
+        GroupPlan plan = node.plans.plan();
         return IntStream.range(0, SlotGroups.GROUPS)
-                .filter(group -> GroupPlacement.leader(group, GroupPlan.ofMembers(founders), members, founders)
-                                .node()
-                        == PeerTable.number(node.id))
+                .filter(group -> plan.voters(group).indexOf(PeerTable.number(node.id)) == 0)
                 .boxed()
                 .toList();
     }
 
     @Test
     void aNodeThatStopsHandsItsGroupsToTheOthers() throws IOException {
+        isPlanned = false; // as during an upgrade
         start(3);
         await().atMost(Duration.ofSeconds(30)).until(this::isSettled);
         mayChange = false;
@@ -295,7 +311,7 @@ class GroupHostTest {
         await().atMost(Duration.ofSeconds(30)).until(this::isSettled);
         Node fourth = new Node(4);
         nodes.add(fourth);
-        int copies = GroupPlacement.REPLICAS * SlotGroups.GROUPS;
+        int copies = HashedPlan.VOTERS * SlotGroups.GROUPS;
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> fourth.replicas() > 0
                         && nodes.stream().mapToInt(Node::replicas).sum() == copies);

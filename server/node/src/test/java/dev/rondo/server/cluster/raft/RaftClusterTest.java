@@ -101,7 +101,8 @@ class RaftClusterTest {
                 RaftCommitsTest.RULES,
                 clock,
                 folder,
-                0,
+                List.of(),
+                () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5), true),
                 slot -> {},
                 isBehind -> {},
                 failures::add);

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -65,6 +66,7 @@ public final class CheckpointTransfers {
     private final LongSupplier nanoTime;
     private final Executor files;
     private final Predicate<Path> isSound;
+    private final LongAdder sentBytes = new LongAdder();
     private final Map<Integer, Snapshot> offered = new ConcurrentHashMap<>();
     private final Map<Integer, Long> requestedAtNs = new ConcurrentHashMap<>();
     private final Map<Integer, Transfer> transfers = new ConcurrentHashMap<>(); // changed by the thread for files
@@ -174,6 +176,11 @@ public final class CheckpointTransfers {
 
     // ---- the leader ----
 
+    /** The size of all parts that this node has sent. */
+    public long sentBytes() {
+        return sentBytes.sum();
+    }
+
     /** Another node asks for a part of a checkpoint. */
     public void requested(NodeId from, byte[] message) {
         CheckpointRequest request;
@@ -213,6 +220,7 @@ public final class CheckpointTransfers {
                     .setData(ByteString.copyFrom(part.array()))
                     .build();
             lane.send(to, PeerSender.Kind.CHECKPOINT_PART, message.toByteArray());
+            sentBytes.add(part.capacity());
         } catch (IOException e) {
             log.warn("Checkpoint {} of group {} can't be sent", snapshot, group, e);
         }

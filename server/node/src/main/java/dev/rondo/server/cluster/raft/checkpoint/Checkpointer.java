@@ -24,8 +24,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,7 @@ public final class Checkpointer {
     private final RateLimitedWarning fullLogs = new RateLimitedWarning(
             log, "Raft logs too full for writes, because a script or the disk delays checkpoints");
     private final Set<Integer> failed = ConcurrentHashMap.newKeySet(); // groups whose last attempt has failed
+    private final Set<Integer> unwritable = ConcurrentHashMap.newKeySet(); // those for which the disk was the cause
     private final LongAdder failures = new LongAdder();
     private final AtomicLongArray withinLimitAtNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray pausedUntilNs = new AtomicLongArray(SlotGroups.GROUPS);
@@ -86,25 +89,38 @@ public final class Checkpointer {
         }
     }
 
-    /** Begins the checkpoints that are due. Must be called several times a second. */
-    public void tick(RaftNode node) {
+    /**
+     * Begins the checkpoints that are due. Must be called several times a second.
+     *
+     * @param awaitsVoter whether a voter of a group will need its log. After a checkpoint, it would need all keys
+     */
+    public void tick(RaftNode node, IntPredicate awaitsVoter) {
         long usedBytes =
                 IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
         databases.memory().logBytes(usedBytes);
         long[] maxBytes = new long[SlotGroups.GROUPS];
         Arrays.setAll(
-                maxBytes, group -> budget.maxGroupBytes(usedBytes, transfers.isBeingSent(group), fileBytes.get(group)));
+                maxBytes,
+                group -> budget.maxGroupBytes(
+                        usedBytes, transfers.isBeingSent(group) || awaitsVoter.test(group), fileBytes.get(group)));
         BitSet shrunk = deleted.dueGroups();
         node.logBytes().thenAccept(sizes -> {
             for (int group = 0; group < sizes.length; group++) {
                 logBytes.set(group, sizes[group]);
                 limit(group, budget.isFarExceeded(usedBytes, sizes[group]));
-                boolean isDue = sizes[group] > maxBytes[group] || sizes[group] > 0 && shrunk.get(group);
+                boolean isDue = sizes[group] > maxBytes[group]
+                        || sizes[group] > 0 && shrunk.get(group)
+                        || unwritable.contains(group);
                 if (isDue && !isPaused(group) && begin(group)) {
                     writeNext(node);
                 }
             }
         });
+    }
+
+    /** Whether the disk has refused the last checkpoint of any group. */
+    public boolean isDiskFailing() {
+        return !unwritable.isEmpty();
     }
 
     /** The number of attempts that have ended with an error. */
@@ -167,7 +183,7 @@ public final class Checkpointer {
 
     private void write(RaftNode node, int group) {
         node.beginCheckpoint(group)
-                .thenApplyAsync(checkpoint -> checkpoint != null && write(checkpoint) ? checkpoint : null, writer)
+                .thenApplyAsync(checkpoint -> write(group, checkpoint) ? checkpoint : null, writer)
                 .whenComplete((written, failure) -> endTurn(node))
                 .thenCompose(written -> written == null
                         ? CompletableFuture.completedFuture(true)
@@ -191,13 +207,19 @@ public final class Checkpointer {
         }
         pausedUntilNs.set(group, nanoTime.getAsLong() + PAUSE_NS);
         failed.add(group);
+        if (cause instanceof IOException) {
+            unwritable.add(group);
+        }
         failures.increment();
         log.error("The checkpoint of group {} can't be written; it is tried again later: {}", group, cause.toString());
     }
 
-    /** Returns false if a script prevents the checkpoint. */
-    private boolean write(Checkpoint checkpoint) {
-        int group = checkpoint.group();
+    /** Returns false if the group needs no checkpoint, or if a script prevents it. */
+    private boolean write(int group, @Nullable Checkpoint checkpoint) {
+        if (checkpoint == null) {
+            unwritable.remove(group);
+            return false;
+        }
         Path temporary = folder.temporary(group, "own");
         long dataBytes = deleted.bytesOf(group);
         try {
@@ -209,6 +231,7 @@ public final class Checkpointer {
             folder.finish(temporary, group, checkpoint.snapshot());
             deleted.checkpointed(group, dataBytes);
             failed.remove(group);
+            unwritable.remove(group);
             return true;
         } catch (IOException | RuntimeException | Error e) {
             delete(temporary); // it may have taken the last free space

@@ -3,7 +3,6 @@ package dev.rondo.server.cluster.raft.checkpoint;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
-import dev.rondo.server.keyspace.Slot;
 import java.util.BitSet;
 
 /**
@@ -46,11 +45,7 @@ final class DeletedData {
 
     /** The present size of a group's data. */
     long bytesOf(int group) {
-        long bytes = 0;
-        for (Slot slot : SlotGroups.slots(keyspace, group)) {
-            bytes += slot.bytes();
-        }
-        return bytes;
+        return SlotGroups.bytes(keyspace, group);
     }
 
     /** Called when a group has a new checkpoint, which began with data of this size. */

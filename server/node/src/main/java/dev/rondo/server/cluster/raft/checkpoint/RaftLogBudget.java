@@ -11,8 +11,8 @@ import dev.rondo.server.cluster.raft.group.SlotGroups;
 public record RaftLogBudget(long totalBytes) {
     /** The size of a group's log that causes a checkpoint, unless its checkpoints are large. */
     private static final long MAX_GROUP_BYTES = 8L << 20;
-    /** How much longer a log may get while its last checkpoint is sent. A new one lets the transfer begin again. */
-    private static final int TIMES_WHILE_SENT = 8;
+    /** How much longer a log may get while another node needs it. After a checkpoint, that node needs all keys. */
+    private static final int TIMES_WHILE_NEEDED = 8;
 
     /** An eighth of the heap of this JVM. */
     public static RaftLogBudget ofHeap() {
@@ -25,19 +25,19 @@ public record RaftLogBudget(long totalBytes) {
 
     /**
      * The size above which a group needs a checkpoint. A busy group may exceed its share while others leave room.
-     * Groups with a transfer under way may do so until all logs exceed the budget by half.
+     * A log that another node needs may do so until all logs exceed the budget by half.
      *
      * <p>A checkpoint writes all keys of the group. With a fixed size, each write would cost more the more keys there
      * are. So a log may have half the size of its last checkpoint, while all logs take at most half of the budget.
      *
      * @param usedBytes the size of all logs
-     * @param isBeingSent whether another node fetches the group's last checkpoint
+     * @param isNeeded whether a voter is away, or a node fetches the group's last checkpoint
      * @param checkpointBytes the size of that checkpoint; 0 if it is unknown
      */
-    long maxGroupBytes(long usedBytes, boolean isBeingSent, long checkpointBytes) {
+    long maxGroupBytes(long usedBytes, boolean isNeeded, long checkpointBytes) {
         long bytes = usedBytes > totalBytes ? shareBytes() : MAX_GROUP_BYTES;
-        boolean mayWait = isBeingSent && usedBytes <= totalBytes + totalBytes / 2;
-        long usualBytes = mayWait ? TIMES_WHILE_SENT * bytes : bytes;
+        boolean mayWait = isNeeded && usedBytes <= totalBytes + totalBytes / 2;
+        long usualBytes = mayWait ? TIMES_WHILE_NEEDED * bytes : bytes;
         return usedBytes <= totalBytes / 2 ? Math.max(usualBytes, checkpointBytes / 2) : usualBytes;
     }
 

@@ -2,82 +2,89 @@ package dev.rondo.server.cluster.raft.group;
 
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Members;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Leads each group from its present members and leader to those that the {@link GroupPlan} wants. Pure functions: all
- * leaders with the same plan decide the same.
+ * Leads a group from its present members to its {@link GroupPlan}, one change at a time. Pure. The group keeps its
+ * quorum whatever the plan says: a voter leaves only after all planned ones are there, and if a majority of the rest is
+ * in sync.
+ *
+ * @param heard the present identities of the nodes that the leader hears
+ * @param admitting those that have room for the group
+ * @param ready those that may take over the leadership now
  */
-public final class GroupPlacement {
-    /** The number of replicas, if there are as many nodes. */
-    public static final int REPLICAS = 3;
-
-    /** A change of one member. */
-    public sealed interface Change {
-        record Add(MemberId member) implements Change {}
-
-        record Promote(MemberId learner) implements Change {}
-
-        record Remove(MemberId member) implements Change {}
+public record GroupPlacement(
+        int group, GroupPlan plan, List<MemberId> heard, List<MemberId> admitting, List<MemberId> ready) {
+    /** What a leader can do with a member. */
+    public enum Action {
+        ADD,
+        PROMOTE,
+        REMOVE,
+        HAND_OVER
     }
 
-    private GroupPlacement() {}
-
-    /** The nodes that should have replicas of a group, as far as they are present. */
-    public static List<MemberId> wanted(int group, GroupPlan plan, Collection<MemberId> present) {
-        List<Long> replicas = plan.replicas(group);
-        return present.stream()
-                .filter(member -> replicas.contains(member.node()))
-                .sorted(Comparator.comparingLong(MemberId::node))
-                .toList();
-    }
+    /** A step towards the plan. */
+    public record Change(Action action, MemberId member) {}
 
     /**
-     * The next step towards the wanted members; null if there is none. A member leaves only after all wanted ones are
-     * there, so that the number of replicas never falls below what it was.
+     * The next step; empty if the group is as planned, or must wait.
      *
-     * @param present the nodes that this one knows as members, or could add
+     * @param caughtUp the members that answer, and have almost all entries
      */
-    public static @Nullable Change next(int group, GroupPlan plan, Members members, Collection<MemberId> present) {
-        List<MemberId> wanted = wanted(group, plan, present);
-        for (MemberId each : wanted) {
-            if (members.learners().contains(each)) {
-                return new Change.Promote(each);
-            }
-            if (!members.voters().contains(each)) {
-                return new Change.Add(each);
-            }
+    public Optional<Change> next(MemberId leader, Members members, List<MemberId> caughtUp) {
+        if (plan.voters(group).isEmpty()) {
+            return Optional.empty();
         }
-        if (wanted.size() < Math.min(REPLICAS, members.voters().size())) {
-            return null; // the others may return
-        }
-        return members.all().stream()
-                .filter(each -> !wanted.contains(each))
-                .findFirst()
-                .map(Change.Remove::new)
-                .orElse(null);
+        return first(Action.REMOVE, members.learners().stream().filter(each -> !isWanted(each)))
+                .or(() -> first(Action.PROMOTE, members.learners().stream().filter(caughtUp::contains)))
+                .or(() -> first(
+                        Action.ADD,
+                        admitting.stream()
+                                .filter(each -> isWanted(each) && !members.all().contains(each))))
+                .or(() -> first(
+                        Action.REMOVE, removable(members.voters(), caughtUp).filter(each -> !each.equals(leader))))
+                .or(() -> first(
+                        Action.HAND_OVER, successors(leader, members.voters()).filter(caughtUp::contains)));
     }
 
-    /**
-     * The voter that should lead the group, so that all nodes lead about as many. It is a wanted member if there is one
-     * among the voters. So a leader that has to leave the group always finds a successor.
-     *
-     * @param present as for {@link #next}
-     */
-    public static MemberId leader(int group, GroupPlan plan, Members members, Collection<MemberId> present) {
-        List<MemberId> wanted = wanted(group, plan, present);
-        boolean isAnyWanted = members.voters().stream().anyMatch(wanted::contains);
-        List<MemberId> candidates = members.voters().stream()
-                .filter(voter -> !isAnyWanted || wanted.contains(voter))
-                .sorted(Comparator.comparingLong(MemberId::node))
-                .toList();
-        long planned = plan.leader(group);
-        return candidates.stream()
-                .filter(each -> each.node() == planned)
-                .findFirst()
-                .orElseGet(() -> candidates.get(group % candidates.size()));
+    private static Optional<Change> first(Action action, Stream<MemberId> members) {
+        return members.findFirst().map(member -> new Change(action, member));
+    }
+
+    /** A node that has emptied its log has a new identity, which replaces the old one. */
+    private boolean isWanted(MemberId member) {
+        return plan.voters(group).contains(member.node())
+                && heard.stream().noneMatch(each -> each.node() == member.node() && !each.equals(member));
+    }
+
+    /** The voters that can go now, the lagging ones first. */
+    private Stream<MemberId> removable(List<MemberId> voters, List<MemberId> caughtUp) {
+        int planned = plan.voters(group).size();
+        boolean areAllThere = voters.stream()
+                        .filter(this::isWanted)
+                        .map(MemberId::node)
+                        .distinct()
+                        .count()
+                == planned;
+        if (!areAllThere || !plan.mayShrink() && planned < HashedPlan.VOTERS) {
+            return Stream.empty();
+        }
+        long inSync = voters.stream().filter(caughtUp::contains).count();
+        return voters.stream()
+                .filter(each -> !isWanted(each))
+                .filter(each -> 2 * (inSync - (caughtUp.contains(each) ? 1 : 0)) > voters.size() - 1)
+                .sorted(Comparator.comparing(caughtUp::contains));
+    }
+
+    /** The planned leader. A leader that has to leave the group takes any planned voter instead. */
+    private Stream<MemberId> successors(MemberId leader, List<MemberId> voters) {
+        List<Long> planned = plan.voters(group);
+        return planned.stream()
+                .limit(isWanted(leader) ? 1 : planned.size())
+                .flatMap(node -> ready.stream().filter(each -> each.node() == node))
+                .filter(each -> voters.contains(each) && !each.equals(leader));
     }
 }

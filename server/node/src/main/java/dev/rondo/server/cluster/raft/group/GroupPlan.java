@@ -1,161 +1,42 @@
 package dev.rondo.server.cluster.raft.group;
 
-import dev.rondo.raft.core.MemberId;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
- * Where the groups belong: {@link GroupPlacement#REPLICAS} nodes for each, one of which leads. The numbers of replicas
- * on any two nodes differ by at most one, and so do the numbers of groups that they lead. All nodes that know the same
- * nodes have the same plan. Immutable.
+ * Where the groups belong. Immutable.
  *
- * <p>Each group first gets the nodes that suit it best (rendezvous hashing), so few groups move when a node comes or
- * goes. Then nodes with too many replicas give some to nodes with too few.
+ * @param epoch orders the plans of the {@link GroupPlanner}; 0 for other plans
+ * @param groups the numbers of the nodes that should vote in each group, the leader first. Empty if a group has no plan
  */
-public final class GroupPlan {
-    private static final int GROUPS = SlotGroups.GROUPS;
-    private static final int NOBODY = -1;
+public record GroupPlan(long epoch, List<List<Long>> groups) {
+    /** Leaves all groups as they are. */
+    public static final GroupPlan NONE = new GroupPlan(0, Collections.nCopies(SlotGroups.GROUPS, List.of()));
 
-    private final long[] nodes;
-    /** The nodes of each group as indexes, the one that suits best first. */
-    private final int[][] replicas = new int[GROUPS][];
+    /** The low bits of an epoch are a hash of the plan, because both sides of a split can plan at the same time. */
+    private static final long HASH_MASK = (1 << 24) - 1;
 
-    private final int[] leaders = new int[GROUPS];
-
-    private GroupPlan(long[] nodes) {
-        this.nodes = nodes;
-        for (int group = 0; group < GROUPS; group++) {
-            int of = group;
-            replicas[group] = IntStream.range(0, nodes.length)
-                    .boxed()
-                    .sorted(Comparator.comparingLong(node -> rank(of, node)))
-                    .limit(GroupPlacement.REPLICAS)
-                    .mapToInt(node -> node)
-                    .toArray();
-        }
-        while (movesOneReplica()) {
-            // until all nodes have about as many
-        }
-        spreadLeaders();
-    }
-
-    /** Makes the plan for these nodes, of which there must be one at least. */
-    public static GroupPlan of(Collection<Long> nodes) {
-        return new GroupPlan(
-                nodes.stream().mapToLong(node -> node).distinct().sorted().toArray());
-    }
-
-    public static GroupPlan ofMembers(Collection<MemberId> members) {
-        return of(members.stream().map(MemberId::node).toList());
-    }
-
-    /** Whether the plan is for exactly these nodes. */
-    public boolean isFor(Set<Long> others) {
-        for (long node : nodes) {
-            if (!others.contains(node)) {
-                return false;
-            }
-        }
-        return others.size() == nodes.length;
-    }
-
-    /** The nodes that should have a replica of a group. */
-    List<Long> replicas(int group) {
-        return Arrays.stream(replicas[group]).mapToObj(node -> nodes[node]).toList();
-    }
-
-    /** The node that should lead a group. */
-    long leader(int group) {
-        return nodes[leaders[group]];
-    }
-
-    /** How little a node suits a group: a mix of both numbers (the finalizer of SplitMix64). */
-    private long rank(int group, int node) {
-        long mixed = nodes[node] + 0x9E3779B97F4A7C15L * (group + 1);
-        mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
-        mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-        return mixed ^ (mixed >>> 31);
-    }
-
-    // ---- replicas ----
-
-    /** Moves a replica from the fullest node to the emptiest one. Returns false if they have about as many. */
-    private boolean movesOneReplica() {
-        int[] counts = new int[nodes.length];
-        Arrays.stream(replicas).flatMapToInt(Arrays::stream).forEach(node -> counts[node]++);
-        int fullest = 0;
-        int emptiest = 0;
-        for (int node = 1; node < nodes.length; node++) {
-            fullest = counts[node] > counts[fullest] ? node : fullest;
-            emptiest = counts[node] < counts[emptiest] ? node : emptiest;
-        }
-        if (counts[fullest] - counts[emptiest] <= 1) {
-            return false;
-        }
-        int best = NOBODY;
-        for (int group = 0; group < GROUPS; group++) {
-            if (has(group, fullest)
-                    && !has(group, emptiest)
-                    && (best == NOBODY || rank(group, emptiest) < rank(best, emptiest))) {
-                best = group;
-            }
-        }
-        int[] changed = replicas[best];
-        for (int i = 0; i < changed.length; i++) {
-            changed[i] = changed[i] == fullest ? emptiest : changed[i];
-        }
-        return true;
-    }
-
-    private boolean has(int group, int node) {
-        return Arrays.stream(replicas[group]).anyMatch(each -> each == node);
-    }
-
-    // ---- leaders ----
-
-    /** Chooses leaders as a matching of groups to nodes that can lead so many groups each (Kuhn's algorithm). */
-    private void spreadLeaders() {
-        Arrays.fill(leaders, NOBODY);
-        int[] led = new int[nodes.length];
-        int share = GROUPS / nodes.length;
-        for (int max = share; max <= share + 1; max++) {
-            for (int group = 0; group < GROUPS; group++) {
-                if (leaders[group] == NOBODY) {
-                    findsLeader(group, max, led, new boolean[nodes.length]);
-                }
-            }
-        }
-        for (int group = 0; group < GROUPS; group++) {
-            leaders[group] = leaders[group] == NOBODY ? replicas[group][0] : leaders[group];
+    public GroupPlan {
+        groups = groups.stream().map(List::copyOf).toList();
+        if (groups.size() != SlotGroups.GROUPS) {
+            throw new IllegalArgumentException("a plan for " + groups.size() + " groups");
         }
     }
 
-    /** Gives a group a leader, if necessary by giving other groups other leaders. */
-    private boolean findsLeader(int group, int max, int[] led, boolean[] tried) {
-        for (int node : replicas[group]) {
-            if (!tried[node]) {
-                tried[node] = true;
-                if (led[node] < max || hasRoom(node, max, led, tried)) {
-                    leaders[group] = node;
-                    led[node]++;
-                    return true;
-                }
-            }
-        }
-        return false;
+    /** The planned voters of a group, the leader first. */
+    public List<Long> voters(int group) {
+        return groups.get(group);
     }
 
-    private boolean hasRoom(int node, int max, int[] led, boolean[] tried) {
-        for (int group = 0; group < GROUPS; group++) {
-            if (leaders[group] == node && findsLeader(group, max, led, tried)) {
-                led[node]--;
-                return true;
-            }
-        }
-        return false;
+    /** Whether groups may shrink to this plan. A {@link HashedPlan} also lacks the nodes that may still return. */
+    boolean mayShrink() {
+        return epoch > 0;
+    }
+
+    /** The plan that replaces this one; this plan if nothing changes. */
+    GroupPlan followedBy(List<List<Long>> next) {
+        return next.equals(groups)
+                ? this
+                : new GroupPlan((epoch | HASH_MASK) + 1 + (next.hashCode() & HASH_MASK), next);
     }
 }

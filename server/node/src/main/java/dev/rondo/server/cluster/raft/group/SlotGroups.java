@@ -21,6 +21,15 @@ public final class SlotGroups {
         return group * SLOTS_PER_GROUP;
     }
 
+    /** The memory that the keys of a group take. Takes no lock. */
+    public static long bytes(Keyspace keyspace, int group) {
+        long bytes = 0;
+        for (Slot slot : slots(keyspace, group)) {
+            bytes += slot.bytes();
+        }
+        return bytes;
+    }
+
     public static List<Slot> slots(Keyspace keyspace, int group) {
         return keyspace.slots().subList(first(group), first(group) + SLOTS_PER_GROUP);
     }

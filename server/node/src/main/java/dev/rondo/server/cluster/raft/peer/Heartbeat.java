@@ -50,7 +50,24 @@ public record Heartbeat(
      * @param others the numbers of the other nodes that have all committed changes, or will get them. A node that is
      *     not among them can leave the group
      */
-    public record Led(int group, long term, long leader, long ageMs, List<Long> others) {}
+    public record Led(int group, long term, long leader, long ageMs, List<Long> others, Condition condition) {
+        /** An empty group in which all members vote and are in sync. */
+        public Led(int group, long term, long leader, long ageMs, List<Long> others) {
+            this(group, term, leader, ageMs, others, new Condition(List.of(), List.of(), 0, false));
+        }
+    }
+
+    /**
+     * What a leader knows of its group.
+     *
+     * @param learners the members that don't vote
+     * @param lagging the members that don't answer, or lack many entries
+     * @param bytes the memory that the keys take
+     * @param isProvisional whether the leader has not looked at the members in this term yet
+     */
+    public record Condition(List<Long> learners, List<Long> lagging, long bytes, boolean isProvisional) {
+        public static final Condition PROVISIONAL = new Condition(List.of(), List.of(), 0, true);
+    }
 
     /** The heartbeat of a node that has left no group and heard nobody. */
     public Heartbeat(String cluster, @Nullable MemberId member, List<MemberId> founders, long loaded, List<Led> led) {
@@ -83,7 +100,11 @@ public record Heartbeat(
                     .setTerm(each.term)
                     .setLeader(each.leader)
                     .setAgeMs(each.ageMs)
-                    .addAllOthers(each.others));
+                    .addAllOthers(each.others)
+                    .addAllLearners(each.condition.learners)
+                    .addAllLagging(each.condition.lagging)
+                    .setBytes(each.condition.bytes)
+                    .setProvisional(each.condition.isProvisional));
         }
         for (Seen each : seen) {
             message.addSeen(SeenNode.newBuilder().setNode(each.node).setAgeMs(each.ageMs));
@@ -100,7 +121,15 @@ public record Heartbeat(
             if (each.getGroup() < 0 || each.getGroup() >= SlotGroups.GROUPS || each.getOthersCount() > MAX_VOTERS) {
                 throw new IOException("impossible status of group " + each.getGroup());
             }
-            led.add(new Led(each.getGroup(), each.getTerm(), each.getLeader(), each.getAgeMs(), each.getOthersList()));
+            Condition condition = new Condition(
+                    each.getLearnersList(), each.getLaggingList(), each.getBytes(), each.getProvisional());
+            led.add(new Led(
+                    each.getGroup(),
+                    each.getTerm(),
+                    each.getLeader(),
+                    each.getAgeMs(),
+                    each.getOthersList(),
+                    condition));
         }
         return new Heartbeat(
                 message.getCluster(),

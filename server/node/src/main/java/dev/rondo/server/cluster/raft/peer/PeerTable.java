@@ -4,7 +4,8 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.raft.core.MemberId;
-import dev.rondo.server.cluster.raft.group.GroupPlacement;
+import dev.rondo.server.cluster.raft.group.GroupStatus;
+import dev.rondo.server.cluster.raft.group.HashedPlan;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +36,7 @@ public final class PeerTable {
     private record Heard(Heartbeat heartbeat, long atNs, long recoveredNs, long silenceNs) {}
 
     /** The last known leader of a group, and when it has said that it leads. */
-    private record Leader(long term, long node, List<Long> others, long atNs) {}
+    private record Leader(long term, long node, List<Long> others, Heartbeat.Condition condition, long atNs) {}
 
     private final long self;
     private final LongSupplier nanoTime;
@@ -110,7 +111,7 @@ public final class PeerTable {
             long atNs = nowNs - TimeUnit.MILLISECONDS.toNanos(led.ageMs());
             boolean isNewer = known == null || led.term() > known.term;
             if (isNewer || led.term() == known.term && atNs - known.atNs > 0) {
-                leaders[led.group()] = new Leader(led.term(), led.leader(), led.others(), atNs);
+                leaders[led.group()] = new Leader(led.term(), led.leader(), led.others(), led.condition(), atNs);
             }
         }
     }
@@ -125,11 +126,11 @@ public final class PeerTable {
     }
 
     /** A node leaves the cluster for good, so that the groups need not wait for its return. */
-    public synchronized void retires(NodeId node) {
-        retiredNs.put(number(node), nanoTime.getAsLong());
+    public synchronized void retires(long node) {
+        retiredNs.put(node, nanoTime.getAsLong());
     }
 
-    private boolean isRetired(long node) {
+    public synchronized boolean isRetired(long node) {
         Long atNs = retiredNs.get(node);
         return atNs != null && seenNs.getOrDefault(node, atNs) - atNs < RETIRING_NS;
     }
@@ -145,7 +146,7 @@ public final class PeerTable {
             Leader leader = leaders[group];
             if (leader != null && leader.node != self && nowNs - leader.atNs <= maxAgeNs) {
                 long ageMs = TimeUnit.NANOSECONDS.toMillis(nowNs - leader.atNs) + 1;
-                known.add(new Heartbeat.Led(group, leader.term, leader.node, ageMs, leader.others));
+                known.add(new Heartbeat.Led(group, leader.term, leader.node, ageMs, leader.others, leader.condition));
             }
         }
         return known;
@@ -168,7 +169,7 @@ public final class PeerTable {
     }
 
     /**
-     * The numbers of the nodes that count in the {@code GroupPlan}. All nodes must agree on them, or they would move
+     * The numbers of the nodes that count in the {@link HashedPlan}. All nodes must agree on them, or they would move
      * the groups back and forth. So a node counts if any node has heard it within the last {@code maxAgeNs}
      * nanoseconds. After a restart of the whole cluster, the members of the groups count too, because they may still
      * come. A node that {@linkplain #retires retires} does not count, if enough others do.
@@ -194,7 +195,39 @@ public final class PeerTable {
         }
         Set<Long> staying = new HashSet<>(counted);
         staying.removeIf(this::isRetired);
-        return staying.size() >= GroupPlacement.REPLICAS ? staying : counted;
+        return staying.size() >= HashedPlan.VOTERS ? staying : counted;
+    }
+
+    /** The time since any node has heard a member; since the start of this node if it knows nothing of that. */
+    public synchronized long silenceNs(long node) {
+        return nanoTime.getAsLong() - seenNs.getOrDefault(node, startedNs);
+    }
+
+    /** The members of the cluster that any node has heard within the last {@code maxAgeNs} nanoseconds. */
+    public synchronized List<Long> alive(long maxAgeNs) {
+        return seenNs.keySet().stream()
+                .filter(node -> silenceNs(node) <= maxAgeNs)
+                .sorted()
+                .toList();
+    }
+
+    /** What the leader of each group has said within the last {@code maxAgeNs} nanoseconds. */
+    public synchronized List<GroupStatus> statuses(long maxAgeNs) {
+        long sinceNs = nanoTime.getAsLong() - maxAgeNs;
+        List<GroupStatus> statuses = new ArrayList<>(leaders.length);
+        for (Leader leader : leaders) {
+            if (leader == null || leader.atNs - sinceNs < 0 || leader.condition.isProvisional()) {
+                statuses.add(GroupStatus.UNKNOWN);
+                continue;
+            }
+            List<Long> voters = new ArrayList<>(leader.others);
+            leader.condition.learners().forEach(voters::remove); // once each: a node can have two identities
+            voters.add(0, leader.node);
+            List<Long> inSync = new ArrayList<>(voters);
+            inSync.removeIf(node -> leader.condition.lagging().contains(node) || !wasSeenSince(node, sinceNs));
+            statuses.add(new GroupStatus(voters, leader.condition.learners(), inSync, leader.condition.bytes()));
+        }
+        return statuses;
     }
 
     /** Whether every group has a leader that was heard within the last {@code maxAgeNs} nanoseconds. */
@@ -237,7 +270,9 @@ public final class PeerTable {
                 && Arrays.stream(leaders).allMatch(leader -> {
                     long followers =
                             leader.others.stream().filter(numbers::contains).count();
-                    return numbers.contains(leader.node) && 2 * (1 + followers) > 1 + leader.others.size();
+                    return !leader.condition.isProvisional()
+                            && numbers.contains(leader.node)
+                            && 2 * (1 + followers) > 1 + leader.others.size();
                 });
     }
 

@@ -80,10 +80,26 @@ class CheckpointerTest {
         Files.delete(obstacle);
         node.tick(checkpointer);
         assertFalse(isCut());
+        assertTrue(checkpointer.isDiskFailing());
         cluster.pass(Duration.ofSeconds(5));
         node.tick(checkpointer);
         assertTrue(isCut());
         assertEquals(1, checkpointer.failures());
+        assertFalse(checkpointer.isDiskFailing());
+    }
+
+    @Test
+    void theLogIsKeptForAVoterThatIsAway() {
+        Checkpointer checkpointer = node.checkpointer(new RaftLogBudget(64 * MEGABYTE), Runnable::run);
+        for (int i = 0; i < 3; i++) {
+            fill();
+        }
+        node.isVoterAway = true;
+        node.tick(checkpointer);
+        assertFalse(isCut());
+        node.isVoterAway = false;
+        node.tick(checkpointer);
+        assertTrue(isCut());
     }
 
     @Test

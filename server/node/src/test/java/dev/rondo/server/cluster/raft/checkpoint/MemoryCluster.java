@@ -140,6 +140,7 @@ public final class MemoryCluster {
 
     /** A node, with all parts of the commit mode that a single group needs. */
     final class Node {
+        boolean isVoterAway;
         final MemberId member;
         final NodeId id;
         final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
@@ -275,7 +276,7 @@ public final class MemoryCluster {
 
         void tick(Checkpointer checkpointer) {
             for (int tick = 0; tick < 2; tick++) { // the first one learns the size of all logs
-                checkpointer.tick(raft);
+                checkpointer.tick(raft, group -> isVoterAway);
                 MemoryCluster.this.run();
             }
         }

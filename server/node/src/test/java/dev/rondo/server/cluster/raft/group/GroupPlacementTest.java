@@ -1,219 +1,195 @@
 package dev.rondo.server.cluster.raft.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.raft.core.MemberId;
-import dev.rondo.raft.core.Members;
-import java.util.ArrayList;
+import dev.rondo.server.cluster.raft.group.PlannedNode.State;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.IntSummaryStatistics;
+import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
+/** The planner and the steps of the leaders together. */
 class GroupPlacementTest {
-    private static final int MAX_STEPS = 20;
+    private static final long CAPACITY = SimulatedGroups.CAPACITY;
 
-    private static MemberId node(int number) {
-        return new MemberId(0x9E3779B97F4A7C15L * number, 1);
+    private SimulatedGroups cluster;
+
+    private long voting(long node) {
+        return cluster.statuses().stream().filter(each -> each.has(node)).count();
     }
 
-    private static List<MemberId> nodes(int count) {
-        return IntStream.rangeClosed(1, count)
-                .mapToObj(GroupPlacementTest::node)
-                .toList();
+    private long leading(long node) {
+        return cluster.statuses().stream()
+                .filter(each -> each.voters().indexOf(node) == 0)
+                .count();
     }
 
-    private static List<MemberId> wanted(int group, List<MemberId> present) {
-        return GroupPlacement.wanted(group, GroupPlan.ofMembers(present), present);
+    private Set<Integer> sizes() {
+        return cluster.statuses().stream().map(each -> each.voters().size()).collect(Collectors.toSet());
     }
 
-    private static <T> List<T> plus(List<T> some, T one) {
-        List<T> sum = new ArrayList<>(some);
-        sum.add(one);
-        return sum;
+    private long zones(Collection<Long> nodes) {
+        return nodes.stream()
+                .map(node -> cluster.nodes.get(node).profile().zone())
+                .distinct()
+                .count();
     }
 
-    private static <T> List<T> minus(List<T> some, T one) {
-        return some.stream().filter(each -> !each.equals(one)).toList();
+    private int withoutRoom() {
+        return GroupPlanner.groupsWithoutRoom(cluster.plan, cluster.statuses(), cluster.nodes.values(), 3);
     }
 
-    /** A group. Its leader makes the changes, as {@code GroupHost} does. */
-    private static final class Group {
-        private final int number;
-        private Members members;
-        private MemberId leader;
-
-        Group(int number, Members members, MemberId leader) {
-            this.number = number;
-            this.members = members;
-            this.leader = leader;
-        }
-
-        /** Makes the next change, or lets another member lead. Returns false if nothing is left to do. */
-        boolean step(GroupPlan plan, List<MemberId> present) {
-            GroupPlacement.Change change = GroupPlacement.next(number, plan, members, present);
-            MemberId best = GroupPlacement.leader(number, plan, members, present);
-            if (change == null || change.equals(new GroupPlacement.Change.Remove(leader))) {
-                boolean isNew = !best.equals(leader);
-                leader = best;
-                assertTrue(isNew || change == null, "the leader must leave, and nobody takes over");
-                return isNew;
-            }
-            apply(change);
-            return true;
-        }
-
-        private void apply(GroupPlacement.Change change) {
-            List<MemberId> voters = members.voters();
-            List<MemberId> learners = members.learners();
-            if (change instanceof GroupPlacement.Change.Add add) {
-                assertTrue(!members.all().contains(add.member()));
-                members = new Members(voters, plus(learners, add.member()));
-            } else if (change instanceof GroupPlacement.Change.Promote promote) {
-                assertTrue(learners.contains(promote.learner()));
-                members = new Members(plus(voters, promote.learner()), minus(learners, promote.learner()));
-            } else if (change instanceof GroupPlacement.Change.Remove remove) {
-                assertTrue(members.all().contains(remove.member()));
-                members = new Members(minus(voters, remove.member()), minus(learners, remove.member()));
-            }
-        }
-
-        /** Makes all changes. The number of voters must never fall below what the group had or needs. */
-        void settle(List<MemberId> present) {
-            int least = Math.min(GroupPlacement.REPLICAS, members.voters().size());
-            int steps = 0;
-            GroupPlan plan = GroupPlan.ofMembers(present);
-            while (step(plan, present)) {
-                assertTrue(members.voters().size() >= least, members::toString);
-                steps++;
-                assertTrue(steps <= MAX_STEPS, "the changes don't end");
-            }
-        }
-    }
-
-    /** Some members of the pool, at least one. */
-    private static List<MemberId> some(Random random, List<MemberId> pool, int max) {
-        List<MemberId> mixed = new ArrayList<>(pool);
-        Collections.shuffle(mixed, random);
-        return List.copyOf(mixed.subList(0, 1 + random.nextInt(Math.min(max, pool.size()))));
-    }
-
-    @Property(tries = 1000)
-    void everyGroupGetsTheWantedMembers(@ForAll long seed) {
+    @Property(tries = 40)
+    void noSequenceOfEventsCostsAQuorumOrOverfillsANode(@ForAll long seed) {
         Random random = new Random(seed);
-        List<MemberId> pool = nodes(7);
-        List<MemberId> voters = some(random, pool, 5);
-        List<MemberId> learners = random.nextBoolean()
-                ? List.of()
-                : some(random, pool, 3).stream()
-                        .filter(each -> !voters.contains(each))
-                        .toList();
-        List<MemberId> present = some(random, pool, 7);
-        MemberId leader = voters.get(random.nextInt(voters.size()));
-        if (!present.contains(leader)) {
-            present = plus(present, leader); // it makes the changes
-        }
-        int number = random.nextInt(SlotGroups.GROUPS);
-        Group group = new Group(number, new Members(voters, learners), leader);
-        group.settle(present);
-        List<MemberId> wanted = wanted(number, present);
-        assertEquals(Math.min(GroupPlacement.REPLICAS, present.size()), wanted.size());
-        assertTrue(group.members.voters().containsAll(wanted));
-        assertTrue(wanted.contains(group.leader));
-        if (wanted.size() == GroupPlacement.REPLICAS) {
-            assertEquals(Set.copyOf(wanted), Set.copyOf(group.members.all()));
-        } else {
-            assertTrue(group.members.voters().containsAll(voters), "who is away may return");
-        }
-    }
-
-    @Test
-    void aDeadNodeIsReplacedIfThereIsAnother() {
-        Members members = new Members(nodes(3), List.of());
-        for (int number = 0; number < SlotGroups.GROUPS; number++) {
-            Group group = new Group(number, members, node(1));
-            group.settle(nodes(2));
-            assertEquals(members, group.members, "there is no other node");
-            assertNotEquals(node(3), group.leader);
-            List<MemberId> others = List.of(node(1), node(2), node(4));
-            group.settle(others);
-            assertEquals(Set.copyOf(others), Set.copyOf(group.members.voters()));
-        }
-    }
-
-    @Test
-    void aNodeThatHasLostItsDiskReplacesItself() {
-        MemberId again = new MemberId(node(3).node(), 2);
-        Group group = new Group(5, new Members(nodes(3), List.of()), node(1));
-        group.settle(List.of(node(1), node(2), again));
-        assertEquals(Set.of(node(1), node(2), again), Set.copyOf(group.members.voters()));
-    }
-
-    @Test
-    void aNodeThatReturnsChangesNothing() {
-        for (int number = 0; number < SlotGroups.GROUPS; number++) {
-            Group group = new Group(number, new Members(nodes(3), List.of()), node(1));
-            group.settle(nodes(3));
-            MemberId leader = group.leader;
-            group.settle(nodes(2));
-            group.settle(nodes(3));
-            assertEquals(nodes(3), group.members.voters());
-            assertEquals(leader, group.leader);
-            assertNull(GroupPlacement.next(number, GroupPlan.ofMembers(nodes(3)), group.members, nodes(3)));
-        }
-    }
-
-    @Test
-    void fewCopiesMoveToANewNode() {
-        for (int size = 4; size < 12; size++) {
-            int moved = 0;
-            for (int group = 0; group < SlotGroups.GROUPS; group++) {
-                List<MemberId> next = new ArrayList<>(wanted(group, nodes(size + 1)));
-                next.removeAll(wanted(group, nodes(size)));
-                moved += next.size();
+        cluster = new SimulatedGroups("abcab".substring(random.nextInt(4)));
+        for (int event = 0; event < 10; event++) {
+            happen(random);
+            for (int rounds = random.nextInt(5); rounds > 0; rounds--) {
+                cluster.round(random::nextBoolean);
             }
-            int fairShare = SlotGroups.GROUPS * GroupPlacement.REPLICAS / (size + 1);
-            assertTrue(moved <= 2 * fairShare, moved + " copies instead of " + fairShare);
+        }
+        cluster.settle();
+
+        Set<Long> all = Set.copyOf(cluster.nodes.keySet());
+        all.forEach(
+                node -> cluster.set(node, new NodeProfile(zone(random), 1 + random.nextInt(3), 100 * CAPACITY, false)));
+        cluster.settle();
+        assertEquals(Set.of(Math.min(all.size(), cluster.wantedVoters)), sizes());
+        cluster.statuses().forEach(each -> assertEquals(zones(all), zones(each.voters())));
+    }
+
+    private static String zone(Random random) {
+        return "zone" + random.nextInt(3);
+    }
+
+    private void happen(Random random) {
+        long node = 1L + random.nextInt(cluster.nodes.size());
+        switch (random.nextInt(8)) {
+            case 0 -> cluster.add(zone(random));
+            case 1 -> cluster.wantedVoters = GroupPlanner.votersFor(random.nextInt(6));
+            case 2 ->
+                cluster.set(
+                        node, new NodeProfile(zone(random), random.nextInt(4), 1 + random.nextLong(CAPACITY), false));
+            case 3, 4 ->
+                Arrays.setAll(cluster.bytes, group -> random.nextLong(CAPACITY / (random.nextInt(16) == 0 ? 4 : 40)));
+            case 5 -> cluster.plan = GroupPlan.NONE; // all nodes restart
+            default -> cluster.set(node, State.values()[random.nextInt(State.values().length)]);
         }
     }
 
     @Test
     void allNodesHaveAndLeadAboutAsManyGroups() {
-        for (int size = 1; size <= 40; size++) {
-            List<MemberId> nodes = nodes(size);
-            int[] copies = new int[size];
-            int[] led = new int[size];
-            GroupPlan plan = GroupPlan.ofMembers(nodes);
-            for (int group = 0; group < SlotGroups.GROUPS; group++) {
-                List<MemberId> wanted = wanted(group, nodes);
-                wanted.forEach(each -> copies[nodes.indexOf(each)]++);
-                led[nodes.indexOf(GroupPlacement.leader(group, plan, new Members(wanted, List.of()), nodes))]++;
+        cluster = new SimulatedGroups("a");
+        for (int size = 2; size <= 16; size++) {
+            long node = cluster.add("a");
+            assertEquals(cluster.settle(), voting(node), "only the new node gets copies");
+            for (long each : cluster.nodes.keySet()) {
+                assertEquals(64.0 * Math.min(3, size) / size, (double) voting(each), 0.99);
+                assertEquals(64.0 / size, (double) leading(each), 0.99);
             }
-            assertIsEven(copies);
-            assertIsEven(led);
         }
-    }
-
-    private static void assertIsEven(int[] counts) {
-        IntSummaryStatistics all = Arrays.stream(counts).summaryStatistics();
-        assertTrue(all.getMax() - all.getMin() <= 1, () -> Arrays.toString(counts));
     }
 
     @Test
-    void theOrderOfTheNodesDoesNotMatter() {
-        List<MemberId> reversed = new ArrayList<>(nodes(6));
-        Collections.reverse(reversed);
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            assertEquals(wanted(group, nodes(6)), wanted(group, reversed));
+    void votersAndLeadersFollowTheWeights() {
+        cluster = new SimulatedGroups("aaaaaaaa");
+        cluster.set(1, new NodeProfile("a", 2, CAPACITY, false));
+        cluster.set(2, new NodeProfile("a", 0, CAPACITY, false));
+        cluster.settle();
+        assertEquals(List.of(48L, 0L, 24L), List.of(voting(1), voting(2), voting(3)));
+        assertEquals(List.of(16L, 0L, 8L), List.of(leading(1), leading(2), leading(3)));
+    }
+
+    @Test
+    void aRestartMovesNothing() {
+        cluster = new SimulatedGroups("aabbc");
+        GroupPlan before = cluster.plan;
+        for (State state : List.of(State.AWAY, State.UP)) {
+            cluster.set(1, state);
+            assertEquals(0, cluster.settle());
+            assertEquals(before, cluster.plan);
         }
+        cluster.plan = GroupPlan.NONE;
+        assertEquals(0, cluster.settle(), "nor does a restart of all nodes");
+    }
+
+    @Test
+    void aDeadNodeIsReplacedIfThereIsAnother() {
+        cluster = new SimulatedGroups("aaaa");
+        cluster.set(4, State.GONE);
+        assertEquals(48, cluster.settle());
+        assertEquals(0, voting(4));
+        cluster.set(3, State.GONE);
+        cluster.settle();
+        assertEquals(64, voting(3), "it may return");
+    }
+
+    @Test
+    void aNodeThatHasLostItsDiskReplacesItself() {
+        cluster = new SimulatedGroups("aabbc");
+        cluster.loseLog(1);
+        assertEquals(32, cluster.settle());
+        cluster.set(3, State.AWAY);
+        long withNewId = cluster.add("b");
+        assertEquals(32, cluster.settle());
+        assertEquals(List.of(32L, 0L, 32L), List.of(voting(1), voting(3), voting(withNewId)));
+        assertEquals(Set.of(3), sizes());
+    }
+
+    @Test
+    void groupsShrinkWithTheClusterAndKeepTheirLastVoter() {
+        cluster = new SimulatedGroups("aaaa");
+        for (int node = 4; node > 0; node--) {
+            cluster.set(node, State.LEAVING);
+            cluster.settle();
+            assertEquals(Set.of(Math.max(1, node - 1)), sizes());
+        }
+    }
+
+    @Test
+    void aNodeStaysWhileTheQuorumNeedsIt() {
+        cluster = new SimulatedGroups("aaa");
+        cluster.set(1, State.AWAY);
+        cluster.set(2, State.LEAVING);
+        cluster.settle();
+        assertEquals(64, voting(2));
+    }
+
+    @Test
+    void onlyACacheGetsReplicasAboveItsWatermark() {
+        cluster = new SimulatedGroups("aaaa");
+        Arrays.fill(cluster.bytes, CAPACITY / 50);
+        cluster.set(4, State.GONE);
+        assertEquals(42, withoutRoom());
+        assertEquals(6, cluster.settle());
+
+        Stream.of(1, 2, 3).forEach(node -> cluster.set(node, new NodeProfile("a", 1, CAPACITY, true)));
+        assertEquals(0, withoutRoom());
+        assertEquals(42, cluster.settle());
+    }
+
+    @Test
+    void aSmallNodeGetsASmallShare() {
+        cluster = new SimulatedGroups("aaaaa");
+        cluster.set(5, new NodeProfile("a", 1, CAPACITY / 4, false));
+        Arrays.fill(cluster.bytes, CAPACITY / 160);
+        cluster.settle();
+        assertTrue(voting(5) <= 16, voting(5) + " groups");
+    }
+
+    @Test
+    void largeGroupsAreSpreadByBytes() {
+        cluster = new SimulatedGroups("aaaaaa");
+        Arrays.setAll(cluster.bytes, group -> cluster.plan.voters(group).contains(1L) ? CAPACITY / 40 : 0);
+        cluster.settle();
+        cluster.nodes.keySet().forEach(node -> assertTrue(cluster.bytesOn(node) <= CAPACITY / 2));
     }
 }

@@ -28,7 +28,8 @@ class HeartbeatTest {
                 1L << 40,
                 -9,
                 1234,
-                LongStream.range(-3, others - 3).boxed().toList());
+                LongStream.range(-3, others - 3).boxed().toList(),
+                new Heartbeat.Condition(List.of(-3L), List.of(-2L), 1L << 40, group % 2 == 0));
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.raft.core.MemberId;
+import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -277,6 +278,26 @@ class PeerTableTest {
         assertFalse(peerTable.areAllLed(MAX_AGE_NS));
     }
 
+    @Test
+    void onlyVotersThatFollowAndAreHeardAreInSync() {
+        List<Long> all = Stream.of(SELF, ONE, TWO, THREE).map(PeerTable::number).toList();
+        Heartbeat.Condition condition = new Heartbeat.Condition(all.subList(3, 4), all.subList(2, 3), 7, false);
+        peerTable.heard(TWO, heartbeat(TWO));
+        peerTable.heard(
+                SELF,
+                heartbeat(
+                        SELF,
+                        new Heartbeat.Led(0, 1, all.get(0), 0, all.subList(1, 4), condition),
+                        new Heartbeat.Led(1, 1, all.get(0), 0, List.of(), Heartbeat.Condition.PROVISIONAL)));
+        assertEquals(
+                List.of(
+                        new GroupStatus(all.subList(0, 3), all.subList(3, 4), all.subList(0, 1), 7),
+                        GroupStatus.UNKNOWN),
+                peerTable.statuses(MAX_AGE_NS).subList(0, 2));
+        peerTable.heard(ONE, heartbeat(ONE));
+        assertEquals(all.subList(0, 2), peerTable.statuses(MAX_AGE_NS).get(0).inSync());
+    }
+
     // ---- the table ----
 
     @Test
@@ -299,7 +320,7 @@ class PeerTableTest {
     @Test
     void aNodeThatRetiresCountsOnlyWhileTooFewOthersDo() {
         Stream.of(SELF, ONE, TWO).forEach(node -> peerTable.heard(node, heartbeat(node)));
-        peerTable.retires(ONE);
+        peerTable.retires(PeerTable.number(ONE));
         assertEquals(numbers(SELF, ONE, TWO), peerTable.counted(MAX_AGE_NS));
         peerTable.heard(THREE, heartbeat(THREE));
         assertEquals(numbers(SELF, TWO, THREE), peerTable.counted(MAX_AGE_NS));

@@ -1,0 +1,61 @@
+package dev.rondo.server.cluster.raft;
+
+import dev.rondo.server.cluster.raft.group.GroupPlan;
+import dev.rondo.server.cluster.raft.group.GroupStatus;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.SyncBudget;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reserves memory for the groups that the plan gives this node. A leader adds the node only after that. The planner
+ * knows the sizes too, but not the data that this node has yet to drop. For one thread at a time.
+ */
+final class GroupAdmission {
+    private final long self;
+    private final Keyspace keyspace;
+    private final Map<Integer, SyncBudget.Reservation> reservations = new HashMap<>();
+
+    GroupAdmission(long self, Keyspace keyspace) {
+        this.self = self;
+        this.keyspace = keyspace;
+    }
+
+    /** Returns the groups that this node has room for, a bit for each. */
+    long admit(GroupPlan plan, List<GroupStatus> statuses) {
+        long admitted = 0;
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            GroupStatus status = statuses.get(group);
+            boolean isVoter = status.voters().contains(self);
+            if (isVoter || !plan.voters(group).contains(self)) {
+                Optional.ofNullable(reservations.remove(group)).ifPresent(SyncBudget.Reservation::close);
+            } else if (status.isKnown()) {
+                reserve(group, status.bytes() - SlotGroups.bytes(keyspace, group));
+            }
+            admitted |= isVoter || reservations.containsKey(group) ? 1L << group : 0;
+        }
+        return admitted;
+    }
+
+    private void reserve(int group, long missingBytes) {
+        MemoryUse memory = keyspace.memory();
+        // A refusal makes a cache evict only down to its watermark. It evicts the rest once it is a member.
+        // Until then, the heap must hold the group.
+        boolean mayBeginEarly = memory.isCache() && reservations.isEmpty() && missingBytes <= memory.freeBytes();
+        long firstBytes = mayBeginEarly
+                ? Math.min(missingBytes, (memory.limitBytes() - memory.watermarkBytes()) / 2)
+                : missingBytes;
+        SyncBudget.Reservation reservation = reservations.get(group);
+        if (reservation == null) {
+            reservation = memory.syncBudget().tryReserve(firstBytes, true);
+        }
+        if (reservation != null) {
+            reservation.expect(missingBytes);
+            reservations.put(group, reservation);
+        }
+    }
+}

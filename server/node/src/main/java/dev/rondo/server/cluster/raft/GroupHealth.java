@@ -1,0 +1,99 @@
+package dev.rondo.server.cluster.raft;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.server.cluster.raft.group.GroupPlan;
+import dev.rondo.server.cluster.raft.group.GroupPlanner;
+import dev.rondo.server.cluster.raft.group.GroupStatus;
+import dev.rondo.server.cluster.raft.group.PlannedNode;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Says what the groups of the whole cluster lack, by the last heartbeats. Thread-safe. */
+final class GroupHealth {
+    private static final long SILENT_NS = RaftCluster.SILENT_NS;
+
+    private final PeerTable peerTable;
+    private final PlanGossip plans;
+
+    GroupHealth(PeerTable peerTable, PlanGossip plans) {
+        this.peerTable = peerTable;
+        this.plans = plans;
+    }
+
+    /** The number of groups that have no leader, too few voters, or a voter that is not in sync. */
+    int incompleteGroups() {
+        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
+        long nodes = plans.nodes(plans.plan(), statuses).stream()
+                .filter(PlannedNode::keepsPlaces)
+                .count();
+        long wanted = Math.min(plans.wantedVoters(), nodes);
+        return (int) statuses.stream()
+                .filter(each -> !each.isKnown()
+                        || each.inSync().size() < Math.max(wanted, each.voters().size()))
+                .count();
+    }
+
+    /** The number of groups that have a leader, and other members than the plan wants. */
+    int movingGroups() {
+        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
+        GroupPlan plan = plans.plan();
+        return (int) IntStream.range(0, SlotGroups.GROUPS)
+                .filter(group ->
+                        statuses.get(group).isKnown() && !statuses.get(group).matches(plan.voters(group)))
+                .count();
+    }
+
+    /** What the groups wait for, as a sentence; null if they are complete and in their places. */
+    @Nullable String obstacle() {
+        List<List<NodeId>> groups = peerTable.groups(SILENT_NS);
+        long withoutLeader = groups.stream().filter(List::isEmpty).count();
+        if (withoutLeader > 0) {
+            return sentence(withoutLeader, "have no leader");
+        }
+        long loading = IntStream.range(0, groups.size())
+                .filter(group -> peerTable.ready(group, SILENT_NS).size()
+                        < groups.get(group).size())
+                .count();
+        long incomplete = Math.max(loading, incompleteGroups());
+        if (incomplete > 0) {
+            return sentence(incomplete, "lack members");
+        }
+        int moving = movingGroups();
+        return moving == 0 ? null : sentence(moving, "move to other nodes");
+    }
+
+    private static String sentence(long groups, String predicate) {
+        return groups + " of " + SlotGroups.GROUPS + " Raft groups " + predicate + ".";
+    }
+
+    /** The voters that no node hears. */
+    List<Long> absentVoters() {
+        List<Long> alive = peerTable.alive(SILENT_NS);
+        return peerTable.statuses(SILENT_NS).stream()
+                .flatMap(each -> each.voters().stream())
+                .filter(node -> !alive.contains(node))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Whether any group may still count on a node. */
+    boolean needs(long node) {
+        return peerTable.statuses(SILENT_NS).stream().anyMatch(each -> !each.isKnown() || each.has(node));
+    }
+
+    /** The number of groups that would lack a voter for want of memory, if some nodes were gone. */
+    int groupsWithoutRoom(Set<NodeId> lost) {
+        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
+        GroupPlan plan = plans.plan();
+        List<Long> numbers = lost.stream().map(PeerTable::number).toList();
+        List<PlannedNode> nodes = plans.nodes(plan, statuses).stream()
+                .map(each -> numbers.contains(each.number()) ? each.with(PlannedNode.State.GONE) : each)
+                .toList();
+        return GroupPlanner.groupsWithoutRoom(plan, statuses, nodes, plans.wantedVoters());
+    }
+}

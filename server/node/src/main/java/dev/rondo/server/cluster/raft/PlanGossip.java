@@ -1,0 +1,270 @@
+package dev.rondo.server.cluster.raft;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.server.cluster.raft.group.GroupPlan;
+import dev.rondo.server.cluster.raft.group.GroupPlanner;
+import dev.rondo.server.cluster.raft.group.GroupStatus;
+import dev.rondo.server.cluster.raft.group.HashedPlan;
+import dev.rondo.server.cluster.raft.group.NodeProfile;
+import dev.rondo.server.cluster.raft.group.PlannedNode;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.proto.RaftProtos.NodeStatus;
+import dev.rondo.server.proto.RaftProtos.PlacementStatus;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the newest {@link GroupPlan}. The living node with the lowest number runs the planner. Heartbeats carry its
+ * input and its plans, and the highest epoch wins. A plan is only a goal, so it needs neither consensus nor a file.
+ *
+ * <p>{@link #tick} is for one thread at a time, all other methods for any.
+ */
+final class PlanGossip {
+    /** How long a silent node counts for a {@link HashedPlan}. Nodes of version 1 use this time. */
+    private static final long HASHED_AWAY_NS = TimeUnit.MINUTES.toNanos(5);
+    /** After its start, a node makes no plan before it knows all leaders, but waits for at most this time. */
+    private static final long MAX_SURVEY_NS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long SILENT_NS = RaftCluster.SILENT_NS;
+    private static final Logger log = LoggerFactory.getLogger(PlanGossip.class);
+
+    private record Heard(PlacementStatus status, long atNs) {}
+
+    private final long self;
+    private final String busAddress;
+    private final PeerTable peerTable;
+    private final MemoryUse memory;
+    private final GroupAdmission admission;
+    private final Supplier<PlacementSettings> settings;
+    private final LongSupplier nanoTime;
+    private final long startedNs;
+    private final Map<Long, Heard> heard = new ConcurrentHashMap<>();
+    /** The dead nodes that an operator has removed through this node, while groups may still have them. */
+    private final Set<Long> removed = ConcurrentHashMap.newKeySet();
+
+    private volatile GroupPlan newest = GroupPlan.NONE; // changed under the monitor of this
+    private volatile GroupPlan hashed = GroupPlan.NONE;
+    private volatile long admitted;
+    private volatile long awaitingGroups;
+    private long tickedAtNs;
+
+    PlanGossip(
+            Member self,
+            PeerTable peerTable,
+            Keyspace keyspace,
+            Supplier<PlacementSettings> settings,
+            LongSupplier nanoTime) {
+        this.self = PeerTable.number(self.id());
+        this.busAddress = self.host() + ":" + self.busPort();
+        this.peerTable = peerTable;
+        this.memory = keyspace.memory();
+        this.admission = new GroupAdmission(this.self, keyspace);
+        this.settings = settings;
+        this.nanoTime = nanoTime;
+        this.startedNs = nanoTime.getAsLong();
+        this.tickedAtNs = startedNs;
+    }
+
+    /** The plan that the leaders follow. */
+    GroupPlan plan() {
+        return settings.get().isPlanned() ? newest : hashed;
+    }
+
+    /** The number of voters that a group has if there are enough nodes. */
+    int wantedVoters() {
+        PlacementSettings now = settings.get();
+        return now.isPlanned() ? GroupPlanner.votersFor(now.replicas()) : HashedPlan.VOTERS;
+    }
+
+    /** How long nodes tell each other when they last heard a node. One that starts later must learn that it is gone. */
+    long rememberNs() {
+        return 2 * Math.max(HASHED_AWAY_NS, awayNs());
+    }
+
+    private long awayNs() {
+        return Math.max(SILENT_NS, settings.get().awayTimeout().toNanos());
+    }
+
+    /** Whether a node has room for a group. A node of version 1 takes every group. */
+    boolean admits(long node, int group) {
+        Heard last = heard.get(node);
+        return last == null || (last.status.getAdmitted() >>> group & 1) != 0;
+    }
+
+    /** Whether a voter of the group lags and is not gone, so that it will ask for the entries that it has missed. */
+    boolean awaitsVoter(int group) {
+        return (awaitingGroups >>> group & 1) != 0;
+    }
+
+    /** Whether a node without a cluster misses one of the nodes that it was told to join. */
+    boolean awaitsSeeds(NodeId node) {
+        Heard last = heard.get(PeerTable.number(node));
+        return last != null && last.status.getAwaitsSeeds();
+    }
+
+    /** Takes a dead node out of its groups. */
+    void remove(long node) {
+        removed.add(node);
+    }
+
+    // ---- heartbeats ----
+
+    /** This node's part of its next heartbeat. */
+    PlacementStatus.Builder status() {
+        PlacementSettings now = settings.get();
+        GroupPlan plan = newest;
+        long scriptBytes = Math.max(0, memory.storedBytes() - memory.dataBytes());
+        PlacementStatus.Builder status = PlacementStatus.newBuilder()
+                .setZone(now.zone())
+                .setWeight(now.weight())
+                .setCapacityBytes(Math.max(1, memory.watermarkBytes() - scriptBytes))
+                .setCache(memory.isCache())
+                .setBusAddress(busAddress)
+                .setAdmitted(admitted)
+                .addAllRemoved(removed)
+                .setPlanEpoch(plan.epoch());
+        if (fresh().anyMatch(each -> each.getPlanEpoch() < plan.epoch())) {
+            plan.groups()
+                    .forEach(voters ->
+                            status.addPlan(PlacementStatus.Voters.newBuilder().addAllNodes(voters)));
+        }
+        return status;
+    }
+
+    /** Takes the heartbeat of a node, which can be this one. */
+    void heard(NodeId from, NodeStatus message) {
+        if (!message.hasPlacement()) {
+            heard.remove(PeerTable.number(from)); // it may have been rolled back
+            return;
+        }
+        PlacementStatus status = message.getPlacement();
+        if (status.getPlanCount() > 0) {
+            adopt(new GroupPlan(
+                    status.getPlanEpoch(),
+                    status.getPlanList().stream()
+                            .map(PlacementStatus.Voters::getNodesList)
+                            .toList()));
+        }
+        heard.put(PeerTable.number(from), new Heard(status, nanoTime.getAsLong()));
+        status.getRemovedList().forEach(peerTable::retires);
+    }
+
+    private synchronized void adopt(GroupPlan plan) {
+        newest = plan.epoch() > newest.epoch() ? plan : newest;
+    }
+
+    private Stream<PlacementStatus> fresh() {
+        return heard.values().stream().filter(this::isFresh).map(Heard::status);
+    }
+
+    private boolean isFresh(Heard last) {
+        return nanoTime.getAsLong() - last.atNs <= SILENT_NS;
+    }
+
+    // ---- planning ----
+
+    /** Must be called several times a second. */
+    void tick() {
+        long nowNs = nanoTime.getAsLong();
+        if (nowNs - tickedAtNs < PERIOD_NS && !plan().equals(GroupPlan.NONE)) {
+            return;
+        }
+        tickedAtNs = nowNs;
+        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
+        List<Long> alive = peerTable.alive(SILENT_NS);
+        boolean areAllKnown = statuses.stream().allMatch(GroupStatus::isKnown);
+        removed.removeIf(
+                node -> alive.contains(node) || areAllKnown && statuses.stream().noneMatch(each -> each.has(node)));
+        if (alive.contains(self) && (areAllKnown || nowNs - startedNs > MAX_SURVEY_NS)) {
+            if (!settings.get().isPlanned()) {
+                hashed = HashedPlan.of(peerTable.counted(HASHED_AWAY_NS));
+            } else if (alive.get(0) == self) {
+                replan(statuses);
+            }
+        }
+        admitted = admission.admit(plan(), statuses);
+        awaitingGroups = awaitingGroups(statuses);
+    }
+
+    private void replan(List<GroupStatus> statuses) {
+        GroupPlan last = newest;
+        if (fresh().anyMatch(each -> each.getPlanEpoch() > last.epoch())) {
+            return; // that plan comes with the next heartbeat
+        }
+        GroupPlan next = GroupPlanner.plan(last, statuses, nodes(last, statuses), wantedVoters());
+        if (next.epoch() != last.epoch()) {
+            adopt(next);
+            long moving = IntStream.range(0, SlotGroups.GROUPS)
+                    .filter(group -> !statuses.get(group).matches(next.voters(group)))
+                    .count();
+            log.info("The Raft groups have a new plan, in which {} of them get other members", moving);
+        }
+    }
+
+    private long awaitingGroups(List<GroupStatus> statuses) {
+        long groups = 0;
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            GroupStatus status = statuses.get(group);
+            for (long voter : status.voters()) {
+                boolean isAwaited = !status.inSync().contains(voter) && peerTable.silenceNs(voter) <= awayNs();
+                groups |= isAwaited ? 1L << group : 0;
+            }
+        }
+        return groups;
+    }
+
+    /** The living nodes, and all that a plan or a group names. */
+    List<PlannedNode> nodes(GroupPlan plan, List<GroupStatus> statuses) {
+        Set<Long> numbers = new HashSet<>(peerTable.alive(SILENT_NS));
+        plan.groups().forEach(numbers::addAll);
+        statuses.forEach(each -> numbers.addAll(each.voters()));
+        return numbers.stream().map(this::node).toList();
+    }
+
+    private PlannedNode node(long number) {
+        Heard last = heard.get(number);
+        NodeProfile profile = last == null
+                ? NodeProfile.UNKNOWN
+                : new NodeProfile(
+                        last.status.getZone(),
+                        last.status.getWeight(),
+                        last.status.getCapacityBytes(),
+                        last.status.getCache());
+        return new PlannedNode(number, state(number, last), profile);
+    }
+
+    private PlannedNode.State state(long number, @Nullable Heard last) {
+        if (peerTable.isRetired(number)) {
+            return PlannedNode.State.LEAVING;
+        }
+        if (peerTable.silenceNs(number) > awayNs() || last != null && hasSuccessor(number, last)) {
+            return PlannedNode.State.GONE;
+        }
+        return last != null && isFresh(last) ? PlannedNode.State.UP : PlannedNode.State.AWAY;
+    }
+
+    /** Whether another node has spoken from the same address since. */
+    private boolean hasSuccessor(long number, Heard last) {
+        return heard.entrySet().stream()
+                .filter(each -> each.getKey() != number)
+                .map(Map.Entry::getValue)
+                .anyMatch(each ->
+                        each.atNs - last.atNs > 0 && each.status.getBusAddress().equals(last.status.getBusAddress()));
+    }
+}

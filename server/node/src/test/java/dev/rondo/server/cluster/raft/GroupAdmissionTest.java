@@ -1,0 +1,29 @@
+package dev.rondo.server.cluster.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.rondo.server.cluster.raft.group.GroupStatus;
+import dev.rondo.server.cluster.raft.group.HashedPlan;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.types.BuiltIns;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class GroupAdmissionTest {
+    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+    private final GroupAdmission admission = new GroupAdmission(2, keyspace);
+
+    @Test
+    void aNodeAdmitsOnlyTheGroupsThatFitBelowItsWatermark() {
+        keyspace.memory().heapBytes(10_000);
+        long watermarkBytes = keyspace.memory().watermarkBytes();
+        List<GroupStatus> groups = Collections.nCopies(
+                SlotGroups.GROUPS, new GroupStatus(List.of(1L), List.of(), List.of(1L), watermarkBytes / 3));
+
+        assertEquals(0b111, admission.admit(HashedPlan.of(List.of(1L, 2L)), groups));
+        assertEquals(0, admission.admit(HashedPlan.of(List.of(1L)), groups));
+        assertEquals(watermarkBytes, keyspace.memory().syncBudget().roomBytes(true));
+    }
+}

@@ -1,6 +1,9 @@
 package dev.rondo.membership;
 
 import dev.rondo.membership.proto.PlacementProtos;
+import java.util.Collection;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,11 @@ public record Identity(NodeId id, long incarnation) {
     /** The identity that a member announces. */
     public static Identity of(Member member) {
         return new Identity(member.id(), member.incarnation());
+    }
+
+    /** The identities of members. They stay equal when a zone or a weight changes. */
+    public static Set<Identity> ofAll(Collection<Member> members) {
+        return members.stream().map(Identity::of).collect(Collectors.toSet());
     }
 
     public PlacementProtos.Identity toProto() {

@@ -9,6 +9,7 @@ import dev.rondo.membership.security.IncompatiblePeerException;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.PushbackInputStream;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
@@ -33,6 +34,10 @@ import org.slf4j.LoggerFactory;
 final class BusSocketFactory extends DefaultSocketFactory {
 
     static final String SERVICE = "bus";
+
+    // The first byte that a port for clients answers to a hello.
+    private static final int RESP_ERROR = '-';
+    private static final int TLS_ALERT = 21;
 
     private static final Logger LOG = LoggerFactory.getLogger(BusSocketFactory.class);
 
@@ -70,9 +75,8 @@ final class BusSocketFactory extends DefaultSocketFactory {
         if (address.equals(tcp.getLocalSocketAddress())) {
             throw new ConnectException("nobody listens, and TCP has connected the socket to itself");
         }
-        tcp.getOutputStream().write(HelloCodec.encode(security.hello()));
-        Hello answer = HelloCodec.read(tcp.getInputStream());
         IpAddress peer = new IpAddress(address);
+        Hello answer = greet(tcp, peer);
         try {
             Socket secure = security.agreeWith(answer).secure(tcp, SERVICE, true);
             return new BusSocket.Session(
@@ -81,6 +85,22 @@ final class BusSocketFactory extends DefaultSocketFactory {
             discovery.refusedBy(peer, answer, String.valueOf(e.getMessage()));
             throw e;
         }
+    }
+
+    private Hello greet(Socket tcp, IpAddress peer) throws IOException {
+        tcp.getOutputStream()
+                .write(HelloCodec.encode(
+                        security.hello().toBuilder().setLineEnd("\n").build()));
+        PushbackInputStream in = new PushbackInputStream(tcp.getInputStream());
+        int first = in.read();
+        if (first == RESP_ERROR || first == TLS_ALERT) {
+            discovery.metClientPort(peer);
+            throw new ConnectException(peer + " is a client port");
+        }
+        if (first >= 0) {
+            in.unread(first);
+        }
+        return HelloCodec.read(in);
     }
 
     /** The called node's side of the handshake. Returns the socket to use from now on. */

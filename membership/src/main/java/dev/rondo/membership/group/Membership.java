@@ -25,7 +25,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -423,7 +422,7 @@ final class Membership implements AutoCloseable {
                 settings = settings.follow(next.settings());
             }
             next.members().forEach(member -> known.put(Identity.of(member), member));
-            bus.accept(next.members().stream().map(Identity::of).collect(Collectors.toSet()));
+            bus.accept(Identity.ofAll(next.members()));
         }
     }
 
@@ -454,7 +453,7 @@ final class Membership implements AutoCloseable {
     /** Notifies the listener of the members of the view with known addresses, if they have changed. */
     private void tellReachable() {
         List<Member> next = new ArrayList<>();
-        next.add(state == MemberState.UP ? self : self.withWeight(0));
+        next.add(known.getOrDefault(identity, self));
         for (Identity other : view.members()) {
             Member member = known.get(other);
             if (member != null && !other.id().equals(identity.id())) {
@@ -495,6 +494,9 @@ final class Membership implements AutoCloseable {
     private void takeFarewell() {
         Identity through = inbox.takeFarewell();
         if (through != null) {
+            if (state == MemberState.STOPPING) {
+                setState(MemberState.LEAVING);
+            }
             listener.askedToLeave(through.id());
         }
     }

@@ -58,6 +58,9 @@ public final class SeedDiscovery extends TCPPING {
     /** Maximum number of strangers that are considered in a round. */
     private static final int MAX_STRANGERS = 64;
 
+    private static final String CLIENT_PORT = "serves clients on that port; --join needs its bus port, which is the"
+            + " client port plus 10000 unless cluster-port is set";
+
     private List<String> seeds = List.of();
     private int patience;
     private volatile boolean isSearching;
@@ -68,6 +71,7 @@ public final class SeedDiscovery extends TCPPING {
             new RateLimitedWarning(LOG, "refused callers that belong to another cluster");
     private final RateLimitedWarning called =
             new RateLimitedWarning(LOG, "ignoring nodes that belong to another cluster");
+    private final RateLimitedWarning clientPorts = new RateLimitedWarning(LOG, "ignoring wrong addresses of nodes");
     private @Nullable Future<?> lookups;
     /** Nodes that were also starting when this one founded a cluster. */
     private volatile List<Address> awaited = List.of();
@@ -269,6 +273,16 @@ public final class SeedDiscovery extends TCPPING {
         }
         if (is_server) {
             called.happened("the node at " + place + ", which " + difference);
+        }
+    }
+
+    /** Called when an address that this node has called is a port for clients. That counts like a running stranger. */
+    void metClientPort(IpAddress place) {
+        if (isSearching && strangers.size() < MAX_STRANGERS) {
+            strangers.put(place, new Contact(place, new UUID(0, 0), CLIENT_PORT, true));
+        }
+        if (is_server) {
+            clientPorts.happened("the node at " + place + " " + CLIENT_PORT);
         }
     }
 

@@ -7,6 +7,8 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.Samples;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.table.Placement;
+import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.BitSet;
 import java.util.List;
@@ -41,9 +43,12 @@ abstract class CoordinatorFixture {
 
     /** a and b each serve half of the slots, without replicas. */
     SlotTable halves() {
-        SlotTable.Builder builder = SlotTable.builder(500, List.of(a, b));
+        Placement placement = new Placement(
+                List.of(new Placement.Share(a, 0), new Placement.Share(b, 0)),
+                SlotMap.of(slot -> List.of(slot < 8192 ? a.id() : b.id())));
+        SlotTable.Builder builder = SlotTable.builder(500, List.of(a, b)).placement(placement);
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
-            builder.owners(slot, List.of(slot < 8192 ? a.id() : b.id()));
+            builder.owners(slot, placement.owners(slot));
         }
         return builder.build();
     }

@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -68,9 +72,48 @@ class PlannerSimulationTest {
         assertLeaves(sim, drained);
     }
 
+    /** The simulation checks the watermark with each plan. */
+    @Property(tries = 8)
+    void nodesThatAreShortOfMemoryLoseNothingAndComeToRest(
+            @ForAll @IntRange(max = 2) int replicas, @ForAll boolean needsReplica, @ForAll long seed) {
+        SimulatedCluster sim = new SimulatedCluster(replicas, 6000, seed);
+        sim.awayTimeoutMs = 1000;
+        sim.needsReplica = needsReplica;
+        IntConsumer join = i -> sim.join(
+                Samples.member(i, "zone" + sim.random.nextInt(3), 1),
+                (replicas + 1) * sim.random.nextLong(400_000, 900_000),
+                false);
+        IntStream.range(0, 4).forEach(join);
+        sim.isPrompt = true;
+        sim.rest();
+        sim.isPrompt = false;
+        sim.fill(slot -> sim.random.nextInt(2000) == 0 ? 50_000 : sim.random.nextInt(150));
+        for (int i = 4; i < 8; i++) {
+            SimulatedCluster.Node node = sim.live.get(sim.random.nextInt(sim.live.size()));
+            switch (sim.random.nextInt(5)) {
+                case 0 -> join.accept(i);
+                case 1 -> node.refuses = true;
+                case 2 -> sim.announce(node, MemberState.UNFIT);
+                case 3 -> sim.announce(node, MemberState.LEAVING);
+                default -> sim.announce(node, MemberState.STOPPING);
+            }
+            sim.steps(12);
+        }
+        sim.isPrompt = true;
+        sim.rest();
+        List.copyOf(sim.live).stream().filter(node -> node.primary.isEmpty()).forEach(sim::crash);
+        sim.nowMs += sim.awayTimeoutMs;
+        sim.rest();
+        assertNoWriteIsLost(sim);
+    }
+
     private static void assertLeaves(SimulatedCluster sim, SimulatedCluster.Node drained) {
         sim.settle();
         assertEquals(0, drained.primary.cardinality() + drained.inSync.cardinality());
+        assertNoWriteIsLost(sim);
+    }
+
+    private static void assertNoWriteIsLost(SimulatedCluster sim) {
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             NodeId id = sim.newest.owners(slot).get(0).id();
             assertEquals(sim.written[slot], sim.node(id).seqs[slot], "writes of slot " + slot);

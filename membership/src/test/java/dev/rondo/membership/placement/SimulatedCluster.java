@@ -1,16 +1,21 @@
 package dev.rondo.membership.placement;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
+import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.report.SlotSizes;
 import dev.rondo.membership.placement.ring.Assignment;
 import dev.rondo.membership.placement.ring.HashRing;
+import dev.rondo.membership.placement.table.MemberStates;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,11 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster in one thread: nodes that follow the rules of tables, copies and handovers, and a coordinator that plans on
  * reports which may be old. Tables reach nodes late and copies progress in random portions.
+ *
+ * <p>These invariants are checked all the time: a slot has one primary at most, a primary has its data, and no plan
+ * takes a node above its watermark unless it is a cache.
  */
 public final class SimulatedCluster {
 
@@ -45,6 +54,17 @@ public final class SimulatedCluster {
         /** Whether tables may depose this node though it lives: after a split one of two primaries must yield. */
         public boolean mayLoseASplit;
 
+        MemberState state = MemberState.UP;
+        SlotSizes sizes = SlotSizes.EMPTY;
+        long limitBytes;
+        boolean evicts;
+        /** While this is true, the node refuses each slot that it is told to fetch. */
+        boolean refuses;
+
+        final BitSet refused = new BitSet();
+        /** The number of full syncs to this node. */
+        int fetched;
+
         /** A node without slots that knows no table. */
         public Node(Member member) {
             this.member = member;
@@ -52,7 +72,28 @@ public final class SimulatedCluster {
 
         /** What the node holds now. */
         public SlotReport report() {
-            return new SlotReport(member, table.epoch(), table, SlotInventory.of(primary, inSync, slot -> seqs[slot]));
+            return new SlotReport(member, table.epoch(), table, SlotInventory.of(primary, inSync, slot -> seqs[slot]))
+                    .with(state)
+                    .with(limitBytes == 0 ? MemoryReport.UNKNOWN : memory());
+        }
+
+        MemoryReport memory() {
+            SlotSizes held = SlotSizes.of(slot -> primary.get(slot) || inSync.get(slot) ? sizes.bytes(slot) : 0);
+            return new MemoryReport(limitBytes, watermarkBytes(), held.bytes(0, SLOTS), evicts, held, refused);
+        }
+
+        long watermarkBytes() {
+            return limitBytes * 85 / 100;
+        }
+
+        private void fetch(int slot, Node from) {
+            if (refuses && !inSync.get(slot)) {
+                refused.set(slot);
+                return;
+            }
+            fetched += inSync.get(slot) ? 0 : 1;
+            inSync.set(slot);
+            seqs[slot] = from.seqs[slot];
         }
 
         /** Follows a table, if it is a newer one. */
@@ -135,6 +176,13 @@ public final class SimulatedCluster {
     final long[] written = new long[SLOTS];
     SlotTable newest = SlotTable.NONE;
     private long epoch = 1;
+    long nowMs;
+    long awayTimeoutMs;
+    boolean needsReplica;
+    /** Whether all possible full syncs and handovers happen at once, not in random portions. */
+    boolean isPrompt;
+
+    private SlotSizes sizes = SlotSizes.EMPTY;
 
     SimulatedCluster(int replicas, int maxMoving, long seed) {
         this.config = new TablePlanner.Config(replicas, LostSlotPolicy.WAIT, maxMoving);
@@ -155,7 +203,28 @@ public final class SimulatedCluster {
     }
 
     void join(int i) {
-        live.add(new Node(Samples.member(i)));
+        join(Samples.member(i), 0, false);
+    }
+
+    Node join(Member member, long limitBytes, boolean evicts) {
+        Node node = new Node(member);
+        node.sizes = sizes;
+        node.limitBytes = limitBytes;
+        node.evicts = evicts;
+        live.add(node);
+        view();
+        return node;
+    }
+
+    /** Clients write until the slots have these sizes. */
+    void fill(IntToLongFunction bytesOf) {
+        sizes = SlotSizes.of(bytesOf);
+        live.forEach(node -> node.sizes = sizes);
+        reportAll();
+    }
+
+    void announce(Node node, MemberState state) {
+        node.state = state;
         view();
     }
 
@@ -165,11 +234,12 @@ public final class SimulatedCluster {
         view();
     }
 
-    void restart(Node dead) {
+    /** The node returns without data. */
+    Node restart(Node dead) {
         Member old = dead.member;
-        live.add(new Node(new Member(
-                old.id(), random.nextLong(), old.host(), old.port(), old.busPort(), old.zone(), old.weight())));
-        view();
+        Member member = new Member(
+                old.id(), random.nextLong(), old.host(), old.port(), old.busPort(), old.zone(), old.weight());
+        return join(member, dead.limitBytes, dead.evicts);
     }
 
     /** The node asks to be emptied. */
@@ -185,7 +255,10 @@ public final class SimulatedCluster {
             for (Node node : live) {
                 SlotReport last = lastReports.get(node.member.id());
                 boolean sameIncarnation = last != null && last.member().incarnation() == node.member.incarnation();
-                if (!sameIncarnation || !last.member().equals(node.member) || random.nextBoolean()) {
+                if (!sameIncarnation
+                        || !last.member().equals(node.member)
+                        || last.state() != node.state
+                        || random.nextBoolean()) {
                     lastReports.put(node.member.id(), node.report());
                 }
             }
@@ -198,10 +271,30 @@ public final class SimulatedCluster {
     }
 
     void plan() {
-        SlotTable next = TablePlanner.plan(++epoch, newest, lastReports.values(), config);
+        MemberStates states = AwayPolicy.next(newest, lastReports.values(), awayTimeoutMs, nowMs);
+        SlotTable next =
+                TablePlanner.plan(++epoch, newest, lastReports.values(), config.with(states, needsReplica, true));
         if (next.isNewsAfter(newest)) {
-            newest = next;
+            live.stream()
+                    .filter(node -> node.limitBytes > 0 && !node.evicts)
+                    .forEach(node -> checkWatermark(node, next));
+            newest = assertDoesNotThrow(() -> SlotTable.fromProto(next.toProto())); // as another coordinator gets it
+            assertEquals(next, newest);
         }
+    }
+
+    private void checkWatermark(Node node, SlotTable next) {
+        NodeId id = node.member.id();
+        SlotInventory reported = Objects.requireNonNull(lastReports.get(id)).slotInventory();
+        long ownedBytes = 0;
+        boolean getsMore = false;
+        for (int slot = 0; slot < SLOTS; slot++) {
+            if (next.isOwner(id, slot)) {
+                ownedBytes += sizes.bytes(slot);
+                getsMore |= sizes.bytes(slot) > 0 && !newest.isOwner(id, slot) && reported.seq(slot) < 0;
+            }
+        }
+        assertFalse(getsMore && ownedBytes > node.watermarkBytes(), "above the watermark: " + ownedBytes);
     }
 
     void steps(int count) {
@@ -226,15 +319,14 @@ public final class SimulatedCluster {
     }
 
     private void copy(Node from) {
-        int portion = 1 + random.nextInt(4);
+        int portion = isPrompt ? 1 : 1 + random.nextInt(4);
         for (int slot = from.primary.nextSetBit(0); slot >= 0; slot = from.primary.nextSetBit(slot + 1)) {
             if (random.nextInt(portion) != 0) {
                 continue;
             }
             for (Node to : live) {
                 if (to != from && from.table.isOwner(to.member.id(), slot) && to.table.isOwner(to.member.id(), slot)) {
-                    to.inSync.set(slot);
-                    to.seqs[slot] = from.seqs[slot];
+                    to.fetch(slot, from);
                 }
             }
         }
@@ -246,7 +338,10 @@ public final class SimulatedCluster {
                     ? from.member
                     : from.table.target(slot).get(0);
             Node newOwner = target.id().equals(from.member.id()) || target.weight() == 0 ? null : find(target.id());
-            if (newOwner != null && newOwner.inSync.get(slot) && random.nextInt(3) != 0 && !from.isAheadOfTable(slot)) {
+            if (newOwner != null
+                    && newOwner.inSync.get(slot)
+                    && (isPrompt || random.nextInt(3) != 0)
+                    && !from.isAheadOfTable(slot)) {
                 from.handOver(slot, newOwner);
             }
         }
@@ -274,10 +369,10 @@ public final class SimulatedCluster {
         }
     }
 
-    /** Lets everything come to rest, and checks that it is the ideal then. */
-    void settle() {
+    /** Goes on until nothing changes any more. */
+    void rest() {
         int quiet = 0;
-        for (int round = 0; quiet < 3; round++) {
+        for (int round = 0; quiet < (isPrompt ? 1 : 3); round++) {
             assertTrue(round < 400, "never comes to rest");
             long before = newest.epoch();
             live.forEach(n -> n.apply(newest));
@@ -289,6 +384,11 @@ public final class SimulatedCluster {
             plan();
             quiet = newest.epoch() == before && isAtRest() ? quiet + 1 : 0;
         }
+    }
+
+    /** Lets everything come to rest, and checks that it is the ideal then. */
+    void settle() {
+        rest();
         assertEquals(Map.of(), newest.lost(), "slots without any copy, which can't reach the ideal");
         List<Member> members = live.stream().map(n -> n.member).toList();
         Assignment reached = Assignment.of(

@@ -22,9 +22,13 @@ final class SlotTableCodec {
                 .setClusterId(table.clusterId())
                 .setEpoch(table.epoch())
                 .addAllSettings(table.settings().toProto())
-                .setStates(table.states().toProto())
-                .setPlacement(table.placement().toProto())
                 .setBorn(SlotSetCodec.toProto(table.born()));
+        if (!table.states().equals(MemberStates.NONE)) {
+            proto.setStates(table.states().toProto());
+        }
+        if (!table.placement().equals(Placement.NONE)) {
+            proto.setPlacement(table.placement().toProto());
+        }
         table.members().forEach(member -> proto.addMembers(member.toProto()));
         table.lost().forEach((last, slots) -> proto.addLost(toProto(last, slots)));
 

@@ -59,6 +59,7 @@ record ClusterJoin(
             raft.resume();
         }
         cluster.join(address.bus(peers, startNs), tables);
+        config.whenChanged(() -> cluster.bus().setZoneAndWeight(config.get(Config.ZONE), config.get(Config.WEIGHT)));
         cluster.reportPeers(peers::met);
         if (raft != null) {
             raft.start();

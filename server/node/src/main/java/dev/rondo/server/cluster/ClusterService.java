@@ -384,7 +384,7 @@ public final class ClusterService implements AutoCloseable {
      */
     public List<ReplicaLag> followers() {
         return reachable.stream()
-                .filter(each -> !each.equals(self))
+                .filter(each -> !each.id().equals(self.id()))
                 .map(each -> new ReplicaLag(each, replication.backlog(each.id()), replication.lagSeconds(each.id())))
                 .sorted(Comparator.comparingLong(ReplicaLag::lagSeconds).reversed())
                 .limit(authority.replicaCount())

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * Finds a member by its id, the beginning of its id, or its client address {@code host:port}. Knows the members of the
- * slot table, the reachable members, and the members with links that were broken on purpose. Thread-safe.
+ * slot table, those that are reachable or away, and those with links that were broken on purpose. Thread-safe.
  */
 public final class MemberLookup {
     private static final int MIN_PREFIX = 4;
@@ -37,6 +37,7 @@ public final class MemberLookup {
     public Map<NodeId, Member> all() {
         Map<NodeId, Member> known = new TreeMap<>();
         cluster.bus().brokenLinks().keySet().forEach(member -> known.put(member.id(), member));
+        cluster.bus().table().away().forEach(away -> known.put(away.member().id(), away.member()));
         cluster.table().members().forEach(member -> known.put(member.id(), member));
         cluster.reachable().forEach(member -> known.put(member.id(), member));
         return known;

@@ -309,11 +309,10 @@ public final class Config {
     /** Milliseconds without progress of a thread until this node counts as stuck; at least 3000 apply. */
     public static final Directive<Long> NODE_TIMEOUT_MS = add(live("cluster-node-timeout", 15_000L, count(0)));
     /** The rack or zone. A slot's owners are in different zones if possible. */
-    public static final Directive<String> ZONE =
-            add(atStart("zone", "", string()).alias("availability-zone"));
+    public static final Directive<String> ZONE = add(live("zone", "", string()).alias("availability-zone"));
 
-    /** This node's relative share of the slots, 1 to 10000. */
-    public static final Directive<Integer> WEIGHT = add(atStart("weight", 100, integer(1, 10_000)));
+    /** This node's relative share of the slots, 1 to 10000. It is multiplied by the memory limit. */
+    public static final Directive<Integer> WEIGHT = add(live("weight", 100, integer(1, 10_000)));
     /** Seconds that a stopping node has to hand over its slots; 0 = no handover. */
     public static final Directive<Integer> LEAVE_TIMEOUT = add(live("leave-timeout", 30, integer(0, 86_400)));
     /** Seconds that the last snapshot of a stopping server waits for a script that has begun to write. */

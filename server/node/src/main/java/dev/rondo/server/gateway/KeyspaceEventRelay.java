@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.client.Client;
@@ -114,9 +115,10 @@ final class KeyspaceEventRelay {
     private void follow(Connection home) {
         Set<Member> others = new HashSet<>(topology.members());
         others.removeIf(member -> member.id().equals(topology.self().id()));
+        Set<Identity> present = Identity.ofAll(others);
         for (Iterator<Source> each = sources.values().iterator(); each.hasNext(); ) {
             Source source = each.next();
-            if (source.link.isClosed() || !others.contains(source.link.member)) {
+            if (source.link.isClosed() || !present.contains(Identity.of(source.link.member))) {
                 each.remove();
                 source.link.close("it has left the cluster");
             }

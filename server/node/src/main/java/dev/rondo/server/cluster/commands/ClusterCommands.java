@@ -239,7 +239,7 @@ public final class ClusterCommands {
         call.reply().integer(0);
     }
 
-    /** CLUSTER LEAVE [node]: the node, by default this one, hands over its slots and stops. */
+    /** CLUSTER LEAVE [node]: the node, by default this one, hands over its slots and stops. An away node is gone. */
     private void leave(Call call) {
         if (call.count() > 3) {
             throw new CommandException("ERR wrong number of arguments for 'cluster|leave' command");

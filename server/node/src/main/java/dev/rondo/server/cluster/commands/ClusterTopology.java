@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.commands;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
@@ -13,7 +14,6 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +33,7 @@ final class ClusterTopology {
     private final List<ServedRange> served;
     private final List<Member> members;
     private final ReplicaNodes replicas;
-    private final Set<Member> reachable;
+    private final Set<Identity> reachable;
     private @Nullable Map<Member, List<ServedRange>> runsByPrimary; // null until needed
 
     ClusterTopology(ClusterService service, Client client) {
@@ -42,7 +42,7 @@ final class ClusterTopology {
         this.isAtReplicaPort = client.isAtReplicaPort();
         this.myId = idOf(service.self(), client);
         this.table = service.table();
-        this.reachable = new HashSet<>(service.reachable());
+        this.reachable = Identity.ofAll(service.reachable());
         ClientRouting.Layout layout = service.clientRouting().layout(withTls);
         this.served = layout.served();
         this.members = layout.members();
@@ -159,7 +159,7 @@ final class ClusterTopology {
     }
 
     private boolean isReachable(Member member) {
-        return reachable.contains(member);
+        return reachable.contains(Identity.of(member));
     }
 
     // ---- CLUSTER NODES and REPLICAS ----

@@ -181,10 +181,12 @@ public final class ClientRouting {
 
     /** Replicas in this node's zone come first, because clients often ask a near node. */
     private Layout layout(SlotTable now, List<SlotTable.Range> ranges, boolean withTls) {
+        Member announced = now.member(self.id());
+        String zone = (announced == null ? self : announced).zone();
         List<ServedRange> served = ServedRange.of(
                 ranges,
                 replica -> replica.replicaPort(withTls) != 0 && isPresent(replica),
-                Comparator.comparing((Member replica) -> !replica.zone().equals(self.zone()))
+                Comparator.comparing((Member replica) -> !replica.zone().equals(zone))
                         .thenComparing(ServedRange.BY_ID));
         List<Member> members = now.members().stream()
                 .filter(member -> isPresent(member)

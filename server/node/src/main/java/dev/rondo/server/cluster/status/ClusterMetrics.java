@@ -102,7 +102,7 @@ public final class ClusterMetrics {
 
     private void others(Metrics.Values values, ToLongFunction<Member> figure) {
         for (Member each : cluster.reachable()) {
-            if (!each.equals(cluster.self())) {
+            if (!each.id().equals(cluster.self().id())) {
                 values.add(figure.applyAsLong(each), "node", each.address());
             }
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.status;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.Collection;
@@ -17,14 +18,14 @@ public record SlotCoverage(int assigned, int failed, int primaries) {
     public static SlotCoverage of(SlotTable table, Collection<Member> reachable) {
         int assigned = 0;
         int failed = 0;
-        Set<Member> present = new HashSet<>(reachable);
+        Set<Identity> present = Identity.ofAll(reachable);
         Set<Member> primaries = new HashSet<>();
         for (SlotTable.Range range : table.ranges()) {
             if (!range.owners().isEmpty()) {
                 Member primary = range.owners().get(0);
                 int slots = range.last() - range.first() + 1;
                 assigned += slots;
-                failed += present.contains(primary) ? 0 : slots;
+                failed += present.contains(Identity.of(primary)) ? 0 : slots;
                 primaries.add(primary);
             }
         }

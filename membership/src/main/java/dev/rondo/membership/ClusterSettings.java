@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directives that have the same value on all nodes of a cluster. The slot tables carry them. Immutable; any thread.
+ * The directives of a cluster that the slot tables carry, so that every coordinator plans alike. Immutable; any thread.
  *
  * <ul>
  *   <li>A new cluster takes the values that most of its first nodes are configured with.

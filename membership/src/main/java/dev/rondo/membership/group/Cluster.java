@@ -1,5 +1,6 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
@@ -158,12 +159,9 @@ public final class Cluster implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Changes directives that belong to the cluster, by name. The other nodes follow within a second. Of two changes of
-     * the same directive, the later one wins.
-     */
-    public void change(Map<String, String> values) {
-        membership.change(values);
+    /** Puts a directive's value into the next slot tables, unless a later version is known. */
+    public void change(String name, ClusterSettings.Value value) {
+        membership.change(name, value);
     }
 
     /** Raises the version of the cluster with the next table. Members that don't support it are refused then. */

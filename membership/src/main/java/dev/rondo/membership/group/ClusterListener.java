@@ -7,7 +7,6 @@ import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -38,12 +37,6 @@ public interface ClusterListener {
      * @param next the table with the higher epoch, already returned by {@link Cluster#table()}
      */
     void tableChanged(SlotTable previous, SlotTable next);
-
-    /**
-     * Called with the directives that belong to the cluster, by name: once at first, and when their values change.
-     * Called before {@link #tableChanged}.
-     */
-    default void settingsChanged(Map<String, String> values) {}
 
     /** Called when the set of reachable members changes. The list includes this node and is sorted by id. */
     void viewChanged(List<Member> reachable);

@@ -102,7 +102,6 @@ final class Membership implements AutoCloseable {
     private long clusterId;
 
     private List<Member> told;
-    private Map<String, String> toldSettings;
     private long answeredRound;
     private long reportNumber;
     private @Nullable Future<?> alarm;
@@ -113,7 +112,6 @@ final class Membership implements AutoCloseable {
         this.listener = listener;
         this.self = self;
         this.settings = config.settings();
-        this.toldSettings = Map.of();
         this.identity = Identity.of(self);
         this.reachable = List.of(self);
         this.told = reachable;
@@ -212,10 +210,15 @@ final class Membership implements AutoCloseable {
         return CompletableFuture.supplyAsync(() -> myReport(SlotTable.NONE), executor);
     }
 
-    /** Changes directives for the whole cluster. */
-    void change(Map<String, String> values) {
+    /** See {@link Cluster#change}. */
+    void change(String name, ClusterSettings.Value value) {
         synchronized (this) {
-            settings = settings.changed(values, System.currentTimeMillis());
+            ClusterSettings.Value present = settings.values().get(name);
+            if (present != null
+                    && (present.version() >= value.version() || present.text().equals(value.text()))) {
+                return;
+            }
+            settings = settings.changed(Map.of(name, value.text()), value.version());
         }
         reportSoon();
     }
@@ -431,7 +434,6 @@ final class Membership implements AutoCloseable {
         SlotTable next = table;
         if (next.epoch() > actedBy.epoch()) {
             tellReachable();
-            tellSettings();
             if (next.member(identity.id()) != null) {
                 raiseVersion(next.settings().version());
             }
@@ -439,14 +441,6 @@ final class Membership implements AutoCloseable {
             nextReport.request(nowNs); // confirms the table
             actedBy = next;
             clusterId = next.member(identity.id()) == null ? clusterId : next.clusterId();
-        }
-    }
-
-    private void tellSettings() {
-        Map<String, String> values = settings.texts();
-        if (!values.equals(toldSettings)) {
-            listener.settingsChanged(values);
-            toldSettings = values;
         }
     }
 

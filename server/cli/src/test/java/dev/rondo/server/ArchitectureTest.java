@@ -56,7 +56,7 @@ class ArchitectureTest {
             List.of("eviction"),
             // node
             List.of("net", "acl", "pubsub", "metrics", "proto"),
-            List.of("transport", "config", "client", "scripting"),
+            List.of("transport", "config", "client", "scripting", "state"),
             List.of("persistence", "replication", "console"),
             List.of("dispatch"),
             // Only the assembly knows these, and so the rest knows data types only through their seam.

@@ -4,13 +4,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.rondo.server.bootstrap.directives.ClusterDirectives;
-import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,15 +50,5 @@ class ClusterDirectivesTest {
             assertEquals("OK", one.connect().call("CONFIG", "SET", "commit-mode", "replica"));
             await().until(() -> get(two, "commit-mode").equals(List.of("commit-mode", "replica")));
         }
-    }
-
-    /** At the same time one node is told to keep no replicas, and another one to wait for them. */
-    @Test
-    void nodesDoNotDifferInSettingsThatDoNotGoTogether() {
-        Config config = new Config();
-        config.checkChanges(ConfiguredCommits::check);
-        new ClusterDirectives(config, changes -> {}).follow(Map.of("replicas", "0", "commit-mode", "replica"));
-        assertEquals("0", ClusterDirectives.texts(config).get("replicas"));
-        assertEquals("replica", ClusterDirectives.texts(config).get("commit-mode"));
     }
 }

@@ -199,10 +199,10 @@ class ConsoleTest {
             assertStatus(422, commands(other, "RONDO-FROM 1 10.0.0.1:1 name L\r\nDBSIZE\r\n", session));
             assertStatus(422, commands(other, "rondo Act default 2\r\nDBSIZE\r\n", session));
 
-            // A user without a password proves nothing.
-            here.call("ACL", "SETUSER", "guest", "on", "nopass");
-            there.call("ACL", "SETUSER", "guest", "on", ">word", "+@all");
-            assertStatus(502, commands(other, "DBSIZE\r\n", logIn("guest word")));
+            // A user without a password proves nothing, so the other node decides itself.
+            here.call("ACL", "SETUSER", "guest", "on", "nopass", "+acl|whoami");
+            assertTrue(commands(other, "ACL WHOAMI\r\n", logIn("guest word")).endsWith("\r\nguest\r\n"));
+            assertTrue(String.valueOf(there.call("INFO", "commandstats")).contains("cmdstat_auth"));
 
             // A new password on this node ends the session on all nodes.
             here.call("ACL", "SETUSER", "reader", "resetpass", ">new");

@@ -56,7 +56,8 @@ class FormatVersionTest {
             assertEquals("shop", client.call("FUNCTION", "LOAD", LIBRARY));
         }
         assertEquals(
-                Set.of("node-id", "peers", "slot-table", "snapshot", "aof", "aof-manifest"), checkAllFiles(directives));
+                Set.of("node-id", "cluster-state", "peers", "slot-table", "snapshot", "aof", "aof-manifest"),
+                checkAllFiles(directives));
     }
 
     @Test
@@ -69,7 +70,7 @@ class FormatVersionTest {
             await().atMost(Duration.ofMinutes(1)).until(this::hasCheckpoint);
         }
         assertEquals(
-                Set.of("node-id", "raft-cluster", "raft-departures", "raft-libraries", "raft-checkpoint", "wal"),
+                Set.of("node-id", "raft-cluster", "raft-departures", "cluster-state", "raft-checkpoint", "wal"),
                 checkAllFiles(directives));
     }
 

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An error of the gateway tells the truth: a refusal has changed nothing, and advice helps. */
@@ -41,7 +40,7 @@ class GatewayErrorsTest {
 
     @AfterEach
     void cleanUp() {
-        assertEquals("OK", cluster.connect().call(words("CONFIG SET maxmemory 0 min-replicas-to-write 0")));
+        assertEquals("OK", cluster.connect().call(words("CONFIG SET maxmemory 0")));
         assertEquals("OK", cluster.connect().call("FLUSHALL"));
         cluster.disconnect();
     }
@@ -57,24 +56,28 @@ class GatewayErrorsTest {
         assertEquals(2L, client.call("DBSIZE"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"maxmemory 1, OOM", "min-replicas-to-write 5, NOREPLICAS"})
-    void aWriteThatOnlySomeNodesRefuseIsNoRefusal(String setting, String code) {
-        assertEquals("OK", ask(cluster.far, "CONFIG SET " + setting));
+    @Test
+    void aWriteThatOnlySomeNodesRefuseIsNoRefusal() {
+        assertEquals("OK", ask(cluster.far, "CONFIG SET maxmemory 1"));
         assertTrue(
-                expectError("PARTIAL", client.call("MSET", far, "1", near, "1")).contains(code));
-        assertEquals("OK", ask(cluster.near, "CONFIG SET " + setting));
-        expectError(code, client.call("MSET", far, "2", near, "2"));
+                expectError("PARTIAL", client.call("MSET", far, "1", near, "1")).contains("OOM"));
+        assertEquals("OK", ask(cluster.near, "CONFIG SET maxmemory 1"));
+        expectError("OOM", client.call("MSET", far, "2", near, "2"));
         assertEquals(Arrays.asList(null, "1"), client.call("MGET", far, near));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"FLUSHALL", "CONFIG SET maxmemory 0", "ACL SETUSER other", "SCRIPT FLUSH"})
-    void aChangeOfAllNodesThatOneRefusesIsNoRefusal(String command) {
-        WireClient uneven = cluster.connectAs("uneven", "~* +@all");
-        assertEquals("OK", ask(cluster.far, "ACL SETUSER uneven -@all"));
-        assertTrue(expectError("PARTIAL", uneven.call(words(command))).contains("NOPERM"));
-        expectError("NOPERM", uneven.call("DBSIZE"));
+    @Test
+    void aChangeOfAllNodesThatOneRefusesIsNoRefusal() {
+        client.call("MSET", near, "1", far, "1");
+        WireClient looping = cluster.connect();
+        looping.send("EVAL", "while true do end", "1", far);
+        try {
+            eventually(() -> client.call("GET", far) instanceof Err);
+            assertTrue(expectError("PARTIAL", client.call("FLUSHALL")).contains("BUSY"));
+        } finally {
+            ask(cluster.far, "SCRIPT KILL");
+        }
+        expectError("ERR", looping.read());
     }
 
     @Test

@@ -206,10 +206,6 @@ class GatewayLinksTest {
 
         expectError("ERR", limited.call("EVAL", "return redis.call('GET', ARGV[1])", "1", far, forbidden));
         expectIn(ask(cluster.far, "ACL LOG 1"), address);
-
-        ask(cluster.far, "ACL SETUSER limited -strlen");
-        expectError("NOPERM", limited.call("STRLEN", far));
-        expectIn(ask(cluster.far, "ACL LOG 1"), address);
     }
 
     @Test

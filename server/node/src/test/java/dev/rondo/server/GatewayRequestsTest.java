@@ -501,9 +501,12 @@ class GatewayRequestsTest {
             assertEquals(0L, direct.call("CLIENT", "KILL", "USER", "guest"));
             assertEquals(1L, direct.call("ACL", "DELUSER", "guest"));
             assertTrue(String.valueOf(direct.call("CLIENT", "LIST")).contains("user=guest"));
-            assertTrue(text(guest.call("GET", key)).startsWith("NOPERM"));
+            assertTrue(guest.isClosedByServer());
             assertEquals("OK", direct.call(create));
-            assertNull(guest.call("GET", key));
+            try (WireClient again = WireClient.to(port)) {
+                assertEquals("OK", again.call("AUTH", "guest", "secret"));
+                assertNull(again.call("GET", key));
+            }
         }
         assertEquals(1L, client.call("ACL", "DELUSER", "guest"));
     }

@@ -62,7 +62,7 @@ class RaftNodesTest {
                 assertEquals(i, ask(last, "FCALL", "f", "0"));
             }
             cluster.nodes().subList(0, 2).forEach(cluster::kill);
-            assertTrue(ask(last, "FUNCTION", "FLUSH").toString().contains("NOQUORUM"));
+            assertTrue(ask(last, "FUNCTION", "FLUSH").toString().contains("UNCONFIRMED"));
             assertTrue(ask(last, "FLUSHALL").toString().contains("CLUSTERDOWN"));
             assertTrue(ask(last, "DBSIZE").toString().contains("CLUSTERDOWN"));
         }

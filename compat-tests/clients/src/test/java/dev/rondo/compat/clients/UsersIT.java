@@ -5,20 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ManualPage;
 import dev.rondo.compat.testkit.RondoCluster;
-import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.api.sync.RedisAdvancedClusterCommands;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -34,30 +38,45 @@ class UsersIT {
     @BeforeAll
     static void startClusterWithAUser() {
         cluster = RondoCluster.start(3);
-        for (ServerProcess node : cluster.nodes()) {
-            try (RespConnection connection = node.connect()) {
-                Reply reply = connection.command(
-                        "ACL",
-                        "SETUSER",
-                        "app",
-                        "on",
-                        ">secret",
-                        "~app:*",
-                        "%R~shared:*",
-                        "+@all",
-                        "-@dangerous",
-                        "+cluster|nodes",
-                        "+cluster|slots",
-                        "+cluster|shards",
-                        "+info");
-                assertEquals(Reply.status("OK"), reply);
-            }
+        try (RespConnection connection = cluster.anyNode().connect()) {
+            Reply reply = connection.command(
+                    "ACL",
+                    "SETUSER",
+                    "app",
+                    "on",
+                    ">secret",
+                    "~app:*",
+                    "%R~shared:*",
+                    "+@all",
+                    "-@dangerous",
+                    "+cluster|nodes",
+                    "+cluster|slots",
+                    "+cluster|shards",
+                    "+info");
+            assertEquals(Reply.status("OK"), reply);
         }
     }
 
     @AfterAll
     static void stopServers() {
         cluster.close();
+    }
+
+    @Test
+    void theManualChangesUsersAndSettingsOnOneNodeAndSeesThemOnAnother(@TempDir Path folder) throws IOException {
+        assertEquals(List.of("OK", "alice", "app", "default", "1"), run("access", "Users", folder));
+        assertEquals(
+                List.of("OK", "maxmemory-policy", "allkeys-lru"),
+                run("configuration", "Settings of the whole cluster", folder));
+    }
+
+    private static List<String> run(String page, String heading, Path folder) throws IOException {
+        return new ManualPage("operating/" + page + ".md", folder)
+                .replacing("-p 7001", "-p " + cluster.nodes().get(0).port())
+                .replacing("-p 7002", "-p " + cluster.nodes().get(1).port())
+                .run(heading)
+                .lines()
+                .toList();
     }
 
     private static JedisClientConfig app(String password) {

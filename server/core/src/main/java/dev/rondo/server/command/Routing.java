@@ -61,10 +61,6 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
         return new Routing(RequestPolicy.ALL_SHARDS, response, "");
     }
 
-    public static Routing allNodes(ResponsePolicy response) {
-        return new Routing(RequestPolicy.ALL_NODES, response, "");
-    }
-
     public static Routing unsupported(String error) {
         return new Routing(RequestPolicy.UNSUPPORTED, ResponsePolicy.DEFAULT, error);
     }

@@ -25,6 +25,7 @@ public enum FileFormat {
     NODE_ID("node-id", 2),
     PEERS("peers", 1),
     SLOT_TABLE("slot-table", 1),
+    CLUSTER_STATE("cluster-state", 1),
     SNAPSHOT("snapshot", 1),
     AOF("aof", 1),
     AOF_MANIFEST("aof-manifest", 1),

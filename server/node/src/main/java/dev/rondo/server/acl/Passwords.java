@@ -7,12 +7,12 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** Passwords are stored only as SHA-256 in lower-case hexadecimal digits, and are compared in constant time. */
-final class Passwords {
+public final class Passwords {
     private static final int HASH_DIGITS = 64;
 
     private Passwords() {}
 
-    static String hash(byte[] password) {
+    public static String hash(byte[] password) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(password));
         } catch (NoSuchAlgorithmException e) {

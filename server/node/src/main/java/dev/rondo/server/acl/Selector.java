@@ -7,7 +7,9 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * One set of permissions of a user: commands, keys and channels. A request may run if one selector of its user allows
@@ -64,6 +66,14 @@ final class Selector {
     /** Whether every request may run. */
     boolean isUnrestricted() {
         return allCommands && allKeys && allChannels;
+    }
+
+    /** Whether this selector certainly allows all that the other one does. Compares patterns as text. */
+    boolean covers(Selector other) {
+        return IntStream.range(0, allowed.length).allMatch(i -> (other.allowed[i] & ~allowed[i]) == 0)
+                && (allCommands || firstArguments.entrySet().containsAll(other.firstArguments.entrySet()))
+                && (allKeys || !other.allKeys && Set.copyOf(keys).containsAll(other.keys))
+                && (allChannels || !other.allChannels && Set.copyOf(channels).containsAll(other.channels));
     }
 
     boolean hasAllKeys() {

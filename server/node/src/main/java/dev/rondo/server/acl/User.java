@@ -1,10 +1,13 @@
 package dev.rondo.server.acl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +48,13 @@ public final class User {
         return new User(rules);
     }
 
+    /** The user "default" as requirepass alone defines it. */
+    public static User defaultWith(String password) {
+        UserRules rules = initialDefault().rules();
+        rules.password(password.getBytes(UTF_8));
+        return new User(rules);
+    }
+
     /** A copy of the rules that can be changed. */
     UserRules rules() {
         UserRules rules = new UserRules(name, selectors.get(0).rules());
@@ -61,7 +71,22 @@ public final class User {
         return name;
     }
 
+    public boolean isDefault() {
+        return name.equals(DEFAULT_NAME);
+    }
+
     // ---- login ----
+
+    /** Whether a client can't be this user without logging in. */
+    public boolean needsLogin() {
+        return !needsNoPassword || !enabled;
+    }
+
+    /** Whether every password of the earlier user is still accepted. */
+    public boolean keepsPasswordsOf(User before) {
+        return needsNoPassword
+                || !before.needsNoPassword && Set.copyOf(passwordHashes).containsAll(before.passwordHashes);
+    }
 
     public boolean isEnabled() {
         return enabled;
@@ -78,6 +103,14 @@ public final class User {
     }
 
     // ---- permissions ----
+
+    /** Whether this user certainly may do all that the earlier one could. Compares selectors in their order. */
+    public boolean keepsPermissionsOf(User before) {
+        return unrestricted
+                || selectors.size() >= before.selectors.size()
+                        && IntStream.range(0, before.selectors.size())
+                                .allMatch(i -> selectors.get(i).covers(before.selectors.get(i)));
+    }
 
     /** Whether this user may run every possible request. Most requests need only this check. */
     public boolean isUnrestricted() {

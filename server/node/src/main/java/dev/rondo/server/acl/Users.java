@@ -38,8 +38,7 @@ public final class Users {
 
     /** Whether new clients must log in before anything else. */
     public boolean isLoginNeeded() {
-        User user = defaultAccount.user();
-        return !user.needsNoPassword() || !user.isEnabled();
+        return defaultAccount.user().needsLogin();
     }
 
     /** Sets the only password of "default" (requirepass). If it is empty, every client is let in. */
@@ -65,11 +64,20 @@ public final class Users {
      */
     public synchronized @Nullable Revocation set(String name, List<byte[]> changes, AclRules rules)
             throws RuleException {
+        return put(preview(name, changes, rules));
+    }
+
+    /** The user that {@link #set} would leave. Changes nothing. */
+    public User preview(String name, List<byte[]> changes, AclRules rules) throws RuleException {
         Account present = byName.get(name);
-        User before = present == null ? rules.newUser(name) : present.user();
-        User after = rules.changed(before, changes);
+        return rules.changed(present == null ? rules.newUser(name) : present.user(), changes);
+    }
+
+    /** Adds or replaces a user. Returns the same as {@link #set}. */
+    public synchronized @Nullable Revocation put(User after) {
+        Account present = byName.get(after.name());
         if (present == null) {
-            byName.put(name, new Account(after));
+            byName.put(after.name(), new Account(after));
             return null;
         }
         return replace(present, after);

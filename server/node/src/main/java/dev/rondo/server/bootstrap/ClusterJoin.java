@@ -4,6 +4,7 @@ import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.server.bootstrap.directives.ClusterAddress;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.KnownPeers;
+import dev.rondo.server.bootstrap.state.ClusterState;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.commit.SlotHistory;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ClusterJoin(
         ClusterService cluster,
+        ClusterState state,
         @Nullable RaftCluster raft,
         ClusterAddress address,
         DataDirectory directory,
@@ -54,16 +56,18 @@ record ClusterJoin(
         } else {
             ScriptLanes scripts = node.scripts();
             raft.libraries()
-                    .open(scripts.functions()::announcements, scripts.libraryChanges()::follow)
+                    .open(scripts.functions()::announcements, state::libraryAnnounced)
                     .forEach(scripts.libraryChanges()::restore);
             raft.resume();
         }
         cluster.join(address.bus(peers, startNs), tables);
         config.whenChanged(() -> cluster.bus().setZoneAndWeight(config.get(Config.ZONE), config.get(Config.WEIGHT)));
+        state.joined();
         cluster.reportPeers(peers::met);
         if (raft != null) {
             raft.start();
         }
+        state.catchUp();
     }
 
     /** Loads what a cluster node has on disk, before it tells the other nodes what it has. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.resp.Ascii;
@@ -10,12 +9,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Takes what other nodes announce besides changes of keys: published messages and function libraries.
+ * Takes what other nodes announce besides changes of keys: published messages, and function libraries in the format
+ * of cluster version 1.
  *
- * @param scripts the scripts of this node, which are created later
- * @param libraryLog appends a changed library to the log
+ * @param forOldNodes the libraries that begin a replication stream
+ * @param fromOldNodes takes a library from such a stream
  */
-record ClusterMessages(Broker broker, Supplier<ScriptLanes> scripts, Consumer<LibraryAnnouncement> libraryLog)
+record ClusterMessages(
+        Broker broker, Supplier<List<LibraryAnnouncement>> forOldNodes, Consumer<LibraryAnnouncement> fromOldNodes)
         implements Replication.MessageSink {
     static Replication.Library library(LibraryAnnouncement announced) {
         return new Replication.Library(Ascii.bytes(announced.name()), announced.version(), announced.code());
@@ -35,14 +36,11 @@ record ClusterMessages(Broker broker, Supplier<ScriptLanes> scripts, Consumer<Li
     public void libraryChanged(Replication.Library library) {
         LibraryAnnouncement announced =
                 new LibraryAnnouncement(Ascii.string(library.name()), library.version(), library.code(), true);
-        scripts.get().libraryChanges().follow(announced);
-        libraryLog.accept(announced);
+        fromOldNodes.accept(announced);
     }
 
     @Override
     public List<Replication.Library> libraries() {
-        return scripts.get().functions().announcements().stream()
-                .map(ClusterMessages::library)
-                .toList();
+        return forOldNodes.get().stream().map(ClusterMessages::library).toList();
     }
 }

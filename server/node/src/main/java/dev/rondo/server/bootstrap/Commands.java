@@ -64,8 +64,8 @@ public final class Commands {
         all.addAll(ReplicaOfCommands.commands());
         all.addAll(new ObserverCommands(parts).commands());
         all.addAll(new LatencyCommands(parts).commands());
-        all.addAll(new ScriptCommands(parts.scripts()).commands());
-        all.addAll(new FunctionCommands(parts.scripts()).commands());
+        all.addAll(new ScriptCommands(parts.scripts(), parts.shared()).commands());
+        all.addAll(new FunctionCommands(parts.scripts(), parts.shared()).commands());
         return all;
     }
 }

@@ -7,7 +7,6 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.directives.ClusterAddress;
-import dev.rondo.server.bootstrap.directives.ClusterDirectives;
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
 import dev.rondo.server.bootstrap.directives.ConfiguredTls;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
@@ -15,6 +14,7 @@ import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
+import dev.rondo.server.bootstrap.state.ClusterState;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.cluster.ClusterService;
@@ -53,6 +53,7 @@ import dev.rondo.server.dispatch.Ownership;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.dispatch.Replayer;
 import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.gateway.Gateway;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
@@ -114,6 +115,7 @@ final class NodeAssembly {
     private final @Nullable RaftCluster raft; // null in the other commit modes
     private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
     private final @Nullable Gateway gateway;
+    private final @Nullable ClusterState state; // null without a cluster
     private final ScriptLanes scripts;
     private final Replayer replayer;
     private final SlotHistory history = new ClusterHistory();
@@ -157,6 +159,7 @@ final class NodeAssembly {
         Users users = new Users();
         Clients clients = new Clients(clock, users);
         this.scripts = new ScriptLanes(this::node, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
+        this.state = cluster == null ? null : rollback.add(clusterState(cluster), ClusterState::close);
         NetworkStats network = new NetworkStats();
         Info info = new Info();
         ConfiguredTls tls = new ConfiguredTls();
@@ -188,6 +191,7 @@ final class NodeAssembly {
                 node(),
                 ports(),
                 cluster,
+                state,
                 raft,
                 gracefulLeave,
                 housekeeping,
@@ -208,7 +212,16 @@ final class NodeAssembly {
     StartSequence newStartSequence(long startNs) {
         ClusterJoin join = cluster == null
                 ? null
-                : new ClusterJoin(cluster, raft, address, directory, replayer, history, hooks.tables(), startNs);
+                : new ClusterJoin(
+                        cluster,
+                        requireNonNull(state),
+                        raft,
+                        address,
+                        directory,
+                        replayer,
+                        history,
+                        hooks.tables(),
+                        startNs);
         PeriodicTasks tasks = new PeriodicTasks(
                 node(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster, raft);
         return new StartSequence(
@@ -249,6 +262,7 @@ final class NodeAssembly {
                 slowReplies,
                 activeExpiry,
                 scripts,
+                state == null ? SharedState.NONE : state,
                 () -> stopSequence.stop(),
                 () -> stopSequence.stopNow());
     }
@@ -326,6 +340,9 @@ final class NodeAssembly {
         if (raft != null) {
             parts.add(raft::addTo);
         }
+        if (state != null) {
+            parts.add(state::addTo);
+        }
         if (console != null) {
             parts.add(console::addTo);
         }
@@ -362,11 +379,6 @@ final class NodeAssembly {
         of.whenAskedToLeave(() -> stopSequence.leave());
         Clients clients = node().clients();
         of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
-        of.whenSettingsChange(new ClusterDirectives(config, of::change)::follow);
-        scripts.functions().announceTo(news -> {
-            of.replication().publish(ClusterMessages.library(news));
-            logLibrary(news, news.version());
-        });
         of.replication().limitFullSyncs(() -> config.get(Config.COPY_RATE));
         new ClusterInfo(
                         of,
@@ -378,6 +390,19 @@ final class NodeAssembly {
         if (raft != null) {
             raft.addTo(info);
         }
+    }
+
+    private ClusterState clusterState(ClusterService of) throws StartException {
+        return new ClusterState(
+                of, config, directory.path(), scripts, news -> logLibrary(news, news.version()), news -> {
+                    if (mayHaveOldNodes()) {
+                        of.replication().publish(ClusterMessages.library(news));
+                    }
+                });
+    }
+
+    private boolean mayHaveOldNodes() {
+        return !requireNonNull(cluster).version().allows(ClusterVersion.V2);
     }
 
     /** Appends a change of a function library to the log, in a cluster with its version. */
@@ -470,7 +495,10 @@ final class NodeAssembly {
                         .hardBytes(),
                 command -> node().commands().keysOf(command),
                 hooks.effects().apply(replayer::apply),
-                new ClusterMessages(broker, () -> scripts, news -> logLibrary(news, news.version())),
+                new ClusterMessages(
+                        broker,
+                        () -> mayHaveOldNodes() ? scripts.functions().announcements() : List.of(),
+                        news -> requireNonNull(state).libraryAnnounced(news)),
                 ReplicationSettings.DEFAULT.with(journal, eventLoops()),
                 watchdog,
                 this::stopRefused,

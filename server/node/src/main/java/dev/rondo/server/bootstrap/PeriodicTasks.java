@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.Housekeeping;
@@ -89,8 +90,12 @@ final class PeriodicTasks {
             DiskWatch diskWatch = cluster.diskWatch();
             housekeeping.every(TICK_MS, () -> diskWatch.tick(storage.aof().failure(), System.nanoTime()));
         }
-        if (raft != null) {
-            housekeeping.every(IDLE_CHECK_MS, raft.libraries()::keep); // changes of other nodes
+        if (cluster != null && raft != null) {
+            housekeeping.every(IDLE_CHECK_MS, () -> {
+                if (!cluster.version().allows(ClusterVersion.V2)) {
+                    raft.libraries().keep(); // for a rollback
+                }
+            });
         }
         Expirer expirer = new Expirer(
                 node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));

@@ -69,7 +69,11 @@ final class StartSequence {
      * can't serve.
      */
     void run() throws StartException {
-        new ConfiguredUsers(config, node.access()).load();
+        ConfiguredUsers users = new ConfiguredUsers(config, node.access());
+        users.load();
+        if (join != null) {
+            join.state().open(node, users);
+        }
         liveConfig.start();
         try {
             if (monitoring != null) {

@@ -4,6 +4,7 @@ import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.HeapWatch;
 import dev.rondo.server.bootstrap.process.Housekeeping;
+import dev.rondo.server.bootstrap.state.ClusterState;
 import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.GracefulLeave;
@@ -46,6 +47,7 @@ final class StopSequence {
     private final @Nullable Console console; // null without a port for it
     private final @Nullable Monitoring monitoring; // null without a port for it
     private final @Nullable ClusterService cluster;
+    private final @Nullable ClusterState state; // null without a cluster
     private final @Nullable RaftCluster raft; // null in the other commit modes
     private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
     private final Housekeeping housekeeping;
@@ -65,6 +67,7 @@ final class StopSequence {
             Node node,
             Ports ports,
             @Nullable ClusterService cluster,
+            @Nullable ClusterState state,
             @Nullable RaftCluster raft,
             @Nullable GracefulLeave gracefulLeave,
             Housekeeping housekeeping,
@@ -79,6 +82,7 @@ final class StopSequence {
         this.console = ports.console();
         this.monitoring = ports.monitoring();
         this.cluster = cluster;
+        this.state = state;
         this.raft = raft;
         this.gracefulLeave = gracefulLeave;
         this.housekeeping = housekeeping;
@@ -205,6 +209,9 @@ final class StopSequence {
         }
         end(listener::close); // no client gets an answer from here on
         end(slowReplies::close);
+        if (state != null) {
+            end(state::close);
+        }
         end(this::endScripts);
         if (raft != null) {
             end(raft::close);

@@ -16,6 +16,7 @@ import dev.rondo.server.pubsub.Subscriber;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -49,6 +50,7 @@ public final class Client implements Caller, Receiver {
     private final Transaction transaction;
 
     private volatile String name = "";
+    private volatile @Nullable CompletableFuture<String> confirmation;
     private volatile String libraryName = "";
     private volatile String libraryVersion = "";
     private volatile Account account;
@@ -572,6 +574,29 @@ public final class Client implements Caller, Receiver {
         RequestSlots before = suspendedRequest;
         suspendedRequest = request;
         return before;
+    }
+
+    /**
+     * Holds back the reply to the present request until other nodes have confirmed its changes.
+     *
+     * @param outcome an error that replaces the reply, or an empty text
+     */
+    public void awaitConfirmation(CompletableFuture<String> outcome) {
+        CompletableFuture<String> earlier = confirmation; // of the same request or transaction
+        confirmation = earlier == null
+                ? outcome
+                : earlier.thenCombine(outcome, (first, second) -> first.isEmpty() ? second : first);
+    }
+
+    public boolean awaitsConfirmation() {
+        return confirmation != null;
+    }
+
+    /** Removes and returns what the reply waits for. */
+    public CompletableFuture<String> takeConfirmation() {
+        CompletableFuture<String> taken = confirmation;
+        confirmation = null;
+        return taken == null ? CompletableFuture.completedFuture("") : taken;
     }
 
     /** Called when the client has proven that it is the gateway of a node. */

@@ -63,7 +63,7 @@ public final class Clients {
      * Closes the connections of all clients that are logged in to one of the accounts, except for {@code caller}. The
      * shared connections of gateways stay, because other users need them.
      */
-    public void disconnect(Collection<Account> accounts, Client caller) {
+    public void disconnect(Collection<Account> accounts, @Nullable Client caller) {
         Set<Account> gone = Set.copyOf(accounts);
         for (Client client : byId.values()) {
             if (client != caller && !client.isShared() && gone.contains(client.account())) {
@@ -77,7 +77,7 @@ public final class Clients {
      * event loop.
      */
     public static void closeIfDeleted(Client client) {
-        if (client.account().isDeleted() && !client.isShared()) {
+        if (client.account().isDeleted() && !client.isShared() && !client.awaitsConfirmation()) {
             client.connection().closeAfterReply();
         }
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
@@ -109,7 +110,7 @@ public final class ClusterService implements AutoCloseable {
     private volatile Runnable awaitDisk = () -> {};
     private volatile Runnable leaving = () -> {};
     private volatile Runnable notices = () -> {};
-    private volatile Consumer<Map<String, String>> settings = values -> {};
+    private volatile Consumer<ClusterSettings> settings = values -> {};
 
     /**
      * Prepares this node. {@link #join} connects it to the network.
@@ -505,8 +506,8 @@ public final class ClusterService implements AutoCloseable {
         acceptance.prepareWith(action);
     }
 
-    /** Sets the action that runs when directives of the cluster have other values than on this node. */
-    public void whenSettingsChange(Consumer<Map<String, String>> action) {
+    /** Sets the action that gets the settings of each slot table, before the table takes effect. */
+    public void whenSettingsChange(Consumer<ClusterSettings> action) {
         settings = action;
     }
 
@@ -535,9 +536,9 @@ public final class ClusterService implements AutoCloseable {
         return addresses;
     }
 
-    /** Changes directives of the cluster. */
-    public void change(Map<String, String> values) {
-        cluster.thenAccept(bus -> bus.change(values));
+    /** See {@link Cluster#change}. */
+    public void change(String name, ClusterSettings.Value value) {
+        cluster.thenAccept(bus -> bus.change(name, value));
     }
 
     /** Ends a {@link #join} that still waits for this node's place, so that the node can stop. */
@@ -578,14 +579,10 @@ public final class ClusterService implements AutoCloseable {
         }
 
         @Override
-        public void settingsChanged(Map<String, String> values) {
-            settings.accept(values);
-        }
-
-        @Override
         public void tableChanged(SlotTable previous, SlotTable next) {
             boolean named = next.member(self.id()) != null;
             if (named) {
+                settings.accept(next.settings());
                 upgrade.follow(next.settings().version());
             }
             authority.tableChanged(previous, next, () -> {

@@ -14,6 +14,7 @@ import static dev.rondo.server.config.ValueParsers.words;
 import static dev.rondo.server.config.ValueParsers.yesNo;
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.server.acl.User;
 import dev.rondo.server.config.Directive.Kind;
 import dev.rondo.server.config.Directive.Trait;
 import java.io.IOException;
@@ -81,7 +82,7 @@ public final class Config {
 
     /** {@code debug}, {@code verbose}, {@code notice}, {@code warning} or {@code nothing}. */
     public static final Directive<String> LOG_LEVEL =
-            add(live("loglevel", "notice", choice("debug", "verbose", "notice", "warning", "nothing")));
+            add(ofNode("loglevel", "notice", choice("debug", "verbose", "notice", "warning", "nothing")));
     /** The folder for the node's identity and data. */
     public static final Directive<String> DIR =
             add(atStart("dir", ".", folder()).with(Trait.PROTECTED));
@@ -107,7 +108,7 @@ public final class Config {
     /** Idle seconds before a client is disconnected; 0 = never. */
     public static final Directive<Integer> TIMEOUT = add(live("timeout", 0, integer(0, MOST)));
     /** Maximum number of connections. */
-    public static final Directive<Integer> MAX_CLIENTS = add(live("maxclients", 10_000, integer(1, MOST)));
+    public static final Directive<Integer> MAX_CLIENTS = add(ofNode("maxclients", 10_000, integer(1, MOST)));
     /** Maximum bytes of one argument. */
     public static final Directive<Long> MAX_BULK_BYTES =
             add(live("proto-max-bulk-len", 512L << 20, bytes(1L << 20, MOST - 64)));
@@ -119,7 +120,7 @@ public final class Config {
             add(live("client-output-buffer-limit", OutputLimits.defaults(), OutputLimits.parser()));
     /** The keyspace events to publish, in Redis's letters. */
     public static final Directive<String> NOTIFY_KEYSPACE_EVENTS =
-            add(ofCluster("notify-keyspace-events", "", new EventLetters()));
+            add(inTable("notify-keyspace-events", "", new EventLetters()));
     /** Maximum number of keys for CLIENT TRACKING; 0 = unlimited. */
     public static final Directive<Long> TRACKING_TABLE_MAX_KEYS =
             add(live("tracking-table-max-keys", 1_000_000L, count(0)));
@@ -192,7 +193,7 @@ public final class Config {
     /** Maximum entries of ACL LOG. */
     public static final Directive<Long> ACL_LOG_MAX_LEN = add(live("acllog-max-len", 128L, count(0)));
     /** Refuse clients of other machines while "default" needs no password. */
-    public static final Directive<Boolean> PROTECTED_MODE = add(live("protected-mode", true, yesNo()));
+    public static final Directive<Boolean> PROTECTED_MODE = add(ofNode("protected-mode", true, yesNo()));
 
     /** Allow DEBUG: {@code no}, {@code yes} or {@code local}. */
     public static final Directive<String> DEBUG_COMMAND = add(atStart("enable-debug-command", "no", callers()));
@@ -287,53 +288,53 @@ public final class Config {
     public static final Directive<Integer> ANNOUNCE_BUS_PORT =
             add(atStart("cluster-announce-bus-port", 0, integer(0, 65_535)));
     /** Replicas of each slot, 0 to 5. Mode {@code raft} has three voters, and five from 3 on. */
-    public static final Directive<Integer> REPLICAS = add(ofCluster("replicas", 1, integer(0, 5)));
+    public static final Directive<Integer> REPLICAS = add(inTable("replicas", 1, integer(0, 5)));
     /** When a write is acknowledged: {@code async}, {@code replica} or {@code raft}. */
     public static final Directive<String> COMMIT_MODE =
-            add(ofCluster("commit-mode", "async", choice("async", "replica", "raft")));
+            add(inTable("commit-mode", "async", choice("async", "replica", "raft")));
     /** Milliseconds that a reply waits for replicas in mode {@code replica}. */
     public static final Directive<Integer> COMMIT_TIMEOUT_MS = add(live("commit-timeout", 5000, integer(1, 3_600_000)));
     /** If no replica confirms a write in mode {@code replica}: {@code refuse} or {@code continue}. */
     public static final Directive<String> COMMIT_WITHOUT_REPLICAS =
-            add(ofCluster("commit-without-replicas", "refuse", choice("refuse", "continue")));
+            add(inTable("commit-without-replicas", "refuse", choice("refuse", "continue")));
 
     /** Allow requests with keys of several slots. Needs mode {@code raft}. */
     public static final Directive<Boolean> CROSS_SLOT_TRANSACTIONS =
-            add(ofCluster("cross-slot-transactions", false, yesNo()));
+            add(inTable("cross-slot-transactions", false, yesNo()));
 
     /** Refuse writes to a slot with fewer replicas. */
     public static final Directive<Integer> MIN_REPLICAS_TO_WRITE =
             add(live("min-replicas-to-write", 0, integer(0, MOST)).alias("min-slaves-to-write"));
     /** If no node has a slot's data: {@code wait}, or {@code reset} it to empty. */
-    public static final Directive<String> LOST_SLOTS = add(ofCluster("lost-slots", "wait", choice("wait", "reset")));
+    public static final Directive<String> LOST_SLOTS = add(inTable("lost-slots", "wait", choice("wait", "reset")));
     /** Milliseconds without progress of a thread until this node counts as stuck; at least 3000 apply. */
     public static final Directive<Long> NODE_TIMEOUT_MS = add(live("cluster-node-timeout", 15_000L, count(0)));
     /** The rack or zone. A slot's owners are in different zones if possible. */
-    public static final Directive<String> ZONE = add(live("zone", "", string()).alias("availability-zone"));
+    public static final Directive<String> ZONE =
+            add(ofNode("zone", "", string()).alias("availability-zone"));
 
     /** This node's relative share of the slots, 1 to 10000. It is multiplied by the memory limit. */
-    public static final Directive<Integer> WEIGHT = add(live("weight", 100, integer(1, 10_000)));
+    public static final Directive<Integer> WEIGHT = add(ofNode("weight", 100, integer(1, 10_000)));
     /** Seconds that a stopping node has to hand over its slots; 0 = no handover. */
-    public static final Directive<Integer> LEAVE_TIMEOUT = add(live("leave-timeout", 30, integer(0, 86_400)));
+    public static final Directive<Integer> LEAVE_TIMEOUT = add(ofNode("leave-timeout", 30, integer(0, 86_400)));
     /** Seconds that the last snapshot of a stopping server waits for a script that has begun to write. */
     public static final Directive<Integer> SHUTDOWN_TIMEOUT = add(live("shutdown-timeout", 10, integer(0, MOST)));
     /** Seconds that slots wait, after a restart, for nodes that may have newer data on disk. */
     public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", 60, integer(0, 86_400)));
     /** Maximum number of slots that move for balance at once. */
-    public static final Directive<Integer> REBALANCE_SLOTS =
-            add(ofCluster("rebalance-slots", 1024, integer(1, 16_384)));
+    public static final Directive<Integer> REBALANCE_SLOTS = add(inTable("rebalance-slots", 1024, integer(1, 16_384)));
     /** Seconds that a stopped or failed node keeps its places before other nodes take them. */
-    public static final Directive<Integer> AWAY_TIMEOUT = add(ofCluster("away-timeout", 300, integer(0, 604_800)));
+    public static final Directive<Integer> AWAY_TIMEOUT = add(inTable("away-timeout", 300, integer(0, 604_800)));
     /** Bytes per second that a node sends in full syncs; 0 = as much as one thread sends in half of its time. */
     public static final Directive<Long> COPY_RATE = add(live("copy-rate", 0L, anyBytes()));
 
     // ---- memory and eviction ----
 
     /** Maximum bytes of data; 0 = only the heap limits it. */
-    public static final Directive<Long> MAX_MEMORY = add(live("maxmemory", 0L, anyBytes()));
+    public static final Directive<Long> MAX_MEMORY = add(ofNode("maxmemory", 0L, anyBytes()));
 
     /** Maximum for all client buffers, in bytes or percent of {@code maxmemory}; 0 = half of the heap. */
-    public static final Directive<Long> MAX_MEMORY_CLIENTS = add(live("maxmemory-clients", 0L, bytesOrPercentage()));
+    public static final Directive<Long> MAX_MEMORY_CLIENTS = add(ofNode("maxmemory-clients", 0L, bytesOrPercentage()));
 
     /** Which keys to evict: one of the eight policies of Redis 7.2. */
     public static final Directive<String> MAX_MEMORY_POLICY = add(live(
@@ -365,7 +366,7 @@ public final class Config {
 
     /** Pairs of seconds and changes that start a snapshot. Only without a cluster. */
     public static final Directive<SavePoints> SAVE =
-            add(live("save", SavePoints.OF_REDIS, SavePoints.parser()).with(Trait.ADDS_UP));
+            add(ofNode("save", SavePoints.OF_REDIS, SavePoints.parser()).with(Trait.ADDS_UP));
     /** Name of the snapshot in the data folder. */
     public static final Directive<String> DB_FILENAME =
             add(live("dbfilename", "dump.rdb", string("[^/]+", "dbfilename can't be a path, just a filename"))
@@ -378,10 +379,10 @@ public final class Config {
     public static final Directive<Boolean> RDB_COMPRESSION = add(live("rdbcompression", true, yesNo()));
     /** Microseconds that a snapshot waits after each key, for tests. */
     public static final Directive<Integer> RDB_KEY_SAVE_DELAY =
-            add(live("rdb-key-save-delay", 0, integer(0, MOST)).with(Trait.HIDDEN));
+            add(ofNode("rdb-key-save-delay", 0, integer(0, MOST)).with(Trait.HIDDEN));
 
     /** Write an append-only file (AOF). */
-    public static final Directive<Boolean> APPEND_ONLY = add(live("appendonly", false, yesNo()));
+    public static final Directive<Boolean> APPEND_ONLY = add(ofNode("appendonly", false, yesNo()));
     /** The base name of the AOF's files. */
     public static final Directive<String> APPEND_FILENAME = add(atStart(
             "appendfilename", "appendonly.aof", string("[^/]+", "appendfilename can't be a path, just a filename")));
@@ -399,7 +400,7 @@ public final class Config {
     public static final Directive<Long> REWRITE_MIN_BYTES =
             add(live("auto-aof-rewrite-min-size", 64L << 20, anyBytes()));
     /** Start even if the end of the AOF is incomplete. */
-    public static final Directive<Boolean> LOAD_TRUNCATED_LOG = add(live("aof-load-truncated", true, yesNo()));
+    public static final Directive<Boolean> LOAD_TRUNCATED_LOG = add(ofNode("aof-load-truncated", true, yesNo()));
 
     // ---- size limits of compact encodings ----
 
@@ -461,8 +462,13 @@ public final class Config {
         return directive;
     }
 
-    private static <T> Directive<T> ofCluster(String name, T defaultValue, ValueParser<T> parser) {
-        return live(name, defaultValue, parser).with(Trait.OF_CLUSTER);
+    private static <T> Directive<T> inTable(String name, T defaultValue, ValueParser<T> parser) {
+        return live(name, defaultValue, parser).with(Trait.IN_TABLE);
+    }
+
+    /** A directive that CONFIG SET changes on one node. Other live directives belong to the cluster. */
+    private static <T> Directive<T> ofNode(String name, T defaultValue, ValueParser<T> parser) {
+        return live(name, defaultValue, parser).with(Trait.OF_NODE);
     }
 
     /** A directive whose change makes the node read the files with keys and certificates again. */
@@ -677,6 +683,11 @@ public final class Config {
     /** Adds an action that runs after each change at run time, on the thread that made the change. */
     public void whenChanged(Runnable action) {
         listeners.add(action);
+    }
+
+    /** Whether an ACL file or a line defines the user "default". That overrides requirepass. */
+    public boolean hasRulesForDefault() {
+        return !get(ACL_FILE).isEmpty() || users.rules().containsKey(User.DEFAULT_NAME);
     }
 
     public UserLines users() {

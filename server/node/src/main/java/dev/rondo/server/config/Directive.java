@@ -28,8 +28,10 @@ public final class Directive<T> {
         IMMUTABLE,
         /** CONFIG SET refuses it unless enable-protected-configs allows the change. */
         PROTECTED,
-        /** All nodes of a cluster have the same value. A change on one node reaches all. */
-        OF_CLUSTER,
+        /** Each node has its own value, although CONFIG SET can change it. */
+        OF_NODE,
+        /** The slot table has a copy of the value, for the coordinator or for older releases. */
+        IN_TABLE,
         /** Belongs to TLS for clients. A change makes the node read files. */
         OF_TLS,
         /** Clients that observe commands do not see its value. CONFIG GET shows it only to those who can set it. */
@@ -117,7 +119,12 @@ public final class Directive<T> {
 
     /** Whether all nodes of a cluster have the same value. */
     public boolean isOfCluster() {
-        return traits.contains(Trait.OF_CLUSTER);
+        return kind == Kind.LIVE && !traits.contains(Trait.OF_NODE) && !isOfTls() && !isSecret() && !isProtected();
+    }
+
+    /** Whether the slot table has a copy of the value. */
+    public boolean isInTable() {
+        return traits.contains(Trait.IN_TABLE);
     }
 
     /** Whether it belongs to TLS for clients. Then a change makes the node read files. */

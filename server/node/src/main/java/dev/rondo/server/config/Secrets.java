@@ -96,6 +96,13 @@ public final class Secrets {
         }
     }
 
+    /** Reads {@code requirepass-file} again, and returns the password. Any thread may call it. */
+    public String reloadPassword() throws ConfigException {
+        String password = read(Config.REQUIRE_PASS_FILE, config.get(Config.REQUIRE_PASS_FILE));
+        config.correct(Config.REQUIRE_PASS, password);
+        return password;
+    }
+
     private String read(Directive<String> directive, String file) throws ConfigException {
         Path path = Path.of(config.get(Config.DIR)).resolve(file);
         String text;

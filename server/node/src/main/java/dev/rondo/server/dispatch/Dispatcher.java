@@ -4,6 +4,7 @@ import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.ClientCache;
 import dev.rondo.server.client.ClientDispatcher;
+import dev.rondo.server.client.Clients;
 import dev.rondo.server.client.LinkHeaders;
 import dev.rondo.server.client.RequestSlots;
 import dev.rondo.server.client.Transaction;
@@ -33,6 +34,7 @@ import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -256,6 +258,11 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private void answered(
             Client client, @Nullable RequestSlots request, ReplyWriter reply, int start, int firstCommit) {
         reply.replaceIfCut(start, Errors.REPLY_TOO_LARGE);
+        if (client.awaitsConfirmation() && !client.connection().isSuspended() && !reply.isCut()) {
+            client.swapSuspendedRequest(request);
+            holdUntilConfirmed(client, reply, start, firstCommit);
+            return;
+        }
         KeyspacePass pass = client.keyspacePass();
         if (pass != null) {
             endAttempt(client, pass, reply, start, firstCommit);
@@ -280,6 +287,21 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         if (cache != null && !client.connection().isSuspended()) {
             cache.answered(client, reply);
         }
+    }
+
+    /** Takes a reply back until the other nodes have the changes of its request; see {@link SharedState}. */
+    private void holdUntilConfirmed(Client client, ReplyWriter reply, int start, int firstCommit) {
+        byte[] answer = Arrays.copyOfRange(reply.toByteArray(), start, reply.size());
+        reply.truncate(start);
+        CommitLedger.PendingCommits commits = held == null || held.ledger().size() == firstCommit
+                ? null
+                : held.ledger().handOver(firstCommit);
+        client.connection().suspend();
+        client.connection().keepPushes();
+        client.takeConfirmation().thenAccept(error -> client.connection().resumeAnswered(late -> {
+            answerLate(client, late, commits, error.isEmpty() ? to -> to.raw(answer) : to -> to.error(error));
+            Clients.closeIfDeleted(client);
+        }));
     }
 
     /** Called when a command on all keys has its reply, or waits for a slot. */

@@ -56,11 +56,20 @@ public final class LibraryChanges {
 
     /** Applies a change that this node has kept on disk. Returns when that is done. */
     public void restore(LibraryAnnouncement announced) {
+        runSafe(all -> all.take(announced));
+    }
+
+    private void runSafe(Consumer<FunctionLibraries> work) {
         try {
-            run(all -> all.take(announced));
+            run(work::accept);
         } catch (ScriptException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Waits until all earlier changes are applied. */
+    public void awaitApplied() {
+        runSafe(all -> {});
     }
 
     /** A change of the function libraries. */

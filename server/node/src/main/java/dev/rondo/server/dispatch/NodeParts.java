@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param slowReplies writes long descriptions of the node
  * @param activeExpiry whether expired keys are removed in the background
  * @param scripts runs scripts
+ * @param shared passes changes of users, settings, functions and scripts on to the cluster
  * @param stop makes the node hand over its slots and stop, soon and on another thread
  * @param stopNow makes the node stop without a handover, soon and on another thread
  */
@@ -38,5 +39,6 @@ public record NodeParts(
         SlowReplyExecutor slowReplies,
         AtomicBoolean activeExpiry,
         ScriptLanes scripts,
+        SharedState shared,
         Runnable stop,
         Runnable stopNow) {}

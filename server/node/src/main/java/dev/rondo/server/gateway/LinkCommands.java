@@ -69,7 +69,7 @@ final class LinkCommands {
         String name = Ascii.string(call.argument(2));
         Account account = parts.node().get().access().users().find(name);
         client.protocol(Arguments.is(call.argument(3), "3") ? 3 : 2);
-        if (account == null) { // users belong to one node, and can be missing on another
+        if (account == null) { // one of the two nodes lacks the newest change
             client.account(Account.ofNobody(name));
             throw new CommandException("ERR No such user. The next requests have no permissions.");
         }

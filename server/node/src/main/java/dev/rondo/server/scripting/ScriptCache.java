@@ -121,6 +121,15 @@ public final class ScriptCache {
         }
     }
 
+    /** Forgets a script from SCRIPT LOAD. */
+    public synchronized void unload(String sha1) {
+        Cached cached = loaded.remove(sha1);
+        if (cached != null) {
+            byText.remove(cached.script.body());
+            loadedBytes -= cached.sizeBytes;
+        }
+    }
+
     /** Forgets every script. */
     public synchronized void flush() {
         loaded.clear();

@@ -8,14 +8,17 @@ import org.jspecify.annotations.Nullable;
 public enum Purpose {
     /** Short messages that must not wait, such as Raft's heartbeats. Their handler must not block. */
     CONTROL(1),
-    /** Large messages: Raft entries, parts of checkpoints, values of transactions, function libraries. */
+    /** Large messages: Raft entries, parts of checkpoints, values of transactions. */
     BULK(2),
     /** The replication stream. Its messages arrive once and in order while the receiver is a member. */
     REPLICATION(3),
     /** Acknowledgements and other answers to the replication stream. */
     REPLICATION_CONTROL(4),
     /** A link of a gateway. The transport only opens it; see {@link Transport#connect}. */
-    GATEWAY(5);
+    GATEWAY(5),
+
+    /** The cluster's users, settings, functions and scripts. */
+    STATE(6);
 
     /** The number in the handshake. */
     final int code;

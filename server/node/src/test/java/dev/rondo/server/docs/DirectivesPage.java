@@ -19,8 +19,9 @@ final class DirectivesPage {
             """
             # Directives
 
-            Each directive has its default in parentheses, unless that is empty. `CONFIG SET` changes it on one node,
-            with two exceptions: *start* directives need a restart, and *cluster* directives change on all nodes.
+            Each directive has its default in parentheses, unless that is empty. `CONFIG SET` changes a *cluster*
+            directive on all nodes, and the cluster keeps the value. The others belong to one node: `CONFIG SET`
+            changes a *node* directive until the next restart, and a *start* directive needs a restart.
             [Configuration](../operating/configuration.md) says how to set them.
             """;
     private static final Pattern HEADING_OR_CONSTANT = Pattern.compile("// ---- (?<heading>.+) ----"
@@ -55,7 +56,8 @@ final class DirectivesPage {
     }
 
     private static String item(Directive<?> directive, String comment) {
-        String scope = directive.isOfCluster() ? ", *cluster*" : directive.isMutable() ? "" : ", *start*";
+        boolean isShared = directive.isOfCluster() || directive == Config.REQUIRE_PASS; // as a part of its user
+        String scope = isShared ? ", *cluster*" : directive.isMutable() ? ", *node*" : ", *start*";
         String description = comment.replaceAll("\\s*\n\\s*\\*?\\s*", " ")
                 .replaceAll("\\{@code (.*?)}", "`$1`")
                 .strip();

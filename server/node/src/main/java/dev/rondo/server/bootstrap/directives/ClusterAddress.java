@@ -6,9 +6,11 @@ import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
 import dev.rondo.server.bootstrap.process.KnownPeers;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.StartException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * The addresses and ports at which other nodes and clients reach this node. They come from the directives, which are
@@ -96,6 +98,8 @@ public final class ClusterAddress {
                         config.get(Config.APPEND_ONLY)
                                 ? TimeUnit.SECONDS.toMillis(config.get(Config.RESTART_TIMEOUT))
                                 : 0)
-                .withOthers(ClusterDirectives.texts(config));
+                .withOthers(Config.directives().stream()
+                        .filter(Directive::isInTable)
+                        .collect(Collectors.toMap(Directive::name, config::text)));
     }
 }

@@ -29,24 +29,21 @@ public final class ConfiguredUsers {
 
     private final Config config;
     private final AccessControl access;
-    private String password = "";
+    private volatile List<User> rewritten = List.of();
 
     public ConfiguredUsers(Config config, AccessControl access) {
         this.config = config;
         this.access = access;
     }
 
-    /**
-     * Defines the users. From then on, applies changes of requirepass, and supplies the current users to CONFIG
-     * REWRITE.
-     */
+    /** Defines the users. From then on, supplies the current users to CONFIG REWRITE. */
     public void load() throws StartException {
         boolean hasFile = !config.get(Config.ACL_FILE).isEmpty();
         if (hasFile && !config.users().rules().isEmpty()) {
             throw new StartException(
                     "users can be defined in the configuration or in the file that aclfile names, not" + " in both");
         }
-        setPassword();
+        access.users().defaultPassword(config.get(Config.REQUIRE_PASS).getBytes(StandardCharsets.UTF_8));
         for (Map.Entry<String, List<byte[]>> user : config.users().rules().entrySet()) {
             define(user.getKey(), user.getValue());
         }
@@ -54,20 +51,13 @@ public final class ConfiguredUsers {
             loadFile();
         }
         checkPassword(hasFile ? "the file that aclfile names" : "its line in the configuration");
-        config.whenChanged(this::setPassword);
         config.users().describe(() -> hasFile ? List.of() : lines());
         warnOfDisabled();
     }
 
-    /**
-     * Applies requirepass if it has changed. Otherwise keeps the password, which may have been changed in another way.
-     */
-    private synchronized void setPassword() {
-        String now = config.get(Config.REQUIRE_PASS);
-        if (!now.equals(password)) {
-            access.users().defaultPassword(now.getBytes(StandardCharsets.UTF_8));
-            password = now;
-        }
+    /** The users that the last CONFIG REWRITE has written. */
+    public List<User> rewritten() {
+        return rewritten;
     }
 
     private void define(String name, List<byte[]> rules) throws StartException {
@@ -127,14 +117,13 @@ public final class ConfiguredUsers {
      */
     private synchronized List<String> lines() {
         if (access.users().defaultAccount().user().needsNoPassword()) {
-            password = "";
             config.correct(Config.REQUIRE_PASS, "");
         }
         boolean isSecretElsewhere = config.secrets().isOutside(Config.REQUIRE_PASS);
-        return access.users().all().stream()
+        rewritten = access.users().all().stream()
                 .filter(user -> !(isSecretElsewhere && isAsRequirePassHasIt(user)))
-                .map(ConfiguredUsers::line)
                 .toList();
+        return rewritten.stream().map(ConfiguredUsers::line).toList();
     }
 
     /**
@@ -142,9 +131,10 @@ public final class ConfiguredUsers {
      * such a line must not be written, because it contains the hash of the password.
      */
     private boolean isAsRequirePassHasIt(User user) {
-        Users fresh = new Users();
-        fresh.defaultPassword(password.getBytes(StandardCharsets.UTF_8));
-        return fresh.defaultAccount().user().toString().equals(user.toString());
+        // A cluster keeps the user anyway, and a new line would override the password file for ever.
+        boolean isKept = user.isDefault() && config.get(Config.CLUSTER_ENABLED) && !config.hasRulesForDefault();
+        return isKept
+                || User.defaultWith(config.get(Config.REQUIRE_PASS)).toString().equals(user.toString());
     }
 
     private static String line(User user) {

@@ -104,7 +104,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private final ClusterService service;
     private final ClusterFile file;
-    private final LibraryReplicator libraries;
+    private final LegacyLibraries libraries;
     private final ClusterClock clock;
     private final PeerTable peerTable;
     private final ServedGroups served = new ServedGroups();
@@ -189,8 +189,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         Path raft = folder.resolve(FOLDER);
         this.checkpoints = new CheckpointFolder(raft.resolve("checkpoints"));
         this.file = new ClusterFile(raft);
-        this.libraries = new LibraryReplicator(
-                service.self().id(), new LibraryFile(raft.resolve("libraries")), peerTable, this::send, libraryThread);
+        this.libraries = new LegacyLibraries(new LibraryFile(raft.resolve("libraries")), this::send, libraryThread);
         this.clock = clock;
         databases.expireOnlyAt(clock::isAgreed);
         this.transfers = new CheckpointTransfers(
@@ -208,7 +207,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 clock::nowMs,
                 transactionThread);
         commits.transactions(transactions);
-        commits.libraries(libraries);
         this.slots = new SlotStateMachine(
                 databases,
                 service.replication().states(),
@@ -322,8 +320,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         plans.remove(HexFormat.fromHexDigitsToLong(voter));
     }
 
-    /** Keeps the function libraries on disk. */
-    public LibraryReplicator libraries() {
+    /** The function libraries in the formats of cluster version 1. */
+    public LegacyLibraries libraries() {
         return libraries;
     }
 
@@ -646,7 +644,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case CHECKPOINT_PART -> transfers.received(from, body.get());
                 case TRANSACTION -> transactions.received(from, body.get());
                 case LIBRARIES -> libraries.received(from, body.get());
-                case LIBRARIES_KEPT -> libraries.kept(from, body.get());
+                case LIBRARIES_KEPT -> {} // only nodes of cluster version 1 wait for it
                 case RETIRING -> peerTable.retires(PeerTable.number(from));
             }
         } catch (IOException | RuntimeException e) {

@@ -17,7 +17,6 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.SlotChangeCodec;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -64,7 +63,6 @@ public final class RaftCommits implements CommitMode {
     private final CommitStats stats = new CommitStats();
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
     private volatile @Nullable SlotTransactions transactions; // null until they are there
-    private volatile @Nullable LibraryReplicator libraries; // the same
 
     /**
      * @param replicas the number of other nodes that have a replica of a slot
@@ -177,16 +175,6 @@ public final class RaftCommits implements CommitMode {
     @Override
     public @Nullable SlotTransactions transactionsForWatches() {
         return transactions;
-    }
-
-    /** Sets what brings function libraries to the other nodes. */
-    void libraries(LibraryReplicator replicator) {
-        libraries = replicator;
-    }
-
-    @Override
-    public @Nullable String confirmLibraries() {
-        return Objects.requireNonNull(libraries).confirm();
     }
 
     /** Called when writes are committed, reads are confirmed, or terms are over. */

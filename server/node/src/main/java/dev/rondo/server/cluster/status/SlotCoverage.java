@@ -37,7 +37,7 @@ public record SlotCoverage(int assigned, int failed, int primaries) {
         return unserved() == 0;
     }
 
-    int unserved() {
+    public int unserved() {
         return SlotTable.SLOTS - assigned + failed;
     }
 }

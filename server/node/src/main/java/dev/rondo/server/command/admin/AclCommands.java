@@ -17,7 +17,6 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Redaction;
 import dev.rondo.server.command.Routing;
-import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.dispatch.AccessControl;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
@@ -48,7 +47,10 @@ public final class AclCommands {
         return List.of(command(ACL, -2)
                 .subcommands(
                         sub("cat", -2).routing(Routing.LOCAL).runs(this::categories),
-                        forAllNodes("deluser", -3).redacts(Redaction.from(2)).runs(this::deleteUsers),
+                        admin("deluser", -3)
+                                .routing(Routing.LOCAL)
+                                .redacts(Redaction.from(2))
+                                .runs(this::deleteUsers),
                         admin("dryrun", -4)
                                 .routing(Routing.LOCAL)
                                 .redacts(Redaction.from(4))
@@ -60,12 +62,13 @@ public final class AclCommands {
                                 .runs(this::user),
                         help(),
                         admin("list", 2).routing(Routing.LOCAL).runs(this::list),
-                        admin("load", 2)
-                                .routing(Routing.allNodes(ResponsePolicy.ALL_SUCCEEDED))
-                                .runs(file::load),
+                        admin("load", 2).routing(Routing.LOCAL).runs(file::load),
                         admin("log", -2).routing(Routing.LOCAL).runs(call -> AclLog.run(call, access().log())),
                         forAllNodes("save", 2).runs(file::save),
-                        forAllNodes("setuser", -3).redacts(Redaction.from(2)).runs(this::setUser),
+                        admin("setuser", -3)
+                                .routing(Routing.LOCAL)
+                                .redacts(Redaction.from(2))
+                                .runs(this::setUser),
                         admin("users", 2).routing(Routing.LOCAL).runs(this::users),
                         sub("whoami", 2).routing(Routing.LOCAL).runs(call -> call.reply()
                                 .bulk(Client.of(call).account().name())))
@@ -231,13 +234,19 @@ public final class AclCommands {
             throw new CommandException("ERR Usernames can't contain spaces or null characters");
         }
         List<byte[]> changes = Arrays.asList(call.arguments()).subList(3, call.count());
+        parts.shared()
+                .changeUsers(Client.of(call), List.of(Ascii.string(name)), () -> setUser(Ascii.string(name), changes));
+        call.reply().ok();
+    }
+
+    private void setUser(String name, List<byte[]> changes) {
+        Users users = access().users();
         try {
-            Users.Revocation revocation = access().users().set(Ascii.string(name), changes, access().rules());
-            parts.node().get().clients().enforce(revocation);
+            parts.shared().checkUsers(List.of(users.preview(name, changes, access().rules())));
+            parts.node().get().clients().enforce(users.set(name, changes, access().rules()));
         } catch (RuleException e) {
             throw new CommandException("ERR " + e.getMessage());
         }
-        call.reply().ok();
     }
 
     private void deleteUsers(Call call) {
@@ -246,13 +255,17 @@ public final class AclCommands {
                 throw new CommandException("ERR The 'default' user cannot be removed");
             }
         }
+        List<String> names =
+                Arrays.stream(call.arguments()).skip(2).map(Ascii::string).toList();
         List<Account> removed = new ArrayList<>();
-        for (int i = 2; i < call.count(); i++) {
-            Account account = access().users().remove(Ascii.string(call.argument(i)));
-            if (account != null) {
-                removed.add(account);
+        parts.shared().changeUsers(Client.of(call), names, () -> {
+            for (String name : names) {
+                Account account = access().users().remove(name);
+                if (account != null) {
+                    removed.add(account);
+                }
             }
-        }
+        });
         parts.node().get().clients().disconnect(removed, Client.of(call));
         Clients.closeIfDeleted(Client.of(call));
         call.reply().integer(removed.size());

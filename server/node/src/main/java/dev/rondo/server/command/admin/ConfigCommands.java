@@ -169,18 +169,27 @@ public final class ConfigCommands {
                 effectless.add(directive.name());
             }
         }
+        parts.shared().checkSettings(values);
+        Client client = Client.of(call);
         if (readsFiles) {
-            DiskWork.answer(call, "config-set", () -> change(values, effectless));
+            DiskWork.answer(call, "config-set", () -> change(client, values, effectless));
         } else {
-            change(values, effectless).accept(call.reply());
+            change(client, values, effectless).accept(call.reply());
         }
     }
 
-    private Consumer<ReplyWriter> change(Map<String, String> values, List<String> effectless) {
+    private Consumer<ReplyWriter> change(Client client, Map<String, String> values, List<String> effectless) {
+        String oldPassword = parts.config().get(Config.REQUIRE_PASS);
         try {
             parts.config().setAll(values);
         } catch (ConfigException e) {
             return reply -> reply.error(FAILED + e.getMessage());
+        }
+        parts.shared().settingsChanged(client, values.keySet());
+        String password = values.get(Config.REQUIRE_PASS.name());
+        // Redis ignores an unchanged value. But a cluster node does not know a password that was set on another one.
+        if (password != null && (!password.equals(oldPassword) || parts.config().get(Config.CLUSTER_ENABLED))) {
+            AclFileCommands.setPassword(parts, client, password);
         }
         if (!effectless.isEmpty()) {
             log.info("CONFIG SET has taken what has no effect here: {}", String.join(", ", effectless));
@@ -217,8 +226,9 @@ public final class ConfigCommands {
         if (parts.config().file() == null) {
             throw new CommandException("ERR The server is running without a config file");
         }
+        Client client = Client.of(call);
         DiskWork.answer(call, "config-rewrite", () -> {
-            String failure = rewrite();
+            String failure = rewrite(client);
             return reply -> {
                 if (failure == null) {
                     reply.ok();
@@ -230,9 +240,10 @@ public final class ConfigCommands {
     }
 
     /** Returns the error message, or null on success. */
-    private synchronized @Nullable String rewrite() {
+    private synchronized @Nullable String rewrite(Client client) {
         try {
             parts.config().rewrite();
+            parts.shared().configRewritten(client);
             log.info("CONFIG REWRITE executed with success");
             return null;
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.admin;
 
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Faults;
 import dev.rondo.server.net.Connection;
@@ -25,9 +26,21 @@ final class DiskWork {
         }
         Connection connection = client.connection();
         byte[][] request = call.arguments();
-        Thread worker = new Thread(() -> connection.resume(Faults.replyOf(request, work)), threadName);
+        Thread worker =
+                new Thread(() -> connection.resume(confirmed(client, Faults.replyOf(request, work))), threadName);
         worker.setDaemon(true);
         worker.start();
         connection.suspend();
+    }
+
+    /** Waits for the other nodes if the work has changed the cluster's state. */
+    private static Consumer<ReplyWriter> confirmed(Client client, Consumer<ReplyWriter> answer) {
+        String error = client.takeConfirmation().join();
+        return error.isEmpty()
+                ? answer
+                : reply -> {
+                    reply.error(error);
+                    Clients.closeIfDeleted(client);
+                };
     }
 }

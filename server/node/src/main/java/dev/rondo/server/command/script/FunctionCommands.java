@@ -2,6 +2,7 @@ package dev.rondo.server.command.script;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
+import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
@@ -15,6 +16,7 @@ import dev.rondo.server.dispatch.LibraryChanges;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.ScriptRun;
 import dev.rondo.server.dispatch.ScriptRunner;
+import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.FunctionPayload;
@@ -33,9 +35,11 @@ public final class FunctionCommands {
     private static final Category[] SCRIPTING = {Category.SCRIPTING};
 
     private final ScriptLanes lanes;
+    private final SharedState shared;
     private final FunctionLibraries libraries;
 
-    public FunctionCommands(ScriptLanes lanes) {
+    public FunctionCommands(ScriptLanes lanes, SharedState shared) {
+        this.shared = shared;
         this.lanes = lanes;
         this.libraries = lanes.functions();
     }
@@ -160,7 +164,9 @@ public final class FunctionCommands {
             replaces = true;
         }
         try {
-            String name = libraries.load(call.argument(call.count() - 1), replaces);
+            byte[] code = call.argument(call.count() - 1);
+            shared.checkLibraries(List.of(code));
+            String name = libraries.load(code, replaces);
             commit(call);
             call.reply().bulk(name);
         } catch (ScriptException e) {
@@ -168,7 +174,8 @@ public final class FunctionCommands {
         }
     }
 
-    private static void commit(Call call) {
+    private void commit(Call call) {
+        shared.librariesChanged(Client.of(call));
         ScriptRun.of(call).runner().commitLibraries();
     }
 
@@ -218,7 +225,9 @@ public final class FunctionCommands {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
         }
         try {
-            libraries.restore(FunctionPayload.parse(payload, call::requireWorkingRoom), how);
+            List<byte[]> codes = FunctionPayload.parse(payload, call::requireWorkingRoom);
+            shared.checkLibraries(codes);
+            libraries.restore(codes, how);
             commit(call);
         } catch (FunctionPayload.FormatException | ScriptException e) {
             throw new CommandException("ERR " + e.getMessage());

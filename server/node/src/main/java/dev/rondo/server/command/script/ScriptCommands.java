@@ -2,6 +2,7 @@ package dev.rondo.server.command.script;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
+import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
@@ -15,6 +16,7 @@ import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.ScriptRun;
 import dev.rondo.server.dispatch.ScriptRunner;
+import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.Script;
 import dev.rondo.server.scripting.ScriptException;
@@ -30,8 +32,10 @@ public final class ScriptCommands {
     private static final Category[] SCRIPTING = {Category.SCRIPTING};
 
     private final ScriptLanes lanes;
+    private final SharedState shared;
 
-    public ScriptCommands(ScriptLanes lanes) {
+    public ScriptCommands(ScriptLanes lanes, SharedState shared) {
+        this.shared = shared;
         this.lanes = lanes;
     }
 
@@ -161,7 +165,11 @@ public final class ScriptCommands {
     // ---- SCRIPT ----
 
     private void load(Call call) {
-        call.reply().bulk(define(call, call.argument(2), true).sha1());
+        byte[] body = call.argument(2);
+        shared.checkScript(body);
+        String sha1 = define(call, body, true).sha1();
+        shared.scriptLoaded(Client.of(call), sha1, body);
+        call.reply().bulk(sha1);
     }
 
     private void exists(Call call) {
@@ -178,6 +186,7 @@ public final class ScriptCommands {
             throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         }
         lanes.cache().flush();
+        shared.scriptsFlushed(Client.of(call));
         call.reply().ok();
     }
 

@@ -17,7 +17,7 @@ public interface PeerSender {
         CHECKPOINT_PART,
         /** A message about a transaction over several slots. */
         TRANSACTION,
-        /** The function libraries of a node. See {@code LibraryReplicator}. */
+        /** The function libraries of a node. See {@code LegacyLibraries}. */
         LIBRARIES,
         /** Says that the libraries are on disk. */
         LIBRARIES_KEPT,

@@ -263,19 +263,6 @@ public final class PeerTable {
         return atNs != null && atNs - sinceNs >= 0;
     }
 
-    /** Whether some nodes include the leader and a majority of each group. Silent leaders do not count. */
-    public synchronized boolean haveAllGroups(Set<NodeId> some, long maxAgeNs) {
-        Set<Long> numbers = some.stream().map(PeerTable::number).collect(Collectors.toSet());
-        return areAllLed(maxAgeNs)
-                && Arrays.stream(leaders).allMatch(leader -> {
-                    long followers =
-                            leader.others.stream().filter(numbers::contains).count();
-                    return !leader.condition.isProvisional()
-                            && numbers.contains(leader.node)
-                            && 2 * (1 + followers) > 1 + leader.others.size();
-                });
-    }
-
     /** The groups in which some other nodes are a majority without this one, a bit for each. */
     public synchronized long groupsWithMajorityOf(Set<NodeId> some) {
         Set<Long> numbers = some.stream().map(PeerTable::number).collect(Collectors.toSet());

@@ -79,12 +79,12 @@ groups:
 
       # ---- a limit is near ----
       - alert: RondoMemoryNearlyFull
-        expr: (rondo_memory_used_bytes - rondo_memory_uncounted_bytes) / (rondo_memory_max_bytes > 0) > 0.9
+        expr: rondo_memory_stored_bytes / rondo_memory_limit_bytes > 0.9
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of maxmemory"
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit"
       - alert: RondoHeapNearlyFull
         # The least of ten minutes is what remains after garbage collections.
         expr: min_over_time(jvm_memory_used_bytes{area="heap"}[10m]) / jvm_memory_max_bytes{area="heap"} > 0.75

@@ -4,6 +4,7 @@ import static dev.rondo.server.GatewayCluster.ask;
 import static dev.rondo.server.GatewayCluster.expectError;
 import static dev.rondo.server.GatewayCluster.keyOf;
 import static dev.rondo.server.GatewayCluster.words;
+import static dev.rondo.server.RestartingNodes.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -69,7 +70,9 @@ class GatewayCrossSlotTest {
     void aWriteThatOneNodeHasNoMemoryForChangesNothing() {
         ask(cluster.far, "CONFIG SET maxmemory 1");
         Object reply = client.call("MSET", near, "1", far, "1");
+        eventually(() -> client.call("SET", near, "2", "XX") instanceof WireClient.Err); // its follower is full
         ask(cluster.far, "CONFIG SET maxmemory 0");
+        eventually(() -> client.call("SET", near, "2", "XX") == null);
         expectError("OOM", reply);
         assertEquals(0L, client.call("EXISTS", near, far));
     }

@@ -30,7 +30,7 @@ class GatewayErrorsTest {
 
     @BeforeAll
     static void start() {
-        cluster = new GatewayCluster("busy-reply-threshold", "10");
+        cluster = new GatewayCluster("busy-reply-threshold", "10", "replicas", "0");
     }
 
     @AfterAll

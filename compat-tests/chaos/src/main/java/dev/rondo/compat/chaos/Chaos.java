@@ -57,6 +57,9 @@ public final class Chaos implements Callable<Integer> {
     /** The time that a fault takes with its check, about. */
     private static final double FAULT_SECONDS = 15;
 
+    /** The keys of the clients must fit below the watermark too. */
+    private static final int MAX_FILL_PERCENT = 80;
+
     private static final long PATIENCE_SECONDS = 15;
 
     @Option(names = "--minutes", description = "how long (default: ${DEFAULT-VALUE})")
@@ -102,6 +105,12 @@ public final class Chaos implements Callable<Integer> {
                     "the oldest acknowledged write that a crash may cost in mode async (default: ${DEFAULT-VALUE})")
     private long lossWindowMs = 1000;
 
+    @Option(
+            names = "--fill",
+            paramLabel = "PERCENT",
+            description = "first fill the nodes to this part of their memory limit, for example 70")
+    private int fillPercent;
+
     @Option(names = "--loopback", description = "run on 127.0.0.1 even where a private network can be made")
     private boolean loopback;
 
@@ -134,6 +143,10 @@ public final class Chaos implements Callable<Integer> {
         }
         if (scenarios != null && !ScenarioKind.allFor(mode).containsAll(scenarios)) {
             System.err.println("chaos: with mode " + mode + ", the scenarios can be " + ScenarioKind.allFor(mode));
+            return 2;
+        }
+        if (fillPercent < 0 || fillPercent > MAX_FILL_PERCENT) {
+            System.err.println("chaos: --fill must be between 0 and " + MAX_FILL_PERCENT);
             return 2;
         }
         if (times != null && times < 0) {
@@ -207,6 +220,7 @@ public final class Chaos implements Callable<Integer> {
                 Probing.of(mode),
                 Duration.ofSeconds(60),
                 Copies.PATIENCE,
+                fillPercent,
                 directives);
         String length = times == null ? minutes + " minutes" : times + " faults";
         System.out.printf("seed %d, mode %s, %d nodes, %s%n", seed, mode, nodes, length);

@@ -68,7 +68,13 @@ final class ChaosRun {
         /** Like {@link #scheduled(Settings)}, with a maximum number of faults. */
         static Plan scheduled(Settings settings, int maxFaults) {
             return (cluster, probes) -> new Scheduler(
-                    cluster, settings.faults(), maxFaults, settings.nodes(), settings.wholeTimeout(), settings.seed());
+                    cluster,
+                    settings.faults(),
+                    maxFaults,
+                    settings.nodes(),
+                    settings.leastNodes(),
+                    settings.wholeTimeout(),
+                    settings.seed());
         }
     }
 
@@ -141,13 +147,19 @@ final class ChaosRun {
     private Report underLoad(ChaosCluster cluster) {
         Checker checker = new Checker(settings, cluster, history);
         Verdict verdict = checker.verdict();
+        Ballast ballast = settings.fillPercent() == 0 ? null : Ballast.fill(cluster, settings.fillPercent());
+        Runnable checkKeys = () -> {
+            checker.check(faults);
+            if (ballast != null) {
+                ballast.check(history, verdict);
+            }
+        };
         Scenarios scenarios = Scenarios.concurrent(settings, cluster, verdict);
         Workload workload = new Workload(settings, cluster, history, recording, scenarios);
         Agenda agenda = plan.agenda(cluster, workload.probes());
         long startNs = System.nanoTime();
         long untilMs = settings.durationMs() - settings.flushingMs();
-        boolean isWhole = runPhase(
-                new Phase(workload, scenarios, () -> checker.check(faults), untilMs), agenda, cluster, verdict);
+        boolean isWhole = runPhase(new Phase(workload, scenarios, checkKeys, untilMs), agenda, cluster, verdict);
         if (settings.isRaft()) {
             judge(cluster, workload.probes(), verdict);
         }

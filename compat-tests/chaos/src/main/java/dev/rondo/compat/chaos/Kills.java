@@ -74,6 +74,7 @@ final class Kills implements Callable<Integer> {
                 kills ? new Probing(16, 100, 1000) : new Probing(16, 50, 200),
                 WHOLE_TIMEOUT,
                 Copies.PATIENCE,
+                0,
                 lab.directives);
         ChaosRun.Plan plan =
                 (cluster, probes) -> new Repetition(cluster, probes::areServedSince, kind, times, freeze, lab.seed);

@@ -31,8 +31,21 @@ class ChaosIT {
 
     @Test
     void goodNodesKeepTheirPromisesWhileOneIsKilledAndOneStopped() throws Exception {
-        Settings settings = settings(
-                "async", 600, ScenarioKind.allFor("async"), Set.of(FaultKind.KILL, FaultKind.STOP), PATIENCE, PATIENCE);
+        Settings settings = new Settings(
+                7,
+                600_000,
+                3,
+                "async",
+                8,
+                1600,
+                ScenarioKind.allFor("async"),
+                Set.of(FaultKind.KILL, FaultKind.STOP),
+                1000,
+                Probing.USUAL,
+                PATIENCE,
+                PATIENCE,
+                70,
+                List.of("--maxmemory", "24mb"));
 
         Report report = run(settings, place -> RondoNodes.commandLineAsUsersDo(), ChaosRun.Plan.scheduled(settings, 1));
 
@@ -99,7 +112,20 @@ class ChaosIT {
             Duration whole,
             Duration copies) {
         return new Settings(
-                7, seconds * 1000L, 3, mode, 8, 1600, scenarios, faults, 1000, Probing.USUAL, whole, copies, List.of());
+                7,
+                seconds * 1000L,
+                3,
+                mode,
+                8,
+                1600,
+                scenarios,
+                faults,
+                1000,
+                Probing.USUAL,
+                whole,
+                copies,
+                0,
+                List.of());
     }
 
     private static ChaosRun.Plan once(FaultKind kind) {

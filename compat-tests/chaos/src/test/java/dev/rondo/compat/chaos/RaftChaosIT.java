@@ -57,6 +57,7 @@ class RaftChaosIT {
                 Probing.ALL_RANGES,
                 PATIENCE,
                 PATIENCE,
+                0,
                 List.of());
         ChaosRun.Plan once = (cluster, probes) ->
                 new Repetition(cluster, probes::areServedSince, fault, 1, Duration.ZERO, settings.seed());

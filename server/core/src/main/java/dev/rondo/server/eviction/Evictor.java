@@ -4,6 +4,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.EvictionDebts;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
@@ -11,6 +12,7 @@ import dev.rondo.server.resp.ReplyWriter;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,20 +22,13 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It must be called with no slot locked. It takes one lock at a time and never waits for a lock.
  *   <li>It evicts only from slots that this node serves, and skips slots that a script occupies.
+ *   <li>A node with replicas evicts only its {@link EvictionDebts}. Otherwise the writes of other primaries would
+ *       drive out all of its own keys.
  *   <li>An eviction has the same consequences as a deletion by a command: an effect, a keyspace event, and
  *       notifications for clients that watch or cache the key.
  * </ul>
  */
 public final class Evictor {
-    /** Result of an attempt to make room. */
-    private enum Outcome {
-        /** There is room. */
-        DONE,
-        /** The time is over, or keys were in use. The request runs. Later requests and the background evict more. */
-        UNFINISHED,
-        /** No key may be evicted. */
-        FAILED
-    }
 
     /** Maximum delay of a request, even at the highest maxmemory-eviction-tenacity. */
     private static final long MAX_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -54,6 +49,7 @@ public final class Evictor {
 
     private final Databases databases;
     private final MemoryUse memory;
+    private final EvictionDebts debts;
     private final BooleanSupplier mayEvict;
     private final Clock clock;
     private final Call call;
@@ -76,36 +72,42 @@ public final class Evictor {
         this.mayEvict = mayEvict;
         databases = call.databases();
         memory = databases.memory();
+        debts = memory.debts();
         sampler = new SlotSampler(databases);
     }
 
     /** Whether room must be made before a request. */
     public boolean isNecessary() {
-        return memory.isOver() || memory.evictsForReplica();
+        return memory.isOver() || debts.isAnyOpen();
     }
 
     /**
-     * Evicts in proportion to a write, while the heap of this node or of a replica is full. The usual time for a
-     * request is too short if large values replace small ones. Unlike maxmemory, a heap can't be exceeded for a while.
+     * Evicts in proportion to a write, while this node is too full or has debts. The usual time for a request is too
+     * short if large values replace small ones.
      */
     public void keepPace(long writtenBytes) {
-        if (!lacksHeap() || !mayEvict.getAsBoolean()) {
+        if (!isBehind() || !mayEvict.getAsBoolean()) {
             return;
         }
         aheadBytes -= Math.min(PACE * (writtenBytes + KEY_OVERHEAD_BYTES), memory.clientLimitBytes());
         long aimBytes = evictedBytes - aheadBytes;
-        evictWhile(() -> evictedBytes < aimBytes && lacksHeap(), MAX_NS);
+        evictWhile(() -> evictedBytes < aimBytes && isBehind(), isTooFull() ? any -> true : debts::isOpenFor, MAX_NS);
         aheadBytes = Math.max(0, evictedBytes - aimBytes);
     }
 
     /** Evicts so many bytes, also if memory is not exhausted, as far as the time for a request allows. */
     public void evictBytes(long bytes) {
         long aimBytes = evictedBytes + bytes;
-        evictWhile(() -> evictedBytes < aimBytes && mayEvict.getAsBoolean(), MAX_NS);
+        evictWhile(() -> evictedBytes < aimBytes && mayEvict.getAsBoolean(), any -> true, MAX_NS);
     }
 
-    private boolean lacksHeap() {
-        return memory.evictsForReplica() || memory.isHeapFull();
+    private boolean isBehind() {
+        return debts.isAnyOpen() || isTooFull();
+    }
+
+    /** Unlike maxmemory, a heap can't be exceeded for a while. And debts can come late. */
+    private boolean isTooFull() {
+        return memory.evictsAlone() ? memory.isHeapFull() : memory.isOverfull();
     }
 
     /** Makes room before a request. Returns false if memory is exhausted and no key may be evicted. */
@@ -118,9 +120,18 @@ public final class Evictor {
      * this regularly. Returns false if memory is exhausted and no key may be evicted.
      */
     public boolean makeRoom(long budgetNs) {
-        Outcome outcome = mayEvict.getAsBoolean() ? evictWhile(memory::isOver, budgetNs) : Outcome.DONE;
-        memory.exceeds(outcome != Outcome.DONE);
-        return outcome != Outcome.FAILED;
+        if (!mayEvict.getAsBoolean()) {
+            memory.exceeds(false);
+            return true;
+        }
+        if (memory.evictsAlone() && memory.isOver()) {
+            evictWhile(memory::isOver, any -> true, budgetNs);
+        } else {
+            evictWhile(debts::isAnyOpen, debts::isOpenFor, budgetNs);
+        }
+        boolean isOver = memory.isOver();
+        memory.exceeds(isOver);
+        return !isOver || !memory.isFull();
     }
 
     static long budgetNs(int tenacity) {
@@ -131,55 +142,55 @@ public final class Evictor {
         return tenacity <= LOW_TENACITY ? NS_PER_LOW_TENACITY * tenacity : Math.min(MAX_NS, (long) most);
     }
 
-    private Outcome evictWhile(BooleanSupplier lacksRoom, long budgetNs) {
+    /** Ends early if the time is over, or if it finds only keys that are in use. */
+    private void evictWhile(BooleanSupplier lacksRoom, Predicate<Slot> from, long budgetNs) {
         if (!lacksRoom.getAsBoolean()) {
-            return Outcome.DONE;
+            return;
         }
         if (!memory.rules().equals(rules)) {
             rules = memory.rules();
             pool.clear(); // its scores belong to the old rules
         }
         if (!rules.policy().evicts()) {
-            return Outcome.FAILED;
+            return;
         }
         nowMs = clock.nowMs();
         long startNs = System.nanoTime();
         int vain = 0;
         do {
             if (!memory.hasKeys(rules.policy().isVolatileOnly())) {
-                return Outcome.FAILED;
+                return;
             }
-            sampler.prepare(rules.policy().isVolatileOnly(), vain == VAIN_ATTEMPTS_WITH_A_LIST);
-            vain = evictOne() ? 0 : vain + 1;
+            sampler.prepare(rules.policy().isVolatileOnly(), vain == VAIN_ATTEMPTS_WITH_A_LIST, from);
+            vain = evictOne(from) ? 0 : vain + 1;
             if (!lacksRoom.getAsBoolean()) {
-                return Outcome.DONE;
+                return;
             }
         } while (vain < MAX_VAIN_ATTEMPTS && System.nanoTime() - startNs < budgetNs);
-        return Outcome.UNFINISHED;
     }
 
-    private boolean evictOne() {
+    private boolean evictOne(Predicate<Slot> from) {
         if (rules.policy().isRandom()) {
-            EvictionCandidate any = sample();
+            EvictionCandidate any = sample(from);
             return any != null && evict(any);
         }
         for (int i = 0; i < rules.samples(); i++) {
-            EvictionCandidate candidate = sample();
+            EvictionCandidate candidate = sample(from);
             if (candidate != null) {
                 pool.offer(candidate);
             }
         }
         while (true) {
             EvictionCandidate best = pool.poll();
-            if (best == null || evict(best)) {
+            if (best == null || from.test(best.slot()) && evict(best)) {
                 return best != null;
             }
         }
     }
 
     /** Returns a random key that may be evicted; null if its slot is in use or has no such key left. */
-    private @Nullable EvictionCandidate sample() {
-        Slot slot = sampler.choose(random);
+    private @Nullable EvictionCandidate sample(Predicate<Slot> from) {
+        Slot slot = sampler.choose(random, from);
         if (slot == null || !slot.tryLock()) {
             return null;
         }
@@ -206,7 +217,9 @@ public final class Evictor {
             return call.commitAfter(() -> {
                 long beforeBytes = slot.bytes();
                 call.maintenance().evict(slot, entry);
-                evictedBytes += beforeBytes - slot.bytes();
+                long freedBytes = beforeBytes - slot.bytes();
+                evictedBytes += freedBytes;
+                debts.evicted(slot, freedBytes);
                 return true;
             });
         } finally {

@@ -4,6 +4,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ public final class SlotSampler {
 
     private static final int MIN_CHOICES = 64;
 
+    /** Maximum number of slots that one choice passes over because they are not wanted. */
+    private static final int MAX_UNWANTED = 32;
+
     private final Databases databases;
     private Slot[] slots = {};
     private long[] upTo = {}; // number of keys in this slot and all slots before it
@@ -33,24 +37,28 @@ public final class SlotSampler {
         this.databases = databases;
     }
 
-    /** Prepares for choices. Renews the list if it is outdated, or if {@code anew} is set. */
-    public void prepare(boolean onlyVolatile, boolean anew) {
+    /**
+     * Prepares for choices. Renews the list if it is outdated.
+     *
+     * @param anew whether choices have found nothing. The new list then has only the wanted slots, which may be rare
+     */
+    public void prepare(boolean onlyVolatile, boolean anew, Predicate<Slot> isWanted) {
         long nowNs = System.nanoTime();
         boolean stale = choicesLeft <= 0 || nowNs - listedAtNs > NEW_AFTER_NS;
         if (anew || stale || count == 0 || volatileOnly != onlyVolatile) {
             volatileOnly = onlyVolatile;
             listedAtNs = nowNs;
-            list();
+            list(anew ? isWanted : slot -> true);
         }
     }
 
-    private void list() {
+    private void list(Predicate<Slot> isWanted) {
         count = 0;
         long keys = 0;
         for (Keyspace keyspace : databases.existing()) {
             for (Slot slot = keyspace.nextWithKeys(0); slot != null; slot = keyspace.nextWithKeys(slot.index() + 1)) {
                 int candidates = volatileOnly ? slot.expiring() : slot.size();
-                if (candidates > 0 && slot.isPrimary()) {
+                if (candidates > 0 && slot.isPrimary() && isWanted.test(slot)) {
                     keys += candidates;
                     add(slot, keys);
                 }
@@ -70,13 +78,19 @@ public final class SlotSampler {
         upTo[count++] = keys;
     }
 
-    /** A random slot; null if there is none. */
-    public @Nullable Slot choose(RandomGenerator random) {
+    /** A random slot that is wanted; null if none was found. */
+    public @Nullable Slot choose(RandomGenerator random, Predicate<Slot> isWanted) {
         if (count == 0) {
             return null;
         }
         choicesLeft--;
-        int place = Arrays.binarySearch(upTo, 0, count, random.nextLong(upTo[count - 1]) + 1);
-        return slots[place < 0 ? -place - 1 : place];
+        for (int i = 0; i < MAX_UNWANTED; i++) {
+            int place = Arrays.binarySearch(upTo, 0, count, random.nextLong(upTo[count - 1]) + 1);
+            Slot slot = slots[place < 0 ? -place - 1 : place];
+            if (isWanted.test(slot)) {
+                return slot;
+            }
+        }
+        return null;
     }
 }

@@ -8,16 +8,9 @@ package dev.rondo.server.keyspace;
  * @param tenacity maxmemory-eviction-tenacity: how long evictions may delay one request, from 0 to 100
  * @param lfuLogFactor lfu-log-factor: how slowly the counters of frequently used keys grow
  * @param lfuDecayMinutes lfu-decay-time: minutes without a use after which a counter drops by one; 0 = never
- * @param leavesCopiesOut whether replicas of slots that other nodes serve don't count towards the limit
  */
 public record EvictionRules(
-        long maxBytes,
-        EvictionPolicy policy,
-        int samples,
-        int tenacity,
-        int lfuLogFactor,
-        int lfuDecayMinutes,
-        boolean leavesCopiesOut) {
+        long maxBytes, EvictionPolicy policy, int samples, int tenacity, int lfuLogFactor, int lfuDecayMinutes) {
     /** Redis's defaults: no limit, no eviction. */
-    public static final EvictionRules NONE = new EvictionRules(0, EvictionPolicy.NOEVICTION, 5, 10, 10, 1, true);
+    public static final EvictionRules NONE = new EvictionRules(0, EvictionPolicy.NOEVICTION, 5, 10, 10, 1);
 }

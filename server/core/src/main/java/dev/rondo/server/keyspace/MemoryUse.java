@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.jvm.EstimatedSum;
 import dev.rondo.server.resp.MemoryBudget;
+import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,13 +15,23 @@ import java.util.random.RandomGenerator;
  * counts, and the limits. Slots report each change under their own lock. Sums may be a moment old. Thread-safe.
  *
  * <ul>
- *   <li>Keys and stored scripts count for maxmemory, and for the limit of the heap. Beyond these, keys are evicted.
+ *   <li>Keys, replicas and stored scripts count for the {@linkplain #limitBytes limit}. Beyond it, keys are evicted.
  *   <li>Clients, running scripts and reservations get the rest of the heap and its headroom. They never evict keys.
  *   <li>In a cluster, writes must also stay within the {@linkplain #allowGrowthTo allowance} of the nodes that apply
  *       them.
  * </ul>
  */
 public final class MemoryUse implements MemoryBudget {
+    /** Who evicts when this node is above its limit. */
+    public enum Evictors {
+        /** This node has no replicas. It evicts at once. */
+        ALONE,
+        /** This node has replicas, but their primaries can't evict. It evicts what its {@link EvictionDebts} say. */
+        ONLY_THIS_NODE,
+        /** The primaries of its replicas evict their shares too. */
+        ALL_PRIMARIES
+    }
+
     /** The step of each {@link EstimatedSum}. With it, the bound of a sum is about 16 MB above the sum. */
     private static final long STEP_BYTES = 64 << 10;
     /** How far a request that was admitted may exceed the allowance. So usual transactions never fail in the middle. */
@@ -29,6 +40,10 @@ public final class MemoryUse implements MemoryBudget {
     /** The part of the limit that new replicas may fill. */
     public static final int WATERMARK_PERCENT = 90;
 
+    /** Other primaries learn late that a node is full. So it may exceed its limit by the limit divided by this. */
+    private static final int TOLERANCE_DIVISOR = 32;
+
+    private final EvictionDebts debts = new EvictionDebts();
     private final SyncBudget syncBudget = new SyncBudget(this);
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
     private final EstimatedSum served = new EstimatedSum(STEP_BYTES);
@@ -42,7 +57,9 @@ public final class MemoryUse implements MemoryBudget {
     private volatile long headroomBytes;
     private volatile long maxGrowthBytes = Long.MAX_VALUE;
     private volatile long maxWriteBytes = Long.MAX_VALUE;
-    private volatile boolean isReplicaOverfull;
+    private volatile Evictors evictors = Evictors.ALONE;
+    private volatile BitSet fullSlots = new BitSet();
+    private volatile long nominalHeapBytes = Long.MAX_VALUE;
     private volatile boolean hasRunOut;
     private volatile long peakBytes;
     private volatile long logBytes;
@@ -114,6 +131,10 @@ public final class MemoryUse implements MemoryBudget {
         peakBytes = Math.max(peakBytes, usedBytes());
     }
 
+    public long otherBytes() {
+        return otherBytes;
+    }
+
     /** Records the size of the Raft logs. They take room in the heap, but don't count as memory in use. */
     public void logBytes(long bytes) {
         logBytes = bytes;
@@ -150,8 +171,23 @@ public final class MemoryUse implements MemoryBudget {
 
     /** The limit for {@link #storedBytes}: maxmemory, or what the heap can hold if that is less. */
     public long limitBytes() {
+        return withinMaxmemory(heapBytes);
+    }
+
+    /** As {@link #limitBytes}, without the measurements of the heap. So it is steady, and equal on equal nodes. */
+    public long nominalLimitBytes() {
+        return withinMaxmemory(nominalHeapBytes);
+    }
+
+    private long withinMaxmemory(long bytes) {
         long maxBytes = rules.maxBytes();
-        return Math.max(1, maxBytes > 0 ? Math.min(maxBytes, heapBytes) : heapBytes);
+        return Math.max(1, maxBytes > 0 ? Math.min(maxBytes, bytes) : bytes);
+    }
+
+    /** The limit, plus what the writes of other primaries usually add before these primaries react. */
+    public long toleratedBytes() {
+        long limitBytes = limitBytes();
+        return limitBytes + Math.min(limitBytes / TOLERANCE_DIVISOR, Long.MAX_VALUE - limitBytes);
     }
 
     /** The level up to which this node takes new replicas. */
@@ -170,9 +206,9 @@ public final class MemoryUse implements MemoryBudget {
         return syncBudget;
     }
 
-    /** Bytes of entries that don't count towards the limit. */
-    public long uncountedBytes() {
-        return rules.leavesCopiesOut() ? copies.exact() : 0;
+    /** Sets what the heap can hold if the JVM needs no more for itself than usual. */
+    public void nominalHeapBytes(long bytes) {
+        nominalHeapBytes = bytes;
     }
 
     /** Sets how much of the heap is still there for clients and replication when it is full. */
@@ -187,22 +223,41 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Whether the heap is full, regardless of the configured limit. */
     public boolean isHeapFull() {
-        return isAbove(heapBytes, true);
+        return isAbove(heapBytes);
     }
 
-    /** Whether the data takes more than half of the headroom. Then the evictions of this node are not enough. */
+    /** Whether the heap is full, and not merely until the next evictions of a cache. */
+    public boolean lacksHeap() {
+        return isHeapFull() && (evictsAlone() || !isCache() || isOverfull());
+    }
+
+    /** Whether this node stores more than it {@linkplain #toleratedBytes tolerates}. */
     public boolean isOverfull() {
-        return freeBytes() < headroomBytes / 2;
+        return isAbove(toleratedBytes());
     }
 
-    /** Records whether a replica of this node is {@linkplain #isOverfull overfull}. */
-    public void replicaOverfull(boolean yes) {
-        isReplicaOverfull = yes;
+    /** What this node must evict for the owners of its slots. */
+    public EvictionDebts debts() {
+        return debts;
     }
 
-    /** Whether writes must evict keys to make room on a replica. */
-    public boolean evictsForReplica() {
-        return isReplicaOverfull && rules.policy().evicts();
+    public void evictors(Evictors who) {
+        evictors = who;
+    }
+
+    /** Whether this node must evict all that exceeds its limit at once. */
+    public boolean evictsAlone() {
+        return evictors == Evictors.ALONE;
+    }
+
+    /** Sets the slots with a replica on a {@linkplain #isFull full} node. The set must not change any more. */
+    public void fullSlots(BitSet slots) {
+        fullSlots = slots;
+    }
+
+    /** Whether a slot must not grow, because one of its replicas has no room. */
+    public boolean hasFullReplica(Slot slot) {
+        return fullSlots.get(slot.index());
     }
 
     /** What the stored data leaves of the heap and its headroom. Negative if it takes more. */
@@ -275,7 +330,7 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Whether this node and its replicas can store {@code bytes} more for a request that was admitted. */
     public boolean mayGrowBy(long bytes) {
-        return isAllowed(bytes - OVERDRAFT_BYTES) && !isAbove(hardLimitBytes() - bytes, true);
+        return isAllowed(bytes - OVERDRAFT_BYTES) && !isAbove(hardLimitBytes() - bytes);
     }
 
     /** Whether the allowance covers {@code bytes} more. As fast as {@link #isOver}. */
@@ -299,20 +354,25 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Whether memory use exceeds the configured limit or fills the heap. */
     public boolean isOver() {
-        EvictionRules now = rules;
-        return isHeapFull() || now.maxBytes() > 0 && isAbove(now.maxBytes(), !now.leavesCopiesOut());
+        return isAbove(limitBytes());
     }
 
     /** Every request asks this. Far below the limit, it reads nothing that other threads write for each request. */
-    private boolean isAbove(long limitBytes, boolean withCopies) {
+    private boolean isAbove(long limitBytes) {
         long roomBytes = limitBytes - otherBytes;
-        return served.atMost() + (withCopies ? copies.atMost() : 0) > roomBytes
-                && served.exact() + (withCopies ? copies.exact() : 0) > roomBytes;
+        return served.atMost() + copies.atMost() > roomBytes && dataBytes() > roomBytes;
     }
 
-    /** Whether memory use exceeds the limit and no key may be evicted, or the allowance is used up. */
-    public boolean isExhausted() {
-        return !isAllowed(0) || isOver() && !mayEvict();
+    /** Whether memory use exceeds the limit, and no eviction will change that. */
+    public boolean isFull() {
+        return isOver()
+                && !mayEvict()
+                && !(evictors == Evictors.ALL_PRIMARIES && rules.policy().evicts());
+    }
+
+    /** Whether a slot must not grow, because one of its owners is full or the allowance is used up. */
+    public boolean isExhausted(Slot slot) {
+        return !isAllowed(0) || isFull() || hasFullReplica(slot);
     }
 
     /** Whether there are keys that the policy evicts. */

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A new replica must fit below the {@linkplain MemoryUse#watermarkBytes watermark}. The rest is for writes.
- *   <li>A replica that the node had before must fit below the limit. Otherwise a restart would cost replicas.
- *   <li>A cache takes each replica that fits below the limit, because its writes make room for themselves.
+ *   <li>A replica that catches up may use that rest, up to the {@linkplain MemoryUse#toleratedBytes tolerance} of the
+ *       limit. Writes could have taken the node as far, and a short interruption must not cost replicas.
+ *   <li>A cache may do so for each replica, because its writes make room for themselves.
  * </ul>
  */
 public final class SyncBudget {
@@ -35,8 +36,9 @@ public final class SyncBudget {
     }
 
     private final MemoryUse memory;
-    private long reservedBytes; // guarded by this, like the field below
+    private long reservedBytes; // guarded by this, like the fields below
     private long refusals;
+    private boolean wantsRoom;
 
     SyncBudget(MemoryUse memory) {
         this.memory = memory;
@@ -48,7 +50,7 @@ public final class SyncBudget {
      * @param isNew whether the syncs are for replicas that this node did not have before
      */
     public synchronized long roomBytes(boolean isNew) {
-        long mostBytes = isNew && !memory.isCache() ? memory.watermarkBytes() : memory.limitBytes();
+        long mostBytes = isNew && !memory.isCache() ? memory.watermarkBytes() : memory.toleratedBytes();
         return Math.max(0, mostBytes - memory.storedBytes() - reservedBytes);
     }
 
@@ -70,9 +72,22 @@ public final class SyncBudget {
     /** Counts data of another node that was refused for lack of memory. */
     public synchronized void countRefusal() {
         refusals++;
+        requestRoom();
     }
 
-    /** The number of refusals since the start. While it grows, a cache makes room down to its watermark. */
+    /** Says that a sync still waits. A cache then evicts down to its watermark for a few seconds. */
+    public synchronized void requestRoom() {
+        wantsRoom = true;
+    }
+
+    /** Whether a sync has lacked room since the last call of this method. */
+    public synchronized boolean takeRoomRequest() {
+        boolean wanted = wantsRoom;
+        wantsRoom = false;
+        return wanted;
+    }
+
+    /** The number of refusals since the start. */
     public synchronized long refusals() {
         return refusals;
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class LruLfuClockTest {
     private static final long MINUTE_MS = 60_000;
-    private static final EvictionRules LFU = new EvictionRules(0, EvictionPolicy.ALLKEYS_LFU, 5, 10, 10, 1, true);
+    private static final EvictionRules LFU = new EvictionRules(0, EvictionPolicy.ALLKEYS_LFU, 5, 10, 10, 1);
 
     @Property
     void aTimeIsReadBackAsIdleSeconds(

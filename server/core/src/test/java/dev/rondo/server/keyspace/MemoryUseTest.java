@@ -2,6 +2,8 @@ package dev.rondo.server.keyspace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.datatype.DataTypes;
@@ -15,8 +17,8 @@ class MemoryUseTest {
     private final MemoryUse memory = databases.memory();
     private final Slot slot = Locked.lock(databases.get(0)).slot(3);
 
-    private static EvictionRules limit(long bytes, boolean leavesCopiesOut) {
-        return new EvictionRules(bytes, EvictionPolicy.ALLKEYS_LRU, 5, 10, 10, 1, leavesCopiesOut);
+    private static EvictionRules limit(long bytes) {
+        return new EvictionRules(bytes, EvictionPolicy.ALLKEYS_LRU, 5, 10, 10, 1);
     }
 
     private Entry add(String key, int bytes) {
@@ -41,9 +43,9 @@ class MemoryUseTest {
     void aLargeLimitIsExactToTheByte() {
         add("a", 1000);
         memory.other(1L << 30);
-        memory.rules(limit(memory.usedBytes(), true));
+        memory.rules(limit(memory.usedBytes()));
         assertFalse(memory.isOver());
-        memory.rules(limit(memory.usedBytes() - 1, true));
+        memory.rules(limit(memory.usedBytes() - 1));
         assertTrue(memory.isOver());
     }
 
@@ -59,20 +61,28 @@ class MemoryUseTest {
     }
 
     @Test
-    void copiesOfWhatOthersServeCountOnlyIfThatIsWanted() {
+    void replicasCountForTheLimitButCannotBeEvicted() {
         slot.setExpiry(add("a", 1000), 5);
-        memory.rules(limit(500, true));
+        memory.rules(limit(500));
         assertTrue(memory.isOver());
         assertTrue(memory.hasKeys(true));
         slot.become(Slot.Role.REPLICA, true);
-        assertFalse(memory.isOver());
+        assertTrue(memory.isFull());
         assertFalse(memory.hasKeys(true));
-        assertEquals(memory.dataBytes(), memory.uncountedBytes());
-        memory.rules(limit(500, false));
-        assertTrue(memory.isOver());
-        assertEquals(0, memory.uncountedBytes());
         slot.become(Slot.Role.PRIMARY, true);
         assertTrue(memory.hasKeys(true));
+    }
+
+    @Test
+    void syncsUnderWayShareTheRoomBelowTheWatermark() {
+        memory.heapBytes(1000);
+        SyncBudget budget = memory.syncBudget();
+        try (SyncBudget.Reservation first = budget.tryReserve(600, true)) {
+            assertNotNull(first);
+            assertNull(budget.tryReserve(301, true));
+            assertTrue(budget.roomBytes(false) >= 400, "a replica that catches up may pass the watermark");
+        }
+        assertEquals(900, budget.roomBytes(true));
     }
 
     @Test
@@ -84,11 +94,11 @@ class MemoryUseTest {
             Locked.lock(databases.get(1).slot(7)).add(Ascii.bytes("k" + i), 1L);
         }
         SlotSampler sampler = new SlotSampler(databases);
-        sampler.prepare(false, true);
+        sampler.prepare(false, true, any -> true);
         SplittableRandom random = new SplittableRandom(5);
         int first = 0;
         for (int i = 0; i < 10_000; i++) {
-            first += sampler.choose(random) == slot ? 1 : 0;
+            first += sampler.choose(random, any -> true) == slot ? 1 : 0;
         }
         assertEquals(9000, first, 200);
     }

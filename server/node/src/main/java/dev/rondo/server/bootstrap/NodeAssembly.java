@@ -150,6 +150,9 @@ final class NodeAssembly {
                 new DataTypes(hooks.types()));
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
+        if (clustered) {
+            heap.tick(); // the first report and the first syncs need the limit
+        }
         this.replayer = new Replayer(databases, () -> node().commands(), stats);
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(clustered), this::holdBack);
         this.cluster = clustered ? rollback.add(clusterService(databases), ClusterService::close) : null;

@@ -11,6 +11,7 @@ import dev.rondo.membership.group.Cluster;
 import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.membership.group.LinkCut;
 import dev.rondo.membership.group.LinkStats;
+import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.routing.ClientRouting;
@@ -18,6 +19,7 @@ import dev.rondo.server.cluster.routing.ClusterOwnership;
 import dev.rondo.server.cluster.routing.MaintenanceNotifications;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.cluster.table.AwayMembers;
+import dev.rondo.server.cluster.table.MemoryReporter;
 import dev.rondo.server.cluster.table.PlannerAuthority;
 import dev.rondo.server.cluster.table.SlotDisk;
 import dev.rondo.server.cluster.table.SlotInventoryCollector;
@@ -71,6 +73,7 @@ public final class ClusterService implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterService.class);
     private static final long RETRY_MS = 500;
     private static final long FORGET_PERIOD_MS = 1000;
+    private static final long MEMORY_PERIOD_MS = 1000;
     /** How often a node looks for slots that have moved. */
     private static final long NOTICES_PERIOD_MS = 500;
     /**
@@ -84,6 +87,7 @@ public final class ClusterService implements AutoCloseable {
     private final Replication replication;
     private final SlotTableApplier roles;
     private final SlotInventoryCollector heldSlots;
+    private final MemoryReporter memoryReporter;
     private final CompletableFuture<Cluster> cluster = new CompletableFuture<>();
     private final Transport transport;
     private final DirectMessages directMessages;
@@ -157,6 +161,7 @@ public final class ClusterService implements AutoCloseable {
                 messages);
         this.roles = new SlotTableApplier(self.id(), replication, this::table, System::nanoTime, slotLeft);
         this.heldSlots = new SlotInventoryCollector(replication);
+        this.memoryReporter = new MemoryReporter(keyspace, replication.refusedSyncs());
         this.clientRouting = new ClientRouting(
                 self,
                 this::table,
@@ -196,6 +201,7 @@ public final class ClusterService implements AutoCloseable {
         tasks.repeat(() -> upgrade.retry(bus::execute), RETRY_MS);
         tasks.repeat(authority::retry, RETRY_MS);
         tasks.repeat(clientRouting::lookWhoIsGone, RETRY_MS);
+        tasks.repeat(this::reportMemory, MEMORY_PERIOD_MS);
         tasks.repeat(this::forgetDeletions, FORGET_PERIOD_MS);
         tasks.repeat(this::announceMoves, NOTICES_PERIOD_MS);
     }
@@ -321,6 +327,12 @@ public final class ClusterService implements AutoCloseable {
     /** How often this node has given up its slots because it was stuck. */
     public long withdrawals() {
         return withdrawal.count();
+    }
+
+    private void reportMemory() {
+        if (memoryReporter.hasNews()) {
+            bus().inventoryChanged();
+        }
     }
 
     /** Forgets old deletions, unless this node may have been away without knowing it. */
@@ -576,6 +588,11 @@ public final class ClusterService implements AutoCloseable {
         @Override
         public SlotInventory slotInventory() {
             return heldSlots.slotInventory();
+        }
+
+        @Override
+        public MemoryReport memory() {
+            return memoryReporter.report();
         }
 
         @Override

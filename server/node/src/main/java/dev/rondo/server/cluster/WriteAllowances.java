@@ -1,11 +1,11 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
-import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.proto.AllowanceProtos.Report;
 import java.util.HashMap;
 import java.util.List;
@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       That memory is not free.
  *   <li>A grant is a limit for the primary's {@linkplain MemoryUse#growthBytes growth}: its reported growth plus a
  *       share. So a report may be lost or repeated.
- *   <li>A replica can't evict the keys of its primaries. So it tells its primaries when it is overfull, and they evict
- *       keys.
+ *   <li>Grants protect the heap. The same reports keep nodes within their limits; see {@link OwnerLimits}.
  *   <li>A node that is gone or silent holds nobody back.
  * </ul>
  *
@@ -45,30 +44,7 @@ final class WriteAllowances {
     private static final long QUIET_PERIOD_MS = 100;
     private static final long BUSY_PERIOD_MS = 10;
 
-    /** Some slots, and the size of their entries on one node. */
-    private record Portion(int slots, long bytes) {
-        static final Portion NONE = new Portion(0, 0);
-
-        Portion plus(Portion other) {
-            return new Portion(slots + other.slots, bytes + other.bytes);
-        }
-    }
-
     private record Received(Report report, long atNs) {}
-
-    /**
-     * The memory of this node at one moment.
-     *
-     * @param replicated the slots that this node serves, by replica
-     * @param followed the slots that this node has complete replicas of, by primary
-     */
-    private record Measurement(
-            SlotTable table,
-            long growthBytes,
-            long freeBytes,
-            Map<NodeId, Portion> replicated,
-            Map<NodeId, Portion> followed,
-            long atNs) {}
 
     private final Member self;
     private final Keyspace keyspace;
@@ -76,7 +52,8 @@ final class WriteAllowances {
     private final BiConsumer<NodeId, Report> bus;
     private final LongSupplier nanoTime;
     private final Map<NodeId, Received> peers = new HashMap<>(); // guarded by this, like the fields below
-    private @Nullable Measurement last; // null before the first tick
+    private final OwnerLimits limits;
+    private @Nullable MemoryMeasurement last; // null before the first tick
     private long reportedShareBytes;
     private boolean isBusy; // whether the last report was due before its time
 
@@ -87,74 +64,50 @@ final class WriteAllowances {
         this.memory = keyspace.memory();
         this.bus = bus;
         this.nanoTime = nanoTime;
+        this.limits = new OwnerLimits(Identity.of(self), memory, nanoTime.getAsLong());
     }
 
-    /** The time until the next tick. It is short while memory changes fast, so that grants come in time. */
+    /** The time until the next tick. It is short while memory changes fast or is full, so that news come in time. */
     synchronized long periodMs() {
-        return isBusy ? BUSY_PERIOD_MS : QUIET_PERIOD_MS;
+        return isBusy || memory.isOver() ? BUSY_PERIOD_MS : QUIET_PERIOD_MS;
     }
 
     /** Measures and reports, if there is news. One thread must call it after each {@link #periodMs}. */
     void tick(SlotTable table, List<Member> reachable) {
         if (isDue(table)) {
-            adopt(measure(table), reachable).forEach(bus);
+            measure(table, reachable).forEach(bus);
         }
     }
 
     private synchronized boolean isDue(SlotTable table) {
-        if (last == null || !last.table.equals(table) || nanoTime.getAsLong() - last.atNs >= REPEAT_NS) {
+        if (last == null || !last.table().equals(table) || nanoTime.getAsLong() - last.atNs() >= REPEAT_NS) {
             return true;
         }
-        long grownBytes = Math.abs(memory.growthBytes() - last.growthBytes);
+        long nowNs = nanoTime.getAsLong();
+        if (limits.hasNews(nowNs - last.atNs() < TimeUnit.MILLISECONDS.toNanos(QUIET_PERIOD_MS), nowNs)) {
+            return true;
+        }
+        long grownBytes = Math.abs(memory.growthBytes() - last.growthBytes());
         long shareChange = Math.abs(shareBytes(last, memory.freeBytes()) - reportedShareBytes);
         return grownBytes > 0 && !memory.isAllowed(CHANGE_DIVISOR * grownBytes)
                 || shareChange > Math.abs(reportedShareBytes) / CHANGE_DIVISOR;
     }
 
-    /** Reads the growth first and the free memory last. So a concurrent write may count twice, but is never missed. */
-    private Measurement measure(SlotTable table) {
-        long growthBytes = memory.growthBytes();
-        Map<NodeId, Portion> replicated = new HashMap<>();
-        Map<NodeId, Portion> followed = new HashMap<>();
-        for (SlotTable.Range range : table.ranges()) {
-            List<Member> owners = range.owners();
-            int rank = table.ownerIndex(self.id(), range.first());
-            if (rank > 0) {
-                followed.merge(owners.get(0).id(), completeSlots(range), Portion::plus);
-            } else if (rank == 0 && owners.size() > 1) {
-                Portion served = completeSlots(range);
-                owners.subList(1, owners.size())
-                        .forEach(replica -> replicated.merge(replica.id(), served, Portion::plus));
-            }
-        }
-        return new Measurement(table, growthBytes, memory.freeBytes(), replicated, followed, nanoTime.getAsLong());
-    }
-
-    private Portion completeSlots(SlotTable.Range range) {
-        int slots = 0;
-        long bytes = 0;
-        for (int index = range.first(); index <= range.last(); index++) {
-            Slot slot = keyspace.slot(index);
-            if (slot.isServed() || slot.isInSync()) {
-                slots++;
-                bytes += slot.bytes();
-            }
-        }
-        return new Portion(slots, bytes);
-    }
-
     /** Returns the reports for the other nodes. */
-    private synchronized Map<NodeId, Report> adopt(Measurement now, List<Member> reachable) {
-        boolean hasGrown = last == null || last.growthBytes != now.growthBytes;
-        isBusy = last != null && now.atNs - last.atNs < REPEAT_NS;
+    private synchronized Map<NodeId, Report> measure(SlotTable table, List<Member> reachable) {
+        limits.beginMeasurement(nanoTime.getAsLong());
+        MemoryMeasurement now = MemoryMeasurement.of(self.id(), keyspace, table, nanoTime.getAsLong());
+        boolean hasGrown = last == null || last.growthBytes() != now.growthBytes();
+        isBusy = last != null && now.atNs() - last.atNs() < REPEAT_NS;
         last = now;
         Set<NodeId> others = reachable.stream()
                 .map(Member::id)
                 .filter(id -> !id.equals(self.id()))
                 .collect(Collectors.toSet());
         peers.keySet().retainAll(others);
-        peers.values().removeIf(peer -> now.atNs - peer.atNs >= VALID_NS);
-        reportedShareBytes = shareBytes(now, now.freeBytes);
+        peers.values().removeIf(peer -> now.atNs() - peer.atNs >= VALID_NS);
+        reportedShareBytes = shareBytes(now, now.freeBytes());
+        limits.request(now, this::reportOf);
         applyGrants(now, reportedShareBytes);
         Map<NodeId, Report> reports = new HashMap<>();
         others.forEach(id -> reports.put(id, reportFor(now, id, reportedShareBytes, hasGrown || grantOf(id) == null)));
@@ -170,44 +123,51 @@ final class WriteAllowances {
     }
 
     private synchronized @Nullable Report note(NodeId from, Report report) {
+        limits.noteChange(reportOf(from), report);
         Received before = peers.put(from, new Received(report, nanoTime.getAsLong()));
         if (last == null) {
             return null;
         }
-        long shareBytes = shareBytes(last, last.freeBytes);
+        long shareBytes = shareBytes(last, last.freeBytes());
         applyGrants(last, shareBytes);
         boolean isNew = before == null || before.report.getIncarnation() != report.getIncarnation();
         return report.getWantsAnswer() || isNew ? reportFor(last, from, shareBytes, false) : null;
     }
 
-    private Report reportFor(Measurement own, NodeId id, long shareBytes, boolean wantsAnswer) {
+    private Report reportFor(MemoryMeasurement own, NodeId id, long shareBytes, boolean wantsAnswer) {
         Received peer = peers.get(id);
-        Portion replicated = own.replicated.getOrDefault(id, Portion.NONE);
+        Portion replicated = own.replicated().getOrDefault(id, Portion.NONE);
         return Report.newBuilder()
                 .setIncarnation(self.incarnation())
-                .setGrowthBytes(own.growthBytes)
-                .setReplicatedSlots(replicated.slots)
+                .setGrowthBytes(own.growthBytes())
+                .setReplicatedSlots(replicated.completeSlots)
                 .setReplicatedBytes(replicated.bytes)
                 .setGrantee(peer == null ? 0 : peer.report.getIncarnation())
                 .setGrantedBytes(peer == null ? 0 : peer.report.getGrowthBytes() + shareBytes)
                 .setShareBytes(shareBytes)
-                .setOverfull(memory.isOverfull())
+                .setOverfull(memory.isOver())
+                .setEviction(limits.reportFor(new Identity(id, reportOf(id).getIncarnation()), replicated))
                 .setWantsAnswer(wantsAnswer)
                 .build();
     }
 
     /** What each primary may add to this node. Negative if this node has too much already. */
-    private long shareBytes(Measurement own, long freeBytes) {
+    private long shareBytes(MemoryMeasurement own, long freeBytes) {
         long unappliedBytes = 0;
         for (Map.Entry<NodeId, Received> peer : peers.entrySet()) {
             Report there = peer.getValue().report;
-            Portion here = own.followed.getOrDefault(peer.getKey(), Portion.NONE);
-            if (there.getReplicatedSlots()
-                    == here.slots) { // otherwise slots are moving, and the sizes can't be compared
+            Portion here = own.followed().getOrDefault(peer.getKey(), Portion.NONE);
+            // While slots are moving, the sizes can't be compared.
+            if (there.getReplicatedSlots() == here.completeSlots) {
                 unappliedBytes += Math.max(0, there.getReplicatedBytes() - here.bytes);
             }
         }
-        return (freeBytes - unappliedBytes) / (own.table.members().size() + 1);
+        return (freeBytes - unappliedBytes) / (own.table().members().size() + 1);
+    }
+
+    private Report reportOf(NodeId id) {
+        Received peer = peers.get(id);
+        return peer == null ? Report.getDefaultInstance() : peer.report;
     }
 
     /** The last report of a node, if it has a grant for this run of this node. */
@@ -217,17 +177,15 @@ final class WriteAllowances {
     }
 
     /** Limits the writes of this node by the smallest grant. The node gets a share of its own heap, like the others. */
-    private void applyGrants(Measurement own, long ownShareBytes) {
-        memory.replicaOverfull(own.replicated.keySet().stream()
-                .map(this::grantOf)
-                .anyMatch(grant -> grant != null && grant.getOverfull()));
-        if (own.replicated.isEmpty() && own.followed.isEmpty()) {
+    private void applyGrants(MemoryMeasurement own, long ownShareBytes) {
+        limits.obey(own, this::reportOf);
+        if (own.replicated().isEmpty() && own.followed().isEmpty()) {
             memory.allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
             return;
         }
-        long totalBytes = own.growthBytes + ownShareBytes;
+        long totalBytes = own.growthBytes() + ownShareBytes;
         long atOnceBytes = ownShareBytes;
-        for (NodeId replica : own.replicated.keySet()) {
+        for (NodeId replica : own.replicated().keySet()) {
             Report grant = grantOf(replica);
             if (grant != null) {
                 totalBytes = Math.min(totalBytes, grant.getGrantedBytes());

@@ -330,7 +330,7 @@ public final class Config {
 
     // ---- memory and eviction ----
 
-    /** Maximum bytes of data; 0 = only the heap limits it. */
+    /** Maximum bytes of data on this node, replicas included; 0 = only the heap limits it. */
     public static final Directive<Long> MAX_MEMORY = add(ofNode("maxmemory", 0L, anyBytes()));
 
     /** Maximum for all client buffers, in bytes or percent of {@code maxmemory}; 0 = half of the heap. */
@@ -358,9 +358,6 @@ public final class Config {
     public static final Directive<Integer> LFU_LOG_FACTOR = add(live("lfu-log-factor", 10, integer(0, MOST)));
     /** Idle minutes that lower an LFU counter by one. */
     public static final Directive<Integer> LFU_DECAY_TIME = add(live("lfu-decay-time", 1, integer(0, MOST)));
-    /** Don't count this node's replicas for {@code maxmemory}. */
-    public static final Directive<Boolean> REPLICA_IGNORE_MAX_MEMORY =
-            add(live("replica-ignore-maxmemory", true, yesNo()).alias("slave-ignore-maxmemory"));
 
     // ---- persistence ----
 

@@ -158,6 +158,7 @@ final class StockDirectives {
                                 "writes always go to the slot's primary, and clients are sent there; leave it out")
                         .alias("slave-read-only"),
                 withoutEffect("replica-serve-stale-data", true, yesNo()).alias("slave-serve-stale-data"),
+                withoutEffect("replica-ignore-maxmemory", true, yesNo()).alias("slave-ignore-maxmemory"),
                 withoutEffect("replica-lazy-flush", false, yesNo()).alias("slave-lazy-flush"),
                 withoutEffect("replica-priority", 100, integer(0, MOST)).alias("slave-priority"),
                 withoutEffect("replica-announced", true, yesNo()),

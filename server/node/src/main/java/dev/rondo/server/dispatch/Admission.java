@@ -96,7 +96,7 @@ final class Admission {
         return AllowanceGate.needsMemory(client, spec) && allowance.holdsBack(client, arguments);
     }
 
-    /** Whether memory was exhausted when the present request began, also after any eviction. */
+    /** Whether memory was exhausted for the present request, here or on a replica, also after any eviction. */
     boolean isOutOfMemory() {
         return outOfMemory;
     }
@@ -292,6 +292,7 @@ final class Admission {
         if (isInDoubt(client, arguments)) { // a replica that the others have excluded is outdated too
             return Verdict.SUSPENDED;
         }
+        outOfMemory |= memory.hasFullReplica(slot);
         Verdict growth = admitGrowth(client, spec, use.grows(), reply);
         if (growth != Verdict.RUNS || !use.writes()) {
             return growth;

@@ -50,14 +50,14 @@ final class AllowanceGate {
         boolean mayEvict = memory.mayEvict() && EVICTED_PER_BYTE * bytes <= memory.servedBytes() / MAX_EVICTED_DIVISOR;
         long nowNs = System.nanoTime();
         if (client.lacksAllowanceSinceNs() == 0) {
-            if (!mayEvict && (!fitsShare || memory.isOver())) {
+            if (!mayEvict && (!fitsShare || memory.isFull())) {
                 return false;
             }
             client.lacksAllowanceSinceNs(nowNs | 1);
             if (!fitsShare) {
                 evictor.evictBytes(EVICTED_PER_BYTE * bytes);
             }
-        } else if (nowNs - client.lacksAllowanceSinceNs() > MAX_WAIT_NS || memory.isOver() && !memory.mayEvict()) {
+        } else if (nowNs - client.lacksAllowanceSinceNs() > MAX_WAIT_NS || memory.isFull()) {
             return false;
         }
         Connection connection = client.connection();

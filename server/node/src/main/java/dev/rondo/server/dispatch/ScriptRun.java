@@ -344,7 +344,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (unable != null) {
             return "-" + unable;
         }
-        if (spec.is(Flag.DENYOOM) && (!mayGrow || runner.memory().isHeapFull())) {
+        if (spec.is(Flag.DENYOOM) && (!mayGrow || runner.memory().lacksHeap())) {
             return "-" + Errors.OUT_OF_MEMORY;
         }
         mayGrow |= spec.is(Flag.WRITE); // a script that has begun to write may finish

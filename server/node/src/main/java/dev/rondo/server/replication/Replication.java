@@ -25,6 +25,7 @@ import dev.rondo.server.replication.primary.ReplicationProgress;
 import dev.rondo.server.replication.protocol.EffectApplier;
 import dev.rondo.server.replication.protocol.SyncRequest;
 import dev.rondo.server.replication.protocol.Term;
+import dev.rondo.server.replication.replica.RefusedSyncs;
 import dev.rondo.server.replication.replica.ReplicaApplier;
 import dev.rondo.server.replication.replica.SyncRequester;
 import dev.rondo.server.replication.state.ReplicationListener;
@@ -87,6 +88,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     private final ReplicationListener listener;
     private final Streams streams;
     private final SyncRequester requests;
+    private final RefusedSyncs refusedSyncs;
     private final ReplicaApplier replicaApplier;
     private final ReplicationReceiver inbound;
     private final SyncLoop sync;
@@ -155,6 +157,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 listener,
                 table,
                 this::requiresConfirmation);
+        this.refusedSyncs = new RefusedSyncs(keyspace.memory(), settings.nanoTime());
         this.replicaApplier = new ReplicaApplier(
                 states.keyspace().types(),
                 settings.nanoTime(),
@@ -163,6 +166,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 streams,
                 journal,
                 requests,
+                refusedSyncs,
                 listener,
                 takeovers,
                 this::requestSync);
@@ -242,10 +246,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
             }
             case HANDOVER_ANSWERS ->
                 sync.answered(from.id(), message.getHandoverAnswers().getTakenMap());
-            case MERGE_ANSWER ->
-                sync.mergeAnswered(
-                        message.getMergeAnswer().getNumber(),
-                        message.getMergeAnswer().getTaken());
+            case MERGE_ANSWER -> sync.mergeAnswered(message.getMergeAnswer());
             case SERVED -> message.getServed().getSlotsList().forEach(slot -> listener.served(from, slot));
             case KIND_NOT_SET -> throw new IllegalArgumentException("a control message of an unknown kind");
         }
@@ -335,6 +336,11 @@ public final class Replication implements SlotHistory, AutoCloseable {
     /** Whether {@code primary} may still answer an earlier request for the (locked) slot. */
     public boolean isRequested(SlotState state, NodeId primary) {
         return requests.isPending(state, primary);
+    }
+
+    /** The slots that this node had no memory for. */
+    public RefusedSyncs refusedSyncs() {
+        return refusedSyncs;
     }
 
     /** Hands over the slots that the new table gives to other nodes. */

@@ -6,6 +6,7 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.proto.ReplicationProtos.MergeAnswer;
 import dev.rondo.server.replication.fullsync.FullSync;
 import dev.rondo.server.replication.fullsync.FullSyncSender;
 import dev.rondo.server.replication.handover.HandoverReceiver;
@@ -173,8 +174,8 @@ final class SyncLoop implements AutoCloseable {
     }
 
     /** Handles the answer to the end of a slot's entries. */
-    void mergeAnswered(long number, boolean taken) {
-        submit(() -> merges.answered(number, taken));
+    void mergeAnswered(MergeAnswer answer) {
+        submit(() -> merges.answered(answer));
     }
 
     /**

@@ -123,17 +123,17 @@ class MonitoringTest {
                 assertEquals("OK", client.call("CONFIG", "SET", "copy-rate", "100mb"));
                 await().until(() -> get(port, "/ready").statusCode() == 200
                         && get(otherPort, "/ready").statusCode() == 200);
-                assertCopiesDoNotCountForMaxmemory(client, port);
+                assertInfoAndMetricsAgreeOnTheStoredBytes(client, port);
             }
         }
     }
 
-    private void assertCopiesDoNotCountForMaxmemory(WireClient client, int metricsPort) {
+    private void assertInfoAndMetricsAgreeOnTheStoredBytes(WireClient client, int metricsPort) {
         await().until(() -> {
-            Matcher field = Pattern.compile("mem_not_counted_for_evict:([1-9]\\d*)")
+            Matcher field = Pattern.compile("stored_memory:([1-9]\\d*)")
                     .matcher(client.call("INFO", "memory").toString());
             String metrics = get(metricsPort, "/metrics").body();
-            return field.find() && has(metrics, "rondo_memory_uncounted_bytes " + Double.valueOf(field.group(1)));
+            return field.find() && has(metrics, "rondo_memory_stored_bytes " + Double.valueOf(field.group(1)));
         });
     }
 

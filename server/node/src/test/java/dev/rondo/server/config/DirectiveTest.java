@@ -26,7 +26,7 @@ class DirectiveTest {
     void everyNameMeansOneDirective() {
         Set<String> seen = new HashSet<>();
         names().forEach(name -> assertTrue(seen.add(name), name));
-        assertSame(Config.REPLICA_IGNORE_MAX_MEMORY, Config.find("SLAVE-ignore-maxmemory"));
+        assertSame(Config.MIN_REPLICAS_TO_WRITE, Config.find("min-SLAVES-to-write"));
     }
 
     /** So a stock file can be read, and what CONFIG GET says can be set. */

@@ -86,7 +86,7 @@ class RemovalTest {
 
     private void remove() {
         expirer.run(SECOND_NS);
-        nodes.primary.memory().rules(new EvictionRules(1, EvictionPolicy.ALLKEYS_RANDOM, 5, 10, 10, 1, true));
+        nodes.primary.memory().rules(new EvictionRules(1, EvictionPolicy.ALLKEYS_RANDOM, 5, 10, 10, 1));
         assertTrue(evictor.makeRoom(SECOND_NS));
     }
 

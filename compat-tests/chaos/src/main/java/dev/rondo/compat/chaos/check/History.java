@@ -37,6 +37,13 @@ public final class History {
                 .increment();
     }
 
+    /** Number of requests that were not acknowledged for this reason. */
+    public long count(String reason) {
+        return troubles().values().stream()
+                .mapToLong(counts -> counts.getOrDefault(reason, 0L))
+                .sum();
+    }
+
     /** Number of unacknowledged requests, by period and reason. */
     Map<String, Map<String, Long>> troubles() {
         Map<String, Map<String, Long>> result = new TreeMap<>();

@@ -19,6 +19,7 @@ import java.util.Set;
  * @param probing how precisely the time without an accepted write is measured
  * @param wholeTimeout maximum time for the cluster to become whole after a fault
  * @param copyPatience how long copies that differ are read again before they count as diverged
+ * @param fillPercent how much of its memory limit each node has in use before the faults; 0 adds no keys
  * @param directives further arguments for every node
  */
 public record Settings(
@@ -34,7 +35,10 @@ public record Settings(
         Probing probing,
         Duration wholeTimeout,
         Duration copyPatience,
+        int fillPercent,
         List<String> directives) {
+    private static final int MIN_NODES = 3;
+
     /** Whether the commit mode is {@code raft}. */
     public boolean isRaft() {
         return mode.equals("raft");
@@ -48,6 +52,11 @@ public record Settings(
     /** The time at the end of the run that belongs to the client that sends FLUSHALL: the share of one scenario. */
     public long flushingMs() {
         return scenarios.contains(ScenarioKind.FLUSHES) ? durationMs / scenarios.size() : 0;
+    }
+
+    /** No node leaves a cluster of this size. The replicas of filled nodes would not fit into fewer. */
+    public int leastNodes() {
+        return fillPercent > 0 ? nodes : Math.max(MIN_NODES, nodes - 1);
     }
 
     Port portOf(int client) {

@@ -32,6 +32,16 @@ public final class Verdict {
         violation(Violation.ofCluster(Violation.What.DIVERGED, "all", difference));
     }
 
+    /** Adds the violation that keys from before the faults are missing or wrong. */
+    public void keysLost(String flaw) {
+        violation(Violation.ofCluster(Violation.What.LOST, "all", flaw));
+    }
+
+    /** Adds the violation that writes were refused for lack of memory. */
+    public void outOfMemory(long writes) {
+        violation(Violation.ofCluster(Violation.What.NOT_SERVED, "all", writes + " writes got OOM"));
+    }
+
     /** Adds the violation that a client of the test itself failed unexpectedly. */
     public void clientFailed(Throwable accident) {
         violation(Violation.ofCluster(Violation.What.ACCIDENT, "all", accident.toString()));

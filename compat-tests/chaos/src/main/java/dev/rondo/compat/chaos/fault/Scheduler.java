@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * faults together can kill all owners of a slot. For one thread.
  */
 public final class Scheduler implements Agenda {
-    private static final int MIN_NODES = 3;
     private static final int MIN_RING = 4; // three nodes in a ring all reach each other
     private static final long UNNOTICED_MS = 700;
     private static final Duration CALM = Duration.ofSeconds(3);
@@ -26,6 +25,7 @@ public final class Scheduler implements Agenda {
     private final Set<FaultKind> kinds;
     private final int maxFaults;
     private final int usualNodes;
+    private final int leastNodes;
     private final Duration wholeTimeout;
     private final SplittableRandom random;
     private int number;
@@ -45,6 +45,7 @@ public final class Scheduler implements Agenda {
             Set<FaultKind> kinds,
             int maxFaults,
             int usualNodes,
+            int leastNodes,
             Duration wholeTimeout,
             long seed) {
         this.cluster = cluster;
@@ -53,6 +54,7 @@ public final class Scheduler implements Agenda {
         this.maxFaults = maxFaults;
         this.wholeTimeout = wholeTimeout;
         this.usualNodes = usualNodes;
+        this.leastNodes = leastNodes;
         this.random = new SplittableRandom(seed);
     }
 
@@ -88,7 +90,7 @@ public final class Scheduler implements Agenda {
         int nodes = cluster.members().size();
         return switch (kind) {
             case JOIN, KILL_WHILE_JOINING -> nodes < cluster.places() && nodes <= usualNodes;
-            case LEAVE -> nodes > MIN_NODES && nodes >= usualNodes;
+            case LEAVE -> nodes > leastNodes;
             case RING -> nodes >= MIN_RING;
             default -> true;
         };

@@ -134,8 +134,7 @@ public final class LiveConfig {
                 Math.min(MAX_SAMPLES, config.get(Config.MAX_MEMORY_SAMPLES)),
                 config.get(Config.EVICTION_TENACITY),
                 config.get(Config.LFU_LOG_FACTOR),
-                config.get(Config.LFU_DECAY_TIME),
-                config.get(Config.REPLICA_IGNORE_MAX_MEMORY));
+                config.get(Config.LFU_DECAY_TIME));
     }
 
     private Limits limits() {

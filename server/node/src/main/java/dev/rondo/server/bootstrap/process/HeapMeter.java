@@ -150,6 +150,7 @@ public final class HeapMeter implements AutoCloseable {
         // G1 may measure nothing before the heap is full, so the Raft logs count at once.
         long surplusBytes = Math.max(minSurplus(), assumedSurplus() + memory.logBytes());
         memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
+        memory.nominalHeapBytes((long) (heapBytes * MOST_USED) - assumedSurplus());
         memory.headroomBytes((long) (heapBytes * HEADROOM));
         SoftHeapLimit limit = softLimit;
         if (limit != null) {

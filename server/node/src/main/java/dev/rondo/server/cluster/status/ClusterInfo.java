@@ -93,6 +93,7 @@ public final class ClusterInfo {
                 .field("sync_equal_bytes", syncs.equalBytes.sum())
                 .field("sync_large_values", syncs.largeValues.sum())
                 .field("sync_failed_slots", syncs.failedSlots.sum())
+                .field("sync_refused", cluster.replication().refusedSyncs().count())
                 .field("commit_mode", commitMode.get())
                 .field("commit_held_batches", commits.held.sum())
                 .field("commit_refused_requests", commits.refused.sum())

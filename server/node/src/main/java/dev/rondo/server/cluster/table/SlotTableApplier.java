@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
 import dev.rondo.server.replication.Replication;
@@ -268,6 +269,9 @@ public final class SlotTableApplier {
     }
 
     private void request(Map<NodeId, BitSet> requests, Member primary, SlotState state) {
+        if (replication.refusedSyncs().contains(state.slot().index())) {
+            return;
+        }
         // The answer to a pending request could arrive before the new one is sent. The full sync would then begin
         // again.
         if (!replication.isRequested(state, primary.id())) {
@@ -419,6 +423,8 @@ public final class SlotTableApplier {
 
     /** Repeats requests for full syncs that are neither complete nor under way, and repeats failed merges. */
     void requestMissing() {
+        clearRemainsAboveWatermark();
+        replication.refusedSyncs().review(slot -> states.of(slot).phase() == Phase.MISSING);
         BitSet unsettled = states.unsettled();
         long nowNs = nanoTime.getAsLong();
         SlotTable now = table.get();
@@ -436,6 +442,24 @@ public final class SlotTableApplier {
             }
         }
         finish(pendingWork);
+    }
+
+    /** Old entries only save traffic in a later sync. They must not take the room of replicas or writes. */
+    private void clearRemainsAboveWatermark() {
+        MemoryUse memory = states.keyspace().memory();
+        if (memory.storedBytes() <= memory.watermarkBytes() || isSettled(table.get())) {
+            return;
+        }
+        states.forEachLocked(state -> {
+            Slot slot = state.slot();
+            if (state.phase() == Phase.ABSENT && slot.size() > 0 && isForeign(table.get(), slot.index())) {
+                replication.clear(slot);
+            }
+        });
+    }
+
+    private boolean isForeign(SlotTable now, int slot) {
+        return now.member(self) != null && !now.isOwner(self, slot) && !now.hasPlace(self, slot);
     }
 
     private void requestMissing(SlotState state, @Nullable Member primary, PendingWork pendingWork) {

@@ -132,7 +132,7 @@ final class TransactionParticipant {
             groups.send(coordinator, TransactionCodec.encode(new TransactionMessage.Refused(request.id(), refusal)));
             return;
         }
-        boolean isFull = memory.isExhausted();
+        boolean isFull = locks.all().stream().anyMatch(memory::isExhausted);
         byte[] answer = TransactionCodec.encode(
                 new TransactionMessage.Reserved(request.id(), group, isFull, reservations, requireNonNull(copies)));
         slots.await(() -> groups.send(coordinator, answer), () -> {});

@@ -116,7 +116,7 @@ public final class ScriptCommands {
         if (known != null) {
             return known;
         }
-        if (call.databases().memory().isHeapFull()) {
+        if (call.databases().memory().lacksHeap()) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
         call.requireWorkingRoom(BYTES_PER_SOURCE_BYTE * body.length);

@@ -10,6 +10,7 @@ import dev.rondo.server.dispatch.ClientStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Version;
 import dev.rondo.server.metrics.Watchdog;
@@ -121,12 +122,15 @@ public final class NodeMetrics {
     }
 
     private void memory(Metrics metrics) {
+        MemoryUse use = node.databases().memory();
         MemoryStats memory = MemoryStats.of(node);
         metrics.gauge("rondo_memory_used_bytes", "Memory of keys, copies, clients and scripts", memory.used())
-                .gauge(
-                        "rondo_memory_uncounted_bytes",
-                        "The part of the data that does not count for maxmemory",
-                        node.databases().memory().uncountedBytes())
+                .gauge("rondo_memory_stored_bytes", "The data that counts for the limit", use.storedBytes())
+                .gauge("rondo_memory_limit_bytes", "maxmemory, or what the heap can hold", use.limitBytes())
+                .counter(
+                        "rondo_syncs_refused",
+                        "Syncs and merges refused for lack of memory",
+                        use.syncBudget().refusals())
                 .gauge("rondo_memory_max_bytes", "The directive maxmemory; 0 = no limit", config.get(Config.MAX_MEMORY))
                 .gauge("rondo_memory_data_bytes", "Memory of keys and values, with copies", memory.data())
                 .gauge("rondo_memory_clients_bytes", "Memory of clients and their buffers", memory.clients());

@@ -312,9 +312,9 @@ public final class FullSyncSender {
         }
         writePosition(state);
         if (!equal && sync.buckets != null) {
-            record.bytes(sync.buckets.toByteArray());
+            record.bytes(sync.buckets.toByteArray()).number(slot.bytes());
         } else if (!equal) {
-            record.number(slot.size());
+            record.number(slot.size()).number(slot.bytes());
         }
         long begin = append(sync.stream, record);
         if (equal) {

@@ -2,6 +2,7 @@ package dev.rondo.server.replication.merge;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.proto.ReplicationProtos.MergeAnswer;
 import dev.rondo.server.replication.fullsync.FullSyncSender;
 import dev.rondo.server.replication.state.ReplicationSettings;
 import dev.rondo.server.replication.state.SlotStates;
@@ -30,6 +31,9 @@ public final class MergeSender {
      */
     private static final long ANSWER_NS = 1_000_000_000;
 
+    /** A merge is repeated after this time if the winner had no memory for it. */
+    private static final long NO_MEMORY_PAUSE_NS = 10_000_000_000L;
+
     /** The slots that one winner gets. */
     private static final class Merge {
         final List<Slot> slots;
@@ -48,6 +52,7 @@ public final class MergeSender {
         long sentAtNs;
         int answers;
         int taken;
+        boolean lacksMemory;
 
         Merge(List<Slot> slots, NodeId winner, Consumer<Boolean> after, long number) {
             this.number = number;
@@ -119,7 +124,7 @@ public final class MergeSender {
         if (merge.next < merge.slots.size()) {
             progress = sendNext(merge, stream);
             queue.add(merge);
-        } else if (merge.answers == merge.slots.size() || isOverdue(merge, stream)) {
+        } else if (merge.answers == merge.slots.size() && !merge.lacksMemory || isOverdue(merge, stream)) {
             merge.after.accept(merge.taken == merge.slots.size());
         } else {
             progress = false;
@@ -128,21 +133,22 @@ public final class MergeSender {
         return progress;
     }
 
-    /** Whether the winner has applied everything, but its answers are lost. */
+    /** Whether the winner has applied everything, and the wait for its answers or its memory is over. */
     private boolean isOverdue(Merge merge, PeerStream stream) {
         long nowNs = settings.nanoTime().getAsLong();
         if (stream.acknowledged() < merge.end) {
             merge.sentAtNs = nowNs;
         }
-        return nowNs - merge.sentAtNs > ANSWER_NS;
+        return nowNs - merge.sentAtNs > (merge.lacksMemory ? NO_MEMORY_PAUSE_NS : ANSWER_NS);
     }
 
     /** Handles the winner's answer for one slot. */
-    public void answered(long number, boolean taken) {
+    public void answered(MergeAnswer answer) {
         for (Merge merge : queue) {
-            if (merge.number == number) {
+            if (merge.number == answer.getNumber()) {
                 merge.answers++;
-                merge.taken += taken ? 1 : 0;
+                merge.taken += answer.getTaken() ? 1 : 0;
+                merge.lacksMemory |= answer.getLacksMemory();
             }
         }
     }

@@ -79,6 +79,11 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
         return version > present.version();
     }
 
+    /** The state of the key after its eviction, which keeps the version. */
+    public KeyState evicted() {
+        return new KeyState(key, version, Entry.NO_EXPIRY, null, false);
+    }
+
     /** Writes the state of a key in a locked slot. The key may be absent, and may never have existed. */
     public static void writeAsIn(Slot slot, byte[] key, RecordWriter record) {
         Entry present = slot.find(key);

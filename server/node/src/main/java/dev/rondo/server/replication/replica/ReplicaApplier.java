@@ -7,6 +7,7 @@ import dev.rondo.server.commit.Journal;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SyncBudget;
 import dev.rondo.server.replication.handover.HandoverReceiver;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.primary.EffectPublisher;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A slot follows one source at a time: the node that was asked last, or the new primary after a handover.
  *   <li>Each effect must have the next sequence number. A gap makes the replica invalid.
  *   <li>An invalid replica keeps its entries. If it was complete, its sequence number is still correct for them.
+ *   <li>A sync begins only if its slot fits into memory. A refusal leaves the old entries as they are.
  * </ul>
  *
  * <p>Every method needs the slot's lock, and may be called on any thread.
@@ -56,6 +58,7 @@ public final class ReplicaApplier {
     private final Streams streams;
     private final Journal journal;
     private final SyncRequester requests;
+    private final RefusedSyncs refused;
     private final ReplicationListener listener;
     private final HandoverReceiver takeovers;
     private final BiConsumer<NodeId, BitSet> requestSync;
@@ -80,6 +83,7 @@ public final class ReplicaApplier {
             Streams streams,
             Journal journal,
             SyncRequester requests,
+            RefusedSyncs refused,
             ReplicationListener listener,
             HandoverReceiver takeovers,
             BiConsumer<NodeId, BitSet> requestSync) {
@@ -90,6 +94,7 @@ public final class ReplicaApplier {
         this.streams = streams;
         this.journal = journal;
         this.requests = requests;
+        this.refused = refused;
         this.listener = listener;
         this.takeovers = takeovers;
         this.requestSync = requestSync;
@@ -200,10 +205,7 @@ public final class ReplicaApplier {
                 return wholeStates(state, record);
             }
             case SYNC_BEGIN -> {
-                slot.clear();
-                beginFullSync(from, state, position(from, record));
-                journal.cleared(slot);
-                slot.expect(record.number());
+                return wholeSlot(from, state, record);
             }
             case SYNC_CHANGES -> {
                 return changes(from, state, record);
@@ -221,6 +223,7 @@ public final class ReplicaApplier {
                             doubtful.came(slot, key.key());
                         })
                         .tell(journal, slot);
+                state.updateReservation();
             }
             case SYNC_PIECE -> piece(from, state, record);
             case CONTINUE -> {
@@ -253,6 +256,7 @@ public final class ReplicaApplier {
         if (whole != null) {
             state.arriving = null;
             KeyState.of(whole).applyTo(slot);
+            state.updateReservation();
             doubtful.came(slot, whole.key());
             journal.replaced(slot, 0, List.of(whole.key()));
         }
@@ -296,6 +300,48 @@ public final class ReplicaApplier {
         return replaced;
     }
 
+    /** Drops all entries, because the primary sends all of its own. */
+    private boolean wholeSlot(NodeId from, SlotState state, RecordReader record) {
+        Slot slot = state.slot();
+        Position position = position(from, record);
+        long keys = record.number();
+        return beginIfItFits(state, record, () -> {
+            slot.clear();
+            beginFullSync(from, state, position);
+            journal.cleared(slot);
+            slot.expect(keys);
+        });
+    }
+
+    /**
+     * Runs {@code begin} if there is room for the primary's entries. Their size ends the record. A primary of the first
+     * version does not send it. Then any room will do.
+     */
+    private boolean beginIfItFits(SlotState state, RecordReader record, Runnable begin) {
+        Slot slot = state.slot();
+        long primaryBytes = record.hasMore() ? record.number() : slot.bytes() + 1;
+        SyncBudget.Reservation room = reserve(state, primaryBytes - slot.bytes());
+        if (room == null) {
+            return false;
+        }
+        try {
+            begin.run();
+        } finally {
+            state.reserve(room, primaryBytes); // after a fault too, so that the next phase releases it
+        }
+        return true;
+    }
+
+    /** Returns null, and makes the replica invalid, if there is no room. */
+    private SyncBudget.@Nullable Reservation reserve(SlotState state, long moreBytes) {
+        SyncBudget.Reservation room = refused.reserve(state.slot(), moreBytes);
+        if (room == null) {
+            requests.end(state);
+            invalidate(state);
+        }
+        return room;
+    }
+
     private void beginFullSync(NodeId from, SlotState state, Position position) {
         requests.end(state);
         doubtful.clear(state.slot());
@@ -321,11 +367,12 @@ public final class ReplicaApplier {
         if (!isAnswer(from, state, number)) {
             return false;
         }
-        List<byte[]> discarded = SelectiveRemoval.discard(slot, key -> buckets.get(requests.bucketOf(state, key)));
-        slot.deletions().forgetAll(); // the primary's deletions follow
-        beginFullSync(from, state, position);
-        journal.replaced(slot, 0, discarded);
-        return true;
+        return beginIfItFits(state, record, () -> {
+            List<byte[]> discarded = SelectiveRemoval.discard(slot, key -> buckets.get(requests.bucketOf(state, key)));
+            slot.deletions().forgetAll(); // the primary's deletions follow
+            beginFullSync(from, state, position);
+            journal.replaced(slot, 0, discarded);
+        });
     }
 
     /** Applies new states of a few keys, which make the replica equal to the primary's. */
@@ -335,6 +382,11 @@ public final class ReplicaApplier {
         if (!isAnswer(from, state, number)) {
             return false;
         }
+        SyncBudget.Reservation room = reserve(state, record.remaining());
+        if (room == null) {
+            return false;
+        }
+        room.close(); // the keys are few, and count in a moment
         requests.end(state);
         requests.heard(from);
         ReplacedKeys replaced = takeStates(record, key -> key.applyTo(state.slot()));

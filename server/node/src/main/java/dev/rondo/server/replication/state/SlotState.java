@@ -6,6 +6,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotSet;
+import dev.rondo.server.keyspace.SyncBudget;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.protocol.SlotRecord;
 import dev.rondo.server.replication.protocol.SyncRequest;
@@ -110,6 +111,8 @@ public final class SlotState {
 
     public @Nullable ArrivingValue arriving; // null unless some pieces of a large value have arrived
 
+    private SyncBudget.@Nullable Reservation room; // null unless the phase is SYNCING
+    private long announcedBytes; // the size of the primary's entries when that sync began
     public @Nullable PendingSyncRequest request; // the newest request for a full sync
 
     public SyncRequest.@Nullable Form nextForm; // the form of the next request; null for the cheapest
@@ -223,6 +226,10 @@ public final class SlotState {
         phase(next);
         source = newSource;
         arriving = null;
+        if (room != null) {
+            room.close();
+            room = null;
+        }
         isRestored &= next == Phase.MISSING;
         if (!next.isReplica()) {
             forgetRequest();
@@ -449,6 +456,20 @@ public final class SlotState {
             become(Phase.MISSING);
             hasOldEntries = true;
             requestLost();
+        }
+    }
+
+    /** Keeps room for the sync that has just begun, until the phase changes. */
+    public void reserve(SyncBudget.Reservation reservation, long primaryBytes) {
+        room = reservation;
+        announcedBytes = primaryBytes;
+        updateReservation();
+    }
+
+    /** Reduces the reserved room to the part of the sync that is still to come. */
+    public void updateReservation() {
+        if (room != null) {
+            room.expect(announcedBytes - slot.bytes());
         }
     }
 

@@ -14,8 +14,8 @@ public enum RecordKind {
     /** Slots, each with a description of the replica's data. Asks the primary for the rest. See {@code SyncRequest}. */
     SYNC_REQUEST(3),
     /**
-     * Slot, position, number of keys. A full sync follows, and the replica drops its old entries. A position is
-     * the epoch of the term, the timeline history, the sequence and the version.
+     * Slot, position, number of keys, their bytes in memory. A full sync follows, and the replica drops its old
+     * entries. A position is the epoch of the term, the timeline history, the sequence and the version.
      */
     SYNC_BEGIN(4),
     /** Slot, states of keys. This is a part of the full sync. */
@@ -35,7 +35,7 @@ public enum RecordKind {
     CONTINUE(7),
 
     /**
-     * Slot, number of the request, position, set of buckets. The replica drops its entries
+     * Slot, number of the request, position, set of buckets, bytes of the slot. The replica drops its entries
      * in these buckets, and gets all entries of them. Its other entries at the time of the request are equal to the
      * primary's.
      */

@@ -57,9 +57,12 @@ public final class ReplicationMessages {
                 .build();
     }
 
-    public static ReplicationControl mergeAnswer(long number, boolean taken) {
+    public static ReplicationControl mergeAnswer(long number, boolean taken, boolean lacksMemory) {
         return ReplicationControl.newBuilder()
-                .setMergeAnswer(MergeAnswer.newBuilder().setNumber(number).setTaken(taken))
+                .setMergeAnswer(MergeAnswer.newBuilder()
+                        .setNumber(number)
+                        .setTaken(taken)
+                        .setLacksMemory(lacksMemory))
                 .build();
     }
 

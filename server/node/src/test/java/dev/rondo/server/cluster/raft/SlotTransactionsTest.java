@@ -92,7 +92,7 @@ class SlotTransactionsTest {
                 .process()
                 .databases
                 .memory()
-                .rules(new EvictionRules(1, EvictionPolicy.NOEVICTION, 5, 10, 10, 1, true));
+                .rules(new EvictionRules(1, EvictionPolicy.NOEVICTION, 5, 10, 10, 1));
         TransactionClient second = setAll(cluster, cluster.nodes().get(0), 2);
         cluster.runUntil("a reply", second::isOver);
         assertTrue(second.sawFullNode());

@@ -10,6 +10,8 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulationTrace;
+import dev.rondo.server.keyspace.EvictionPolicy;
+import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
@@ -149,6 +151,52 @@ class LostSlotTest {
         table(winner, won(2, winner, loser));
         table(loser, won(2, winner, loser));
         assertTrue(isDue());
+        quiet();
+        assertMerged();
+    }
+
+    private static void limit(SimulatedNode node, long bytes, EvictionPolicy policy) {
+        node.keyspace.memory().rules(new EvictionRules(bytes, policy, 5, 10, 10, 1));
+    }
+
+    private void mergeWithFull(SimulatedNode full, EvictionPolicy policy) {
+        serveAlone(loser, "a");
+        serveAlone(winner, "b");
+        limit(full, 1, policy);
+        view(loser, both);
+        view(winner, both);
+        table(winner, won(2, winner, loser));
+        table(loser, won(2, winner, loser));
+        quiet();
+    }
+
+    @Test
+    void theLoserKeepsItsEntriesUntilTheWinnerHasRoom() {
+        mergeWithFull(winner, EvictionPolicy.NOEVICTION);
+        assertFalse(winner.holds(SLOT, "a"));
+        assertTrue(isDue());
+        limit(winner, 0, EvictionPolicy.NOEVICTION);
+        passSeconds(11);
+        loser.tick();
+        quiet();
+        assertMerged();
+    }
+
+    @Test
+    void aFullCacheTreatsTheLosersEntriesAsEvicted() {
+        mergeWithFull(winner, EvictionPolicy.ALLKEYS_LRU);
+        assertFalse(winner.holds(SLOT, "a"));
+        assertTrue(loser.slotInventory().isInSync(SLOT));
+    }
+
+    @Test
+    void aReplicaWithoutRoomToCatchUpKeepsItsOldEntries() {
+        mergeWithFull(loser, EvictionPolicy.NOEVICTION);
+        assertTrue(loser.holds(SLOT, "a"));
+        assertFalse(loser.holds(SLOT, "b"));
+        assertTrue(loser.slotInventory().isOutdated(SLOT));
+        limit(loser, 0, EvictionPolicy.NOEVICTION);
+        loser.tick();
         quiet();
         assertMerged();
     }

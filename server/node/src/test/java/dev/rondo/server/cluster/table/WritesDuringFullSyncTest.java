@@ -10,6 +10,7 @@ import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.datatype.Packing;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.fullsync.SyncStats;
 import dev.rondo.server.resp.Ascii;
@@ -146,6 +147,31 @@ class WritesDuringFullSyncTest {
         }
         finishCopy(steps -> {});
         assertEquals(keys - 10, replica.keyspace.slot(SLOT).size());
+    }
+
+    @Test
+    void aSlotThatWouldPassTheWatermarkIsRefusedUntilItFits() {
+        write("SET large " + LARGE);
+        long bytes = primary.keyspace.slot(SLOT).bytes();
+        MemoryUse memory = replica.keyspace.memory();
+        MemoryReporter reporter = new MemoryReporter(replica.keyspace, replica.replication.refusedSyncs());
+        memory.heapBytes(bytes + 100);
+        beginFullSync();
+        for (int i = 0; i < 200; i++) {
+            nowNs += 50 * MS;
+            step();
+            replica.roles.requestMissing();
+        }
+        assertEquals(0, memory.dataBytes());
+        assertEquals(1, memory.syncBudget().refusals());
+        assertTrue(reporter.report().refused().get(SLOT));
+
+        memory.heapBytes(2 * bytes);
+        finishCopy(steps -> {});
+        assertFalse(reporter.report().refused().get(SLOT));
+        assertEquals(
+                memory.watermarkBytes() - memory.storedBytes(),
+                memory.syncBudget().roomBytes(true));
     }
 
     @Test

@@ -163,7 +163,7 @@ class MergeSenderTest {
     }
 
     private void answer(long number, boolean taken) {
-        merges.answered(number, taken);
+        merges.answered(ReplicationMessages.mergeAnswer(number, taken, false).getMergeAnswer());
         run();
     }
 

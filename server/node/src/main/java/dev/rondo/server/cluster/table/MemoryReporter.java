@@ -1,0 +1,58 @@
+package dev.rondo.server.cluster.table;
+
+import dev.rondo.membership.placement.report.MemoryReport;
+import dev.rondo.membership.placement.report.SlotSizes;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.replication.replica.RefusedSyncs;
+import java.util.BitSet;
+
+/** Tells the planner how much memory this node has, and what each slot takes. Thread-safe. It takes no slot lock. */
+public final class MemoryReporter {
+    /** A change is news if it exceeds the limit divided by this number. */
+    private static final int NEWS_DIVISOR = 100;
+
+    private final Keyspace keyspace;
+    private final MemoryUse memory;
+    private final RefusedSyncs refusedSyncs;
+    private volatile MemoryReport last = MemoryReport.UNKNOWN;
+
+    public MemoryReporter(Keyspace keyspace, RefusedSyncs refusedSyncs) {
+        this.keyspace = keyspace;
+        this.memory = keyspace.memory();
+        this.refusedSyncs = refusedSyncs;
+    }
+
+    public MemoryReport report() {
+        long limitBytes = memory.nominalLimitBytes();
+        MemoryReport report = new MemoryReport(
+                limitBytes,
+                Math.min(limitBytes, memory.watermarkBytes()),
+                memory.storedBytes(),
+                memory.isCache(),
+                SlotSizes.of(slot -> keyspace.slot(slot).bytes()),
+                refusedSlots());
+        last = report;
+        return report;
+    }
+
+    /** Whether the planner should get a new report. */
+    public boolean hasNews() {
+        MemoryReport known = last;
+        long stepBytes = known.limitBytes() / NEWS_DIVISOR;
+        return memory.nominalLimitBytes() != known.limitBytes()
+                || memory.isCache() != known.evicts()
+                || Math.abs(memory.storedBytes() - known.usedBytes()) > stepBytes
+                || Math.abs(memory.watermarkBytes() - known.watermarkBytes()) > stepBytes
+                || !refusedSlots().equals(known.refused());
+    }
+
+    /** A failover may have made this node the primary of a slot that it has refused. */
+    private BitSet refusedSlots() {
+        BitSet slots = new BitSet();
+        refusedSyncs.hopeless().stream()
+                .filter(slot -> !keyspace.slot(slot).isInSync())
+                .forEach(slots::set);
+        return slots;
+    }
+}

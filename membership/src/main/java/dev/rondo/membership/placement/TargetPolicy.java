@@ -6,6 +6,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.failover.FailoverPolicy;
+import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotSizes;
 import dev.rondo.membership.placement.ring.Assignment;
 import dev.rondo.membership.placement.table.Placement;
@@ -145,8 +146,14 @@ final class TargetPolicy {
             return member == primary || live.slotInventory(member).isInSync(first);
         }
 
+        /** The report of a new primary may be from before its full sync, too. */
         void bookFullSyncs() {
-            those(holders, i -> !isComplete(i)).forEach(i -> ledger.book(i, first, end));
+            for (int holder : holders) {
+                SlotInventory reported = live.slotInventory(holder);
+                if (!reported.isPrimary(first) && !reported.isInSync(first)) {
+                    ledger.book(holder, first, end);
+                }
+            }
         }
 
         boolean needsNoMemory() {

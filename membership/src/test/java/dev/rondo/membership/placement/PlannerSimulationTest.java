@@ -72,6 +72,12 @@ class PlannerSimulationTest {
         assertLeaves(sim, drained);
     }
 
+    /** A move that its receiver refuses stays in the table until the primary has reported. It takes no memory. */
+    @Example
+    void aRefusedMoveLeavesRoomForOthers() {
+        nodesThatAreShortOfMemoryLoseNothingAndComeToRest(0, false, 2743926262L);
+    }
+
     /** The simulation checks the watermark with each plan. */
     @Property(tries = 8)
     void nodesThatAreShortOfMemoryLoseNothingAndComeToRest(

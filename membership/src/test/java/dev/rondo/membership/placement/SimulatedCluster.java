@@ -289,7 +289,7 @@ public final class SimulatedCluster {
         long ownedBytes = 0;
         boolean getsMore = false;
         for (int slot = 0; slot < SLOTS; slot++) {
-            if (next.isOwner(id, slot)) {
+            if (next.isOwner(id, slot) && !node.refused.get(slot)) {
                 ownedBytes += sizes.bytes(slot);
                 getsMore |= sizes.bytes(slot) > 0 && !newest.isOwner(id, slot) && reported.seq(slot) < 0;
             }

@@ -47,6 +47,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <jackson.version>2.20.0</jackson.version>
+    <fabric8.version>7.4.0</fabric8.version>
     <gson.version>2.14.0</gson.version>
     <maven-artifact.version>3.9.6</maven-artifact.version>
     <hash4j.version>0.31.0</hash4j.version>

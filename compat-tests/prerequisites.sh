@@ -118,3 +118,15 @@ find_browser() {
     command -v chromedriver >/dev/null ||
         browser="Not tried: the console in a browser. For that, install Chromium with its driver (Debian: chromium-driver)."
 }
+
+# Finds Helm, or installs it from conda-forge. Sets $helm_chart to why the chart is not tried, or to nothing.
+find_helm() {
+    helm_chart=
+    PATH=$PATH:$root/target/helm/bin
+    if ! command -v helm >/dev/null && command -v micromamba >/dev/null; then
+        echo "Missing: Helm; installing it." >&2
+        timeout -k 5 180 micromamba create -q -y -p "$root/target/helm" -c conda-forge kubernetes-helm \
+            >"$root/target/helm.log" 2>&1 </dev/null || true
+    fi
+    command -v helm >/dev/null || helm_chart="Not tried: the Helm chart. For that, install Helm, 3 or newer."
+}

@@ -60,14 +60,22 @@ groups:
         annotations:
           summary: "A node reaches only {{ $value }} nodes, though more answer Prometheus"
           description: "The network between the nodes may be split."
-      - alert: RondoCopiesIncomplete
-        expr: sum by (job) (rondo_slots{role="incomplete_replica"}) > 0
+      - alert: RondoNotSafe
+        expr: max by (job, risk) (rondo_cluster_risks{risk=~"unserved|node_loss|zone_loss|noreplicas"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster can't lose a node or a zone: {{ $labels.risk }}"
+          description: "rondo admin check says why."
+      - alert: RondoNoRoomToHeal
+        expr: max by (job, risk) (rondo_cluster_risks{risk=~"memory"}) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} slots have lacked a copy for 15 minutes"
-          description: "The loss of a node would lose their data. See copy-rate, and the memory of the nodes."
+          summary: "After the loss of a node or a zone, new replicas would not fit"
+          description: "Add a node, or memory."
       - alert: RondoReplicationLag
         expr: rondo_replication_lag_seconds > 5
         for: 1m

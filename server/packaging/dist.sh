@@ -61,7 +61,8 @@ copy_documents() {
     mkdir -p "$1/server" "$1/examples"
     cp README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md "$1"
     cp -r server/ARCHITECTURE.md server/docs "$1/server"
-    cp -r examples/docker examples/kubernetes examples/monitoring "$1/examples"
+    cp -r examples/docker examples/monitoring "$1/examples"
+    cp -r --parents server/packaging/helm "$1"
 }
 
 make_archive() {

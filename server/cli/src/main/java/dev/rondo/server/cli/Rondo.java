@@ -32,6 +32,9 @@ public final class Rondo {
 
     private static final byte[] OUT_OF_HEAP = Ascii.bytes("rondo: " + HeapWatch.SENTENCE + "\n");
 
+    /** The exit code that asks for a new start: EX_TEMPFAIL of sysexits.h. */
+    private static final int RESTART = 75;
+
     private Rondo() {}
 
     /** Runs a subcommand; the process ends with its exit code. */
@@ -105,9 +108,13 @@ public final class Rondo {
         }
     }
 
+    /**
+     * Runs the node. After {@code rondo admin restart}, systemd starts a new process. No other supervisor is known to
+     * do so, and there may be none. So without systemd, the node starts again in this process.
+     */
     private static int server(List<String> arguments) throws InterruptedException {
         try {
-            Config config = ConfigReader.read(arguments.subList(1, arguments.size()), System.getenv());
+            Config config = read(arguments);
             Systemd systemd = Systemd.of(config.get(Config.SUPERVISED));
             if (systemd != null) {
                 systemd.checkReachable();
@@ -115,15 +122,51 @@ public final class Rondo {
                 return Background.start(Rondo.class, arguments);
             }
             long upMs = ManagementFactory.getRuntimeMXBean().getUptime();
-            NodeLifecycle server = prepare(config, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs));
-            PidFile pidFile = PidFile.write(config);
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server, pidFile), "shutdown"));
-            server.open();
-            tellThatItServes(systemd);
-            return server.awaitStop();
+            int exitCode = serve(arguments, systemd, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs));
+            while (exitCode == RESTART && systemd == null) {
+                System.gc(); // the new node must not count the old one's data as used heap
+                exitCode = serve(arguments, null, System.nanoTime());
+            }
+            return exitCode;
         } catch (ConfigException | StartException | IOException e) {
             System.err.println("rondo: " + e.getMessage());
             return 1;
+        }
+    }
+
+    private static Config read(List<String> arguments) throws ConfigException {
+        return ConfigReader.read(arguments.subList(1, arguments.size()), System.getenv());
+    }
+
+    /** Runs one incarnation of the node. Returns its exit code. */
+    private static int serve(List<String> arguments, @Nullable Systemd systemd, long startNs)
+            throws ConfigException, StartException, InterruptedException {
+        Config config = read(arguments);
+        NodeLifecycle server = prepare(config, startNs);
+        server.allowRestart(() -> configurationFault(arguments));
+        PidFile pidFile = PidFile.write(config);
+        Thread hook = new Thread(() -> stop(server, pidFile), "shutdown");
+        Runtime.getRuntime().addShutdownHook(hook);
+        server.open();
+        tellThatItServes(systemd);
+        int exitCode = server.awaitStop();
+        if (exitCode != 0 || !server.wantsRestart()) {
+            return exitCode;
+        }
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            return 0; // a signal has come meanwhile
+        }
+        return RESTART;
+    }
+
+    private static @Nullable String configurationFault(List<String> arguments) {
+        try {
+            NodeLifecycle.check(read(arguments));
+            return null;
+        } catch (ConfigException | StartException e) {
+            return "Its configuration is wrong: " + e.getMessage();
         }
     }
 }

@@ -78,8 +78,8 @@ final class Health {
         return isServing && !isClosing();
     }
 
-    /** Why clients and upgrades should wait for this node, as a sentence; null if they need not. */
-    @Nullable String obstacle() {
+    /** Why the node does not serve, as a sentence; null if it does. */
+    @Nullable String outage() {
         if (isClosing()) {
             return "The node is stopping.";
         }
@@ -95,8 +95,17 @@ final class Health {
             return ofDisk;
         }
         if (raft != null) {
-            return raft.obstacle();
+            return raft.outage();
         }
-        return cluster == null ? null : new Readiness(cluster, databases.get(0)).obstacle();
+        return cluster == null ? null : new Readiness(cluster, databases.get(0)).outage();
+    }
+
+    /** Like {@link #outage}, but also says what the node's slots and replicas still wait for. */
+    @Nullable String obstacle() {
+        String outage = outage();
+        if (outage != null || cluster == null) {
+            return outage;
+        }
+        return raft != null ? raft.obstacle() : new Readiness(cluster, databases.get(0)).obstacle();
     }
 }

@@ -1,8 +1,13 @@
 package dev.rondo.server.bootstrap;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.rondo.membership.Member;
+import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.PageServer;
 import dev.rondo.server.net.PageServer.Answer;
+import dev.rondo.server.net.PageServer.Query;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -13,8 +18,9 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,21 +29,35 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code /metrics} has all metrics. They are collected at most once a second, however many programs ask.
  *   <li>{@code /live} fails while an event loop is stuck, so that only a restart may help.
- *   <li>{@code /ready} fails while the node does not serve, or while one of its slots lacks a replica.
+ *   <li>{@code /ready} fails while the node does not serve. Traffic follows only this probe.
+ *   <li>{@code /safe} fails while the cluster can't lose a node or a zone, or the rest would not fit.
+ *   <li>{@code /stoppable} fails while this node must not be stopped. {@code ?wait=SECONDS} waits for a yes.
  * </ul>
  */
 final class Monitoring implements AutoCloseable {
     private static final int OK = 200;
+    private static final int BAD_REQUEST = 400;
     private static final int UNAVAILABLE = 503;
+    private static final long RECHECK_MS = 500;
     private static final long MAX_AGE_NS = 1_000_000_000;
+    private static final Answer NO_CLUSTER = Answer.text(UNAVAILABLE, "A server without a cluster has no replicas.");
 
     private final List<Consumer<Metrics>> parts;
-    private final Supplier<List<String>> stalledLoops;
-    private final Supplier<@Nullable String> obstacle;
+    private final Health health;
+    private final @Nullable SafetyCheck check;
     private final ExpositionFormatWriter openMetrics = OpenMetricsTextFormatWriter.create();
     private final ExpositionFormatWriter plainText = PrometheusTextFormatWriter.create();
-    private final PageServer server =
-            new PageServer(Map.of("/metrics", this::metrics, "/live", accept -> live(), "/ready", accept -> ready()));
+    private final PageServer server = new PageServer(Map.of(
+            "/metrics",
+            this::metrics,
+            "/live",
+            query -> completedFuture(live()),
+            "/ready",
+            query -> completedFuture(ready()),
+            "/safe",
+            query -> safe(),
+            "/stoppable",
+            this::stoppable));
 
     // All three belong to the thread of the server.
     private final Map<String, Answer> latest = new HashMap<>(); // by type
@@ -48,24 +68,32 @@ final class Monitoring implements AutoCloseable {
      * Prepares the pages.
      *
      * @param parts add their metrics
-     * @param stalledLoops returns the names of event loops that are stuck
-     * @param obstacle returns why the node is not ready, as a sentence; null if it is
+     * @param check null without a cluster
      */
-    Monitoring(
-            List<Consumer<Metrics>> parts, Supplier<List<String>> stalledLoops, Supplier<@Nullable String> obstacle) {
+    Monitoring(List<Consumer<Metrics>> parts, Health health, @Nullable SafetyCheck check) {
         this.parts = parts;
-        this.stalledLoops = stalledLoops;
-        this.obstacle = obstacle;
+        this.health = health;
+        this.check = check;
     }
 
     void open(List<String> addresses, int port) throws IOException {
         server.open(addresses, port);
     }
 
-    private Answer metrics(@Nullable String accept) {
+    private CompletableFuture<Answer> metrics(Query query) {
+        if (check == null || !health.isRunning()) { // what a starting node sees would cause an alarm
+            return completedFuture(metrics(query.accept(), metrics -> {}));
+        }
+        Member self = check.self();
+        return check.check()
+                .thenApplyAsync(
+                        safety -> metrics(query.accept(), metrics -> safety.addTo(metrics, self)), server.executor());
+    }
+
+    private Answer metrics(@Nullable String accept, Consumer<Metrics> safety) {
         long nowNs = System.nanoTime();
         if (nowNs - collectedAtNs >= MAX_AGE_NS) {
-            collected = collect();
+            collected = collect(safety);
             collectedAtNs = nowNs;
             latest.clear();
         }
@@ -83,9 +111,10 @@ final class Monitoring implements AutoCloseable {
         return text.toByteArray();
     }
 
-    private MetricSnapshots collect() {
+    private MetricSnapshots collect(Consumer<Metrics> safety) {
         Metrics metrics = new Metrics();
         parts.forEach(part -> part.accept(metrics));
+        safety.accept(metrics);
         metrics.counter(
                 "rondo_monitoring_refused_requests",
                 "Requests to this port that were refused or did not come in time",
@@ -94,15 +123,51 @@ final class Monitoring implements AutoCloseable {
     }
 
     private Answer live() {
-        List<String> stalled = stalledLoops.get();
+        List<String> stalled = health.stalledLoops();
         return stalled.isEmpty()
                 ? Answer.text(OK, "All event loops answer.")
                 : Answer.text(UNAVAILABLE, "Stuck for more than 5 s: " + String.join(", ", stalled) + ".");
     }
 
     private Answer ready() {
-        String reason = obstacle.get();
+        String reason = health.outage();
         return reason == null ? Answer.text(OK, "Ready.") : Answer.text(UNAVAILABLE, reason);
+    }
+
+    private CompletableFuture<Answer> safe() {
+        if (check == null) {
+            return completedFuture(NO_CLUSTER);
+        }
+        return check.check()
+                .thenApply(safety ->
+                        Answer.text(safety.isSafe() ? OK : UNAVAILABLE, String.join("\n", safety.sentences())));
+    }
+
+    private CompletableFuture<Answer> stoppable(Query query) {
+        String waitS = query.parameters().getOrDefault("wait", List.of("0")).get(0);
+        if (!waitS.matches("[0-9]{1,5}")) {
+            return completedFuture(Answer.text(BAD_REQUEST, "wait must be a number of seconds, up to 99999."));
+        }
+        if (check == null) {
+            return completedFuture(NO_CLUSTER);
+        }
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        awaitStoppable(check, System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.parseLong(waitS)), answer);
+        return answer;
+    }
+
+    private static void awaitStoppable(SafetyCheck check, long deadlineNs, CompletableFuture<Answer> answer) {
+        check.check().thenAccept(safety -> {
+            String refusal = safety.of(check.self()).stopRefusal();
+            if (refusal == null) {
+                answer.complete(Answer.text(OK, "The node may be stopped."));
+            } else if (answer.isCancelled() || System.nanoTime() - deadlineNs >= 0) {
+                answer.complete(Answer.text(UNAVAILABLE, refusal));
+            } else {
+                CompletableFuture.delayedExecutor(RECHECK_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> awaitStoppable(check, deadlineNs, answer));
+            }
+        });
     }
 
     @Override

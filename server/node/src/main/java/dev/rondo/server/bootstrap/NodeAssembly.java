@@ -22,9 +22,12 @@ import dev.rondo.server.cluster.GracefulLeave;
 import dev.rondo.server.cluster.commands.ClusterCommands;
 import dev.rondo.server.cluster.commands.ReplicationCommands;
 import dev.rondo.server.cluster.commands.RondoCommands;
+import dev.rondo.server.cluster.commands.SafetyCommands;
 import dev.rondo.server.cluster.raft.ClusterClock;
 import dev.rondo.server.cluster.raft.PlacementSettings;
 import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.cluster.safety.LocalNode;
+import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.cluster.status.ClusterInfo;
 import dev.rondo.server.cluster.status.ClusterMetrics;
 import dev.rondo.server.command.Clock;
@@ -114,6 +117,7 @@ final class NodeAssembly {
     private final @Nullable ClusterService cluster;
     private final @Nullable RaftCluster raft; // null in the other commit modes
     private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
+    private final @Nullable SafetyCheck safety; // null without a cluster
     private final @Nullable Gateway gateway;
     private final @Nullable ClusterState state; // null without a cluster
     private final ScriptLanes scripts;
@@ -159,6 +163,7 @@ final class NodeAssembly {
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
         this.gracefulLeave =
                 cluster == null ? null : new GracefulLeave(cluster, databases.get(0), hooks.redirectTime());
+        this.safety = cluster == null ? null : newSafetyCheck(cluster);
         Users users = new Users();
         Clients clients = new Clients(clock, users);
         this.scripts = new ScriptLanes(this::node, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
@@ -303,7 +308,40 @@ final class NodeAssembly {
     }
 
     private Monitoring newMonitoring(StartupCleanup rollback) {
-        return rollback.add(new Monitoring(metrics(), health::stalledLoops, health::obstacle), Monitoring::close);
+        return rollback.add(new Monitoring(metrics(), health, safety), Monitoring::close);
+    }
+
+    private SafetyCheck newSafetyCheck(ClusterService of) {
+        return new SafetyCheck(
+                of, () -> config.get(Config.REPLICAS), raft == null ? null : raft::slotsWithoutRoom, new CheckedNode());
+    }
+
+    /** This node as the safety check sees it. */
+    private final class CheckedNode implements LocalNode {
+        @Override
+        public @Nullable String outage() {
+            return health.outage();
+        }
+
+        @Override
+        public boolean isStopping() {
+            return stopSequence.isStopping();
+        }
+
+        @Override
+        public @Nullable String restartRefusal() {
+            return stopSequence.restartRefusal();
+        }
+
+        @Override
+        public void restart() {
+            stopSequence.restart();
+        }
+
+        @Override
+        public void leave(boolean isForced) {
+            stopSequence.leave(isForced);
+        }
     }
 
     private IdleDetector newIdleDetector() {
@@ -356,12 +394,13 @@ final class NodeAssembly {
         List<CommandFamily> families = BuiltIns.families(hooks.types(), () -> config.get(Config.MAX_BULK_BYTES));
         List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
         commands.addAll(Commands.ofNode(parts, families));
-        commands.addAll(new ClusterCommands(cluster, () -> stopSequence.leave(), () -> node().observers()
-                        .load()
-                        .slots())
+        SafetyCommands ofSafety = cluster == null || safety == null ? null : new SafetyCommands(cluster, safety);
+        commands.addAll(new ClusterCommands(
+                        cluster, ofSafety, () -> node().observers().load().slots())
                 .commands());
         commands.addAll(
-                new RondoCommands(cluster, config, gateway == null ? List.of() : gateway.subcommands()).commands());
+                new RondoCommands(cluster, ofSafety, config, gateway == null ? List.of() : gateway.subcommands())
+                        .commands());
         commands.addAll(
                 new ReplicationCommands(cluster, new AofSyncState(storage)).commands(config.get(Config.COMMIT_MODE)));
         return commands;
@@ -379,7 +418,7 @@ final class NodeAssembly {
 
     /** Connects the parts that only a cluster has with the other parts. */
     private void connect(ClusterService of, Info info) {
-        of.whenAskedToLeave(() -> stopSequence.leave());
+        of.whenAskedToLeave(() -> stopSequence.leave(false));
         Clients clients = node().clients();
         of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
         of.replication().limitFullSyncs(() -> config.get(Config.COPY_RATE));

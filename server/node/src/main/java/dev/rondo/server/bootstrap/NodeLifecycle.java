@@ -6,6 +6,7 @@ import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One node from its creation to its stop. The command line and the public API both run nodes through this class. */
@@ -61,6 +62,25 @@ public final class NodeLifecycle implements AutoCloseable {
         parts.ownJvm();
     }
 
+    /** Makes the first checks of a start. Opens no ports, and changes no files. */
+    public static void check(Config config) throws StartException {
+        StartChecks.run(config);
+    }
+
+    /**
+     * Promises that the caller starts a new node if this one {@linkplain #wantsRestart wants that}.
+     *
+     * @param refusal returns why a new node would not start, as a sentence; null if it would
+     */
+    public void allowRestart(Supplier<@Nullable String> refusal) {
+        stopSequence.allowRestart(refusal);
+    }
+
+    /** Whether the node has stopped for RONDO RESTART. */
+    public boolean wantsRestart() {
+        return stopSequence.wantsRestart();
+    }
+
     /** Joins the cluster and serves clients. Closes the node if this fails. */
     public void open() throws StartException {
         try {
@@ -86,7 +106,7 @@ public final class NodeLifecycle implements AutoCloseable {
         return parts.health().isRunning();
     }
 
-    /** Why clients and upgrades should wait for this node, as a sentence; null if they need not. */
+    /** Why the node does not serve, or what its slots still wait for, as a sentence; null if all is at rest. */
     public @Nullable String obstacle() {
         return parts.health().obstacle();
     }

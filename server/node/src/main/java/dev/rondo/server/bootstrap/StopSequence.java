@@ -1,5 +1,7 @@
 package dev.rondo.server.bootstrap;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.HeapWatch;
@@ -20,8 +22,11 @@ import dev.rondo.server.persistence.Storage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +42,7 @@ final class StopSequence {
     private static final long LAST_REPLIES_TIMEOUT_MS = 1_000;
 
     private static final long DRAIN_TIMEOUT_MS = 5_000;
+    private static final long LEAVE_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MS_PER_S = 1000;
 
     private final Config config;
@@ -58,6 +64,9 @@ final class StopSequence {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Runnable afterwards = () -> {};
+    private volatile Supplier<@Nullable String> restartRefusal = () -> "It runs inside another program.";
+    private volatile boolean wantsRestart;
+    private volatile boolean isLeaving;
     private volatile int exitCode;
     private volatile @Nullable String stopReason; // null unless the node has stopped by itself
 
@@ -137,17 +146,55 @@ final class StopSequence {
         new Thread(this::close, "stop").start();
     }
 
-    /** Like {@link #stop}, for a node that will not return. Other nodes first take its places. */
-    void leave() {
-        Runnable leave = () -> {
-            if (raft != null) {
-                end(() -> raft.retire(Duration.ofSeconds(config.get(Config.LEAVE_TIMEOUT))));
-            } else if (gracefulLeave != null && !gracefulLeave.leave(config.get(Config.LEAVE_TIMEOUT) * MS_PER_S)) {
-                gracefulLeave.hurry();
+    /** Whether the stop, or the handover of a node that leaves, has begun. */
+    boolean isStopping() {
+        return isLeaving || isClosing();
+    }
+
+    /** See {@link NodeLifecycle#allowRestart}. */
+    void allowRestart(Supplier<@Nullable String> refusal) {
+        restartRefusal = refusal;
+    }
+
+    @Nullable String restartRefusal() {
+        return restartRefusal.get();
+    }
+
+    /** Like {@link #stop}, and asks the owner of the node to start it again. */
+    void restart() {
+        log.info("The node restarts, as an operator has asked");
+        wantsRestart = !isClosing();
+        stop();
+    }
+
+    boolean wantsRestart() {
+        return wantsRestart;
+    }
+
+    /**
+     * Like {@link #stop}, for a node that will not return. Other nodes first take its places.
+     *
+     * @param isForced whether the node stops after leave-timeout although slots still depend on it
+     */
+    void leave(boolean isForced) {
+        isLeaving = true;
+        new Thread(() -> retire(isForced), "leave").start();
+    }
+
+    private void retire(boolean isForced) {
+        GracefulLeave handover = requireNonNull(gracefulLeave);
+        Duration timeout = Duration.ofSeconds(config.get(Config.LEAVE_TIMEOUT));
+        while (!isClosing()) {
+            if (raft != null ? raft.retire(timeout) : handover.leave(timeout.toMillis())) {
+                close();
+            } else if (isForced) {
+                log.warn("The node is forced to leave while slots depend on it");
+                handover.hurry();
+                close();
+            } else {
+                LockSupport.parkNanos(LEAVE_RETRY_NS);
             }
-            close();
-        };
-        new Thread(leave, "leave").start();
+        }
     }
 
     /** Like {@link #stop}, but does not hand over the node's slots, and ends a handover that has already begun. */

@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.proto.AllowanceProtos.Report;
+import dev.rondo.server.proto.SafetyProtos.SafetyMessage;
 import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
 import java.io.IOException;
@@ -20,10 +21,13 @@ public final class DirectMessages {
     private static final byte FOR_AUTHORITY = 100;
     /** First byte of a report of {@link WriteAllowances}. */
     private static final byte FOR_ALLOWANCES = 110;
+    /** First byte of a message of the safety check. Releases of the first cluster version must get none. */
+    private static final byte FOR_SAFETY = 113;
 
     private final Transport transport;
     private final Supplier<SlotAuthority> authority;
     private volatile BiConsumer<NodeId, Report> allowances = (from, message) -> {};
+    private volatile BiConsumer<NodeId, SafetyMessage> safety = (from, message) -> {};
 
     DirectMessages(Transport transport, Supplier<SlotAuthority> authority) {
         this.authority = authority;
@@ -53,6 +57,16 @@ public final class DirectMessages {
         send(to, FOR_ALLOWANCES, ByteBuffer.wrap(message.toByteArray()));
     }
 
+    /** Sets the receiver of the messages that other nodes send with {@link #toSafetyCheck}. It must not block. */
+    public void whenToldBySafetyCheck(BiConsumer<NodeId, SafetyMessage> receiver) {
+        safety = receiver;
+    }
+
+    /** Does not wait. The message may get lost. */
+    public void toSafetyCheck(NodeId to, SafetyMessage message) {
+        send(to, FOR_SAFETY, ByteBuffer.wrap(message.toByteArray()));
+    }
+
     private static ByteBuffer mark(byte first) {
         return ByteBuffer.wrap(new byte[] {first});
     }
@@ -65,6 +79,7 @@ public final class DirectMessages {
         switch (message[0]) {
             case FOR_AUTHORITY -> authority.get().received(from.id(), message, 1, length - 1);
             case FOR_ALLOWANCES -> allowances.accept(from.id(), Report.parser().parseFrom(message, 1, length - 1));
+            case FOR_SAFETY -> safety.accept(from.id(), SafetyMessage.parser().parseFrom(message, 1, length - 1));
             default -> throw new IOException("unknown message " + message[0]);
         }
     }

@@ -52,6 +52,7 @@ final class NodePoller implements Upstream.Events {
         OF_THE_CLUSTER.put("nodes", words("RONDO NODES"));
         OF_THE_CLUSTER.put("slots", words("RONDO SLOTS"));
         OF_THE_CLUSTER.put("cluster-slots", words("CLUSTER SLOTS")); // for users who may not run RONDO
+        OF_THE_CLUSTER.put("check", words("RONDO CHECK")); // last, because it waits for the other nodes
     }
 
     private final EventLoop loop;

@@ -35,6 +35,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +47,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves a few pages over HTTP, for Prometheus and for probes. It has a thread of its own, so it never delays clients.
  *
- * <p>Its clients need no password, so it limits what they can do. A connection carries one request without a body, and
- * ends after ten seconds. Of many connections, the oldest are closed: a probe gets its answer although somebody else
- * holds connections open.
+ * <p>Its clients need no password, so it limits what they can do. A connection carries one request without a body.
+ * The client has ten seconds to send it, and ten to read the answer. Of many connections, the oldest are closed: a
+ * probe gets its answer although somebody else holds connections open.
  */
 public final class PageServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PageServer.class);
@@ -59,13 +62,17 @@ public final class PageServer implements AutoCloseable {
     /** Makes one page. */
     @FunctionalInterface
     public interface Page {
-        /**
-         * Returns the page. Must not block.
-         *
-         * @param accept the types that the client accepts, as the header of this name says; null for any
-         */
-        Answer get(@Nullable String accept);
+        /** Must not block. The result must come within a limited time. It is cancelled if the client goes away. */
+        CompletableFuture<Answer> get(Query query);
     }
+
+    /**
+     * A request for a page.
+     *
+     * @param accept the types that the client accepts, as the header of this name says; null for any
+     * @param parameters those of the URL
+     */
+    public record Query(@Nullable String accept, Map<String, List<String>> parameters) {}
 
     /** An answer with its status code of HTTP and its media type. The body must not change any more. */
     public record Answer(int status, String type, byte[] body) {
@@ -111,17 +118,30 @@ public final class PageServer implements AutoCloseable {
         }
         connections.add(channel);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
-        channel.eventLoop().schedule(() -> channel.close(), MAX_CONNECTION_S, TimeUnit.SECONDS);
         channel.pipeline()
                 .addLast(new HttpServerCodec(new HttpDecoderConfig()
                         .setMaxInitialLineLength(MAX_LINE_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES)))
-                .addLast(new Requests());
+                .addLast(new Requests(closeLater(channel)));
+    }
+
+    private static Future<?> closeLater(Channel channel) {
+        return channel.eventLoop().schedule(() -> channel.close(), MAX_CONNECTION_S, TimeUnit.SECONDS);
+    }
+
+    /** Runs tasks on the thread of the pages. */
+    public Executor executor() {
+        return loop;
     }
 
     /** Answers the first request of a connection, and then closes it. */
     private final class Requests extends SimpleChannelInboundHandler<HttpObject> {
+        private final Future<?> requestTimeout;
         private boolean isAnswered;
+
+        Requests(Future<?> requestTimeout) {
+            this.requestTimeout = requestTimeout;
+        }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
@@ -129,7 +149,18 @@ public final class PageServer implements AutoCloseable {
                 return;
             }
             isAnswered = true;
-            Answer answer = answer(request);
+            requestTimeout.cancel(false);
+            CompletableFuture<Answer> page = answer(request);
+            context.channel().closeFuture().addListener(closed -> page.cancel(false));
+            page.whenComplete((answer, failure) -> {
+                if (!page.isCancelled()) {
+                    send(context, request, failure == null ? answer : failed(request, failure));
+                }
+            });
+        }
+
+        private void send(ChannelHandlerContext context, HttpRequest request, Answer answer) {
+            closeLater(context.channel());
             FullHttpResponse response = new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1,
                     HttpResponseStatus.valueOf(answer.status()),
@@ -160,30 +191,37 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    private Answer answer(HttpRequest request) {
+    private CompletableFuture<Answer> answer(HttpRequest request) {
         if (request.decoderResult().isFailure()) {
             return refuse(HttpResponseStatus.BAD_REQUEST, "This is not a request of HTTP, or it is too long.");
         }
         if (!HttpMethod.GET.equals(request.method()) && !HttpMethod.HEAD.equals(request.method())) {
             return refuse(HttpResponseStatus.METHOD_NOT_ALLOWED, "The pages can only be read, with GET.");
         }
-        Page page = pages.get(new QueryStringDecoder(request.uri()).rawPath());
+        QueryStringDecoder url = new QueryStringDecoder(request.uri());
+        Page page = pages.get(url.rawPath());
         if (page == null) {
             return refuse(
                     HttpResponseStatus.NOT_FOUND,
                     "There is no such page. The pages are " + String.join(", ", pages.keySet()) + ".");
         }
         try {
-            return page.get(request.headers().get(ACCEPT));
+            return page.get(new Query(request.headers().get(ACCEPT), url.parameters()));
         } catch (RuntimeException e) {
-            failures.happened(new QueryStringDecoder(request.uri()).rawPath(), e);
-            return refuse(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The page can't be made; the log says why.");
+            return CompletableFuture.failedFuture(e);
         }
     }
 
-    private Answer refuse(HttpResponseStatus status, String sentence) {
+    private Answer failed(HttpRequest request, Throwable cause) {
+        failures.happened(new QueryStringDecoder(request.uri()).rawPath(), cause);
         refused.increment();
-        return Answer.text(status.code(), sentence);
+        return Answer.text(
+                HttpResponseStatus.INTERNAL_SERVER_ERROR.code(), "The page can't be made; the log says why.");
+    }
+
+    private CompletableFuture<Answer> refuse(HttpResponseStatus status, String sentence) {
+        refused.increment();
+        return CompletableFuture.completedFuture(Answer.text(status.code(), sentence));
     }
 
     @Override

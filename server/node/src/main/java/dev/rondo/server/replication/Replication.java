@@ -427,6 +427,11 @@ public final class Replication implements SlotHistory, AutoCloseable {
         sync.fullSyncs.throttle.limit(bytesPerSecond);
     }
 
+    /** The nodes that have confirmed a complete replica of a slot that this node serves. Takes no locks. */
+    public List<NodeId> completeReplicas(int slot) {
+        return inSyncReplicas.completePeers(slot);
+    }
+
     /** Whether this node serves a slot with fewer in-sync replicas than the slot table plans. Takes no locks. */
     public boolean lacksReplicas() {
         SlotTable now = table.get();

@@ -1,7 +1,7 @@
 // What the buttons of the cluster do: the actions of ./rondo admin. The page shows the error of one that fails.
 
 import { answering, label, nodes, self } from './cluster.js';
-import { compare } from './copies.js';
+import { compare } from './replicas.js';
 import { confirmed, count, element, find, many, notify, onClick, write } from './dom.js';
 import { ask } from './resp.js';
 
@@ -57,19 +57,19 @@ async function rebalance() {
   notify('The slots are being planned anew.');
 }
 
-async function compareCopies() {
+async function compareReplicas() {
   const result = find('comparison');
   write(result, '');
-  const members = answering().filter(({ state }) => !['excluded', 'unreachable'].includes(state));
+  const members = answering().filter(({ state }) => !['away', 'excluded', 'unreachable'].includes(state));
   const { equal, undecided, differing } = compare(await Promise.all(
     members.map(async ({ id, name }) => ({ id, digests: await ask(name, 'RONDO', 'DIGEST') }))));
   const holderOf = ({ holder }) => [...nodes.values()].find(({ id }) => id === holder)?.name ?? holder;
-  const places = differing.slice(0, MAX_DIFFERENCES).map((copy) => `slot ${copy.slot} on ${holderOf(copy)}`);
+  const places = differing.slice(0, MAX_DIFFERENCES).map((each) => `slot ${each.slot} on ${holderOf(each)}`);
   result.classList.toggle('bad', differing.length > 0);
   write(result, [
-    `${count(equal)} copies hold what their primaries do.`,
-    undecided && `${many(undecided, 'slot was', 'slots were')} not compared: written to, or not completely copied.`,
-    differing.length && `${many(differing.length, 'copy differs', 'copies differ')}, such as ${places.join(', ')}. `
+    `${count(equal)} replicas hold what their primaries do.`,
+    undecided && `${many(undecided, 'slot was', 'slots were')} not compared: written to, or in a full sync.`,
+    differing.length && `${many(differing.length, 'replica differs', 'replicas differ')}, such as ${places.join(', ')}. `
       + 'RONDO DIGEST SLOT on both nodes tells in which keys.',
   ].filter(Boolean).join(' '));
 }
@@ -77,5 +77,5 @@ async function compareCopies() {
 export function start() {
   onClick('heal-all', healAll);
   onClick('rebalance', rebalance);
-  onClick('compare', compareCopies);
+  onClick('compare', compareReplicas);
 }

@@ -22,6 +22,8 @@ export let slots = [];
 export const news = [];
 /** Why links can't be shown or broken; empty if they can. */
 export let obstacle = '';
+/** The answer of the safety check; null until there is one. */
+export let safety = null;
 /** Whether this is a server without a cluster. */
 export let isPlain = false;
 
@@ -111,12 +113,20 @@ const topics = {
         state: facts.state,
         isCoordinator: facts.coordinator === 1,
         primarySlots: facts['primary-slots'],
-        copies: facts['replica-slots'],
+        replicas: facts['replica-slots'],
       });
     }
     for (const each of [...nodes.values()].filter(({ name, state }) => !seen.has(name) && state !== 'excluded')) {
       tell(`${label(each.name)} is no longer a member.`);
-      Object.assign(each, { state: 'excluded', isCoordinator: false, primarySlots: 0, copies: 0 });
+      Object.assign(each, { state: 'excluded', isCoordinator: false, primarySlots: 0, replicas: 0 });
+    }
+  },
+
+  check(of, reply) {
+    const answer = fields(reply);
+    safety = { isSafe: answer.safe === 1, reasons: answer.reasons };
+    for (const facts of answer.nodes.map(fields).filter(({ address }) => nodes.has(address))) {
+      nodes.get(facts.address).stopRefusal = facts['stop-refusal'];
     }
   },
 
@@ -124,7 +134,7 @@ const topics = {
     useSlots(reply.map(([first, last, owners, target]) => ({ first, last, owners, target })));
   },
 
-  /** The fallback for users that may not send RONDO. It has no copies. */
+  /** The fallback for users that may not send RONDO. It has no replicas. */
   'cluster-slots'(of, reply) {
     if (!obstacle) return;
     const ranges = reply.map(([first, last, [host, port]]) => ({ first, last, owners: [`${host}:${port}`] }));

@@ -1,7 +1,7 @@
 // The view of the cluster: ring, tables and buttons.
 
 import { breakLink, healLink, sendAway } from './actions.js';
-import { colour, isPlain, nodes, news, obstacle, self, slots, sorted, label, SLOTS } from './cluster.js';
+import { colour, isPlain, nodes, news, obstacle, safety, self, slots, sorted, label, SLOTS } from './cluster.js';
 import { count, duration, element, find, many, match, size, svg, write } from './dom.js';
 
 const CENTRE = 200;
@@ -80,7 +80,7 @@ function ring() {
   const picture = find('ring');
   picture.replaceChildren(
     ...bands(152, 182, ({ owners }) => owners[0] ?? 'nobody', 'primary'),
-    ...bands(136, 146, ({ owners }) => owners[1], 'copy'),
+    ...bands(136, 146, ({ owners }) => owners[1], 'replica'),
     ...bands(187, 194, ({ owners, target }) => (target[0] === owners[0] ? undefined : target[0]), 'moving'),
     ...lines, ...dots);
   picture.setAttribute('aria-label', all
@@ -88,7 +88,7 @@ function ring() {
 }
 
 /** Whether a node is in the cluster, but does not let clients in yet. */
-const isStarting = ({ isSilent, info }) => isSilent && !info.server_time_usec;
+const isStarting = ({ isSilent, info, state }) => isSilent && state !== 'away' && !info.server_time_usec;
 const sum = (ranges) => ranges.reduce((total, { first, last }) => total + last - first + 1, 0);
 
 /** The worst that is to be said about the cluster, with a level. */
@@ -99,7 +99,7 @@ function condition() {
   const names = (some) => some.map(({ name }) => label(name)).join(', ');
   const starting = sorted().filter(isStarting);
   const away = sorted().filter((each) => !isStarting(each) && (each.isSilent || each.state === 'unreachable'));
-  const excluded = sorted().filter(({ state }) => state === 'excluded');
+  const excluded = sorted().filter(({ state }) => ['away', 'excluded'].includes(state));
   if (!slots.length) return ['busy', obstacle && 'This user may not see the cluster'];
   if (unserved) return ['bad', many(unserved, 'slot is not served', 'slots are not served')];
   if (away.length) return ['bad', `${names(away)} can't be reached`];
@@ -115,6 +115,8 @@ function health() {
   const target = find('health');
   target.className = level;
   write(target, text);
+  find('safety').className = safety?.isSafe ? 'good' : 'bad';
+  write(find('safety'), safety ? `${safety.isSafe ? 'Safe' : 'Not safe'}. ${safety.reasons.join(' ')}` : '');
 }
 
 // ---- tables ----
@@ -127,7 +129,7 @@ function nodeRow({ name }) {
   return element('tr', {},
     element('th', { scope: 'row' }, element('span', { class: `dot ${colour(name)}` }), element('span'),
       element('small')),
-    ...['Keys', 'Memory', 'Commands/s', 'p99', 'Slots', 'Copies'].map((each) => cell(each, 'number')),
+    ...['Keys', 'Memory', 'Commands/s', 'p99', 'Slots', 'Replicas'].map((each) => cell(each, 'number')),
     element('td', { class: 'actions' }, button));
 }
 
@@ -137,8 +139,10 @@ function updateNode(row, of) {
   write(name, of.name);
   const isWell = !of.isSilent && ['myself', 'reachable'].includes(of.state);
   state.className = isWell || isStarting(of) ? '' : 'bad';
+  state.title = of.stopRefusal ?? '';
   write(state, [
     isWell ? 'reachable' : isStarting(of) ? 'starting' : of.isSilent ? 'no answer' : of.state,
+    isWell && of.stopRefusal && 'must not stop',
     of.isCoordinator && 'coordinator',
     of.name === self && 'this page',
   ].filter(Boolean).join(', '));
@@ -148,7 +152,7 @@ function updateNode(row, of) {
     known(of.rate, count),
     known(of.p99Ms, duration),
     known(of.primarySlots, count),
-    known(of.copies, count),
+    known(of.replicas, count),
   ].forEach((text, index) => write(row.cells[index + 1], text));
   row.querySelector('button').hidden = nodes.size < 2;
 }

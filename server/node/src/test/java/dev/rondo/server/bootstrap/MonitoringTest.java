@@ -103,7 +103,7 @@ class MonitoringTest {
     }
 
     @Test
-    void noNodeIsReadyWhileCopiesAreMissing() throws IOException {
+    void nodesServeButAreNotSafeWhileReplicasAreMissing() throws IOException {
         int port = PlainNode.freePort();
         int otherPort = PlainNode.freePort();
         String[] first = PlainNode.clusterOfOne("copy-rate", "50kb", "metrics-port", Integer.toString(port));
@@ -117,12 +117,17 @@ class MonitoringTest {
                     "join", "127.0.0.1:" + first[3], "metrics-port", Integer.toString(otherPort));
             try (PlainNode two = new PlainNode(second)) {
                 assertEquals("PONG", two.connect().call("PING"));
-                await().until(() -> get(port, "/ready").statusCode() == 503
-                        && get(otherPort, "/ready").body().contains("not complete on this node"));
-                assertEquals(200, get(port, "/live").statusCode());
-                assertEquals("OK", client.call("CONFIG", "SET", "copy-rate", "100mb"));
                 await().until(() -> get(port, "/ready").statusCode() == 200
                         && get(otherPort, "/ready").statusCode() == 200);
+                assertEquals(503, get(port, "/stoppable").statusCode());
+                await().until(() -> get(otherPort, "/safe").body().contains("would lose their last copy"));
+                assertTrue(has(get(otherPort, "/metrics").body(), "rondo_cluster_safe 0.0"));
+                assertEquals(400, get(port, "/stoppable?wait=long").statusCode());
+                assertEquals(200, get(port, "/live").statusCode());
+                assertEquals("OK", client.call("CONFIG", "SET", "copy-rate", "100mb"));
+                assertEquals(200, get(port, "/stoppable?wait=100").statusCode());
+                await().until(() -> get(otherPort, "/safe").statusCode() == 200);
+                await().until(() -> has(get(port, "/metrics").body(), "rondo_cluster_safe 1.0"));
                 assertInfoAndMetricsAgreeOnTheStoredBytes(client, port);
             }
         }

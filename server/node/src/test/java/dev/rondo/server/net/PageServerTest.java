@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,9 +24,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class PageServerTest {
     private final PageServer server = new PageServer(Map.of(
-            "/page", accept -> Answer.text(200, "accepts " + accept),
+            "/page", query -> CompletableFuture.completedFuture(Answer.text(200, "accepts " + query.accept())),
             "/broken",
-                    accept -> {
+                    query -> {
                         throw new IllegalStateException("on purpose");
                     }));
     private final List<Socket> sockets = new ArrayList<>();

@@ -181,7 +181,7 @@ public final class ChaosCluster implements AutoCloseable {
     /** Asks the node to leave for good, and waits until it has exited. */
     public void leave(int place) {
         setMember(place, false);
-        Reply reply = process(place).ask("CLUSTER", "LEAVE");
+        Reply reply = process(place).ask("CLUSTER", "LEAVE", "FORCE");
         if (reply.isError()) {
             throw new IllegalStateException("node " + place + " does not leave: " + reply);
         }

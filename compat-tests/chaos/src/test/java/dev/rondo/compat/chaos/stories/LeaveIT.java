@@ -215,7 +215,7 @@ class LeaveIT {
                     "ERR This instance has cluster support disabled",
                     plain.ask("CLUSTER", "LEAVE").asText());
             String self = "127.0.0.1:" + alone.port();
-            assertEquals(Reply.status("OK"), alone.ask("CLUSTER", "LEAVE", self));
+            assertEquals(Reply.status("OK"), alone.ask("CLUSTER", "LEAVE", self, "FORCE"));
             assertEquals(0, alone.awaitExit(AT_ONCE));
         }
     }

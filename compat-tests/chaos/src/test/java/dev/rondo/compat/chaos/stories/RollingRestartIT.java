@@ -107,7 +107,7 @@ class RollingRestartIT {
     private static long restart(ChaosCluster cluster, int place, int hotKeys) {
         List<Integer> others =
                 cluster.members().stream().filter(each -> each != place).toList();
-        long copied = sum(cluster, others, "cluster_bytes_copied");
+        long copied = sum(cluster, others, "cluster_bytes_synced");
         long held = sum(cluster, others, "cluster_slots_(?:primary|replica|incomplete)");
 
         cluster.stop(place);
@@ -117,7 +117,7 @@ class RollingRestartIT {
 
         cluster.restart(place);
         awaitWhole(cluster);
-        return sum(cluster, cluster.members(), "cluster_bytes_copied") - copied;
+        return sum(cluster, cluster.members(), "cluster_bytes_synced") - copied;
     }
 
     private static void awaitWhole(ChaosCluster cluster) {

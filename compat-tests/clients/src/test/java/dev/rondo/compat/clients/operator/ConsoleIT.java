@@ -203,13 +203,14 @@ class ConsoleIT {
     @Test
     void copiesAreComparedAndSlotsArePlannedAnew() {
         show("Cluster");
+        browser.await("//*[@id='safety']", "Safe. The cluster can lose any one node");
         push("Rebalance");
         browser.await(NOTICE, "planned anew");
         assertTrue(admins.stream()
                 .anyMatch(
                         admin -> admin.command("INFO", "commandstats").asText().contains("rondo|rebalance:calls=1,")));
-        push("Compare copies");
-        browser.await("//*[@id='comparison']", "copies hold what their primaries do");
+        push("Compare replicas");
+        browser.await("//*[@id='comparison']", "replicas hold what their primaries do");
         browser.awaitValue("true", "/^\\d\\d,\\d{3} /.test(document.querySelector('#comparison').textContent)");
         assertEquals("false", browser.value("document.querySelector('#comparison').classList.contains('bad')"));
         // Slots 0 and 1 are equal, 2 differs, and the copy of 3 lags behind.
@@ -217,7 +218,7 @@ class ConsoleIT {
                 "[2,1,[2]]",
                 browser.value(
                         """
-                import('/copies.js').then(({ compare }) => compare([
+                import('/replicas.js').then(({ compare }) => compare([
                   { id: 'a', digests: ['a', [0, 3, 5, 77]] },
                   { id: 'b', digests: ['a', [0, 1, 5, 77, 2, 2, 5, 78, 3, 3, 4, 79]] },
                 ])).then(({ equal, undecided, differing }) => [equal, undecided, differing.map(({ slot }) => slot)])"""));

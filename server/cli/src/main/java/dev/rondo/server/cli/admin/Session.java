@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What an action works with: the output, the node that the user has named, and the way to others. For one thread. */
 final class Session implements AutoCloseable {
-    private static final int TIMEOUT_MS = 10_000;
+    private static final int TIMEOUT_MS = 20_000;
 
     private final PrintStream out;
     private final String address;

@@ -25,7 +25,7 @@ final class SlotActions {
                         "slots", "Lists the slot ranges, their owners, and where they are moving.", SlotActions::slots),
                 Action.of(
                         "compare",
-                        "Compares the copies of every slot on all nodes that can be reached.",
+                        "Compares the replicas of every slot on all nodes that can be reached.",
                         SlotActions::compare),
                 Action.of(
                         "rebalance",
@@ -71,7 +71,7 @@ final class SlotActions {
             String id = String.valueOf(node.get("id"));
             String address = String.valueOf(node.get("address"));
             addresses.put(id, address);
-            if (!"unreachable".equals(node.get("state"))) {
+            if (!List.of("away", "unreachable").contains(String.valueOf(node.get("state")))) {
                 try (RespClient other = session.connect(address)) {
                     List<Object> digests = list(other.command("RONDO", "DIGEST"));
                     for (int i = 0; i < digests.size(); i += 2) {
@@ -82,21 +82,21 @@ final class SlotActions {
             }
         }
         comparison.compare();
-        session.out().println(comparison.equal() + " copies hold what their primaries do.");
+        session.out().println(comparison.equal() + " replicas hold what their primaries do.");
         if (!comparison.undecided().isEmpty()) {
             session.out()
                     .println(comparison.undecided().cardinality()
-                            + " slots have a copy that is not complete, or were written to, and were not compared.");
+                            + " slots have a replica that is not complete, or were written to, and were not compared.");
         }
         if (!comparison.differences().isEmpty()) {
-            TextTable table = new TextTable("SLOT", "PRIMARY", "DIFFERING COPY");
+            TextTable table = new TextTable("SLOT", "PRIMARY", "DIFFERING REPLICA");
             comparison
                     .differences()
                     .forEach(each ->
                             table.row(each.slot(), addresses.get(each.primary()), addresses.get(each.replica())));
             table.print(session.out());
             throw new IOException(comparison.differences().size()
-                    + " copies differ; RONDO DIGEST SLOT on both nodes tells in which keys");
+                    + " replicas differ; RONDO DIGEST SLOT on both nodes tells in which keys");
         }
     }
 

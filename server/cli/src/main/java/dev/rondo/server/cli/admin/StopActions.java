@@ -1,67 +1,218 @@
 package dev.rondo.server.cli.admin;
 
 import static dev.rondo.server.cli.admin.Replies.maps;
+import static dev.rondo.server.cli.admin.Replies.shortId;
 
-import dev.rondo.server.net.RespClient;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** The actions that stop nodes. */
+/** The actions that stop nodes, and the check that says whether this is safe. */
 final class StopActions {
     private static final int POLL_MS = 100;
-    private static final int DEFAULT_WAIT_S = 60;
+    private static final int DEFAULT_WAIT_S = 600;
+
+    /** Returns what is still in the way, as a sentence; empty if nothing is. */
+    @FunctionalInterface
+    private interface Obstacle {
+        String find() throws IOException;
+    }
 
     private StopActions() {}
 
     static List<Action> all() {
-        return List.of(Action.of(
-                        "leave",
-                        "Has NODE hand over all its slots and stop; waits until it is gone.",
-                        StopActions::leave)
-                .onNode("1")
-                .with(OptionSpec.builder("--wait")
-                        .type(Integer.class)
-                        .paramLabel("SECONDS")
-                        .description("how long to wait; default: " + DEFAULT_WAIT_S)));
+        return List.of(
+                Action.of(
+                                "check",
+                                "Says whether the cluster can lose a node or a zone now, and whether the rest would fit."
+                                        + " With NODE: whether it may be stopped. The exit code is 0 for yes.",
+                                StopActions::check)
+                        .onNode("0..1")
+                        .with(waitOption("for a yes", 0)),
+                Action.of(
+                                "restart",
+                                "Restarts NODE, or all nodes one after the other, each when that is safe.",
+                                StopActions::restart)
+                        .onNode("0..1")
+                        .with(waitOption("for each node", DEFAULT_WAIT_S))
+                        .with(forceOption()),
+                Action.of(
+                                "leave",
+                                "Removes NODE for good. If it runs, it hands over its slots and stops.",
+                                StopActions::leave)
+                        .onNode("1")
+                        .with(waitOption("until it is gone", DEFAULT_WAIT_S))
+                        .with(forceOption()));
+    }
+
+    private static OptionSpec.Builder waitOption(String what, int defaultS) {
+        return OptionSpec.builder("--wait")
+                .type(Integer.class)
+                .paramLabel("SECONDS")
+                .description("how long to wait " + what + "; default: " + defaultS);
+    }
+
+    private static OptionSpec.Builder forceOption() {
+        return OptionSpec.builder("--force").description("even if slots lose their majority or their last copy");
+    }
+
+    private static void check(Session session, ParseResult options) throws IOException, InterruptedException {
+        String name = Action.node(options);
+        long deadlineNs = deadlineNs(options.matchedOptionValue("--wait", 0));
+        if (!name.isEmpty()) {
+            await(deadlineNs, name + " must not be stopped now.", () -> CheckReply.ask(session)
+                    .node(name)
+                    .stopRefusal());
+            session.out().println(name + " may be stopped.");
+            return;
+        }
+        CheckReply answer = CheckReply.ask(session);
+        while (!answer.isSafe() && pause(deadlineNs)) {
+            answer = CheckReply.ask(session);
+        }
+        TextTable table = new TextTable("NODE", "ADDRESS", "SERVES", "MAY STOP", "");
+        for (CheckReply.Node node : answer.nodes()) {
+            boolean serves = node.outage().isEmpty();
+            table.row(
+                    shortId(node.id()),
+                    node.address(),
+                    serves ? "yes" : "no",
+                    node.stopRefusal().isEmpty() ? "yes" : "no",
+                    serves ? node.stopRefusal() : node.outage());
+        }
+        table.print(session.out());
+        answer.reasons().forEach(session.out()::println);
+        if (!answer.isSafe()) {
+            throw new IOException("the cluster is not safe");
+        }
+    }
+
+    private static void restart(Session session, ParseResult options) throws IOException, InterruptedException {
+        int waitS = options.matchedOptionValue("--wait", DEFAULT_WAIT_S);
+        boolean isForced = options.hasMatchedOption("--force");
+        String name = Action.node(options);
+        CheckReply before = CheckReply.ask(session);
+        if (!isForced && name.isEmpty() && !before.activity().isEmpty()) {
+            session.out().println("Waiting: " + before.activity());
+            await(deadlineNs(waitS), "no node was restarted.", () -> CheckReply.ask(session)
+                    .activity());
+            before = CheckReply.ask(session);
+        }
+        warn(session, before);
+        List<CheckReply.Node> nodes = name.isEmpty() ? before.nodes() : List.of(before.node(name));
+        for (int i = 0; i < nodes.size(); i++) {
+            CheckReply.Node node = CheckReply.ask(session).node(nodes.get(i).id());
+            CheckReply.Node next = nodes.get(Math.min(i + 1, nodes.size() - 1));
+            long startNs = System.nanoTime();
+            stop(session, "RONDO", "RESTART", node, isForced);
+            session.out().println(node.address() + " restarts.");
+            await(
+                    deadlineNs(waitS),
+                    node.address() + " is not back in full after " + waitS + " s, so no other node is stopped.",
+                    () -> afterRestart(CheckReply.ask(session), node, next, isForced));
+            session.out().printf("%s is back after %.1f s.%n", node.address(), (System.nanoTime() - startNs) / 1e9);
+        }
+    }
+
+    private static String afterRestart(
+            CheckReply now, CheckReply.Node restarted, CheckReply.Node next, boolean isForced) throws IOException {
+        CheckReply.Node node = now.node(restarted.id());
+        if (node.incarnation().equals(restarted.incarnation())) {
+            return "It has not stopped yet.";
+        }
+        if (!node.outage().isEmpty()) {
+            return node.outage();
+        }
+        return isForced ? now.activity() : now.node(next.id()).stopRefusal();
     }
 
     private static void leave(Session session, ParseResult options) throws IOException, InterruptedException {
-        String node = Action.node(options);
         int waitS = options.matchedOptionValue("--wait", DEFAULT_WAIT_S);
         long startNs = System.nanoTime();
-        String id = idOf(session, node);
-        session.command("CLUSTER", "LEAVE", node);
-        session.out().println(node + " hands over what it has.");
-        while (isThere(session, id)) {
-            if (System.nanoTime() - startNs > TimeUnit.SECONDS.toNanos(waitS)) {
-                throw new IOException(node + " has not left after " + waitS + " s; it goes on trying");
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+        CheckReply before = CheckReply.ask(session);
+        String name = Action.node(options);
+        if (before.nodes().stream().noneMatch(each -> each.hasName(name))) { // only Raft groups may still know it
+            session.command("CLUSTER", "LEAVE", name);
+            await(
+                    deadlineNs(waitS),
+                    name + " is still a voter after " + waitS + " s.",
+                    () -> isAbsentVoter(session, name) ? "Each Raft group needs its quorum to remove it." : "");
+            session.out().println(name + " has left.");
+            return;
         }
-        session.out().printf("%s has left after %.1f s.%n", node, (System.nanoTime() - startNs) / 1e9);
+        CheckReply.Node node = before.node(name);
+        boolean isOwn = node.id().equals(session.command("CLUSTER", "MYID"));
+        warn(session, before);
+        stop(session, "CLUSTER", "LEAVE", node, options.hasMatchedOption("--force"));
+        session.out().println(node.address() + " hands over what it has.");
+        await(
+                deadlineNs(waitS),
+                node.address() + " has not left after " + waitS + " s.",
+                () -> isMember(session, node, isOwn) ? "It goes on trying." : "");
+        session.out().printf("%s has left after %.1f s.%n", node.address(), (System.nanoTime() - startNs) / 1e9);
     }
 
-    private static String idOf(Session session, String node) throws IOException {
-        for (Map<String, String> each : maps(session.command("RONDO", "NODES"))) {
-            if (node.equals(each.get("address"))
-                    || String.valueOf(each.get("id")).startsWith(node)) {
-                return String.valueOf(each.get("id"));
-            }
-        }
-        throw new IOException("there is no node " + node);
-    }
-
-    private static boolean isThere(Session session, String id) throws IOException {
+    /** @param isOwn whether the session talks to the node itself, which is gone when it refuses connections */
+    private static boolean isMember(Session session, CheckReply.Node node, boolean isOwn) throws IOException {
         try {
-            return maps(session.command("RONDO", "NODES")).stream().anyMatch(each -> id.equals(each.get("id")));
-        } catch (RespClient.ReplyException e) {
+            return isAbsentVoter(session, shortId(node.id()))
+                    || maps(session.command("RONDO", "NODES")).stream()
+                            .anyMatch(each -> node.id().equals(each.get("id")));
+        } catch (ConnectException e) {
+            if (isOwn) {
+                return false;
+            }
             throw e;
-        } catch (IOException e) {
-            return false; // the leaving node is the one that has answered so far
         }
+    }
+
+    private static boolean isAbsentVoter(Session session, String name) throws IOException {
+        return String.valueOf(session.command("INFO", "raft"))
+                .lines()
+                .anyMatch(line -> line.startsWith("raft_absent_voters:") && line.contains(name));
+    }
+
+    private static void warn(Session session, CheckReply answer) {
+        if (!answer.isSafe()) {
+            answer.reasons().forEach(reason -> session.out().println("Warning: " + reason));
+        }
+    }
+
+    private static void stop(Session session, String command, String subcommand, CheckReply.Node node, boolean isForced)
+            throws IOException {
+        if (isForced) {
+            session.command(command, subcommand, node.id(), "FORCE");
+        } else {
+            session.command(command, subcommand, node.id());
+        }
+    }
+
+    /** A failed request counts as an obstacle, because the node that answers may be the one that restarts. */
+    private static void await(long deadlineNs, String failure, Obstacle obstacle)
+            throws IOException, InterruptedException {
+        String last;
+        do {
+            try {
+                last = obstacle.find();
+            } catch (IOException e) {
+                last = "The check has failed: " + e.getMessage();
+            }
+        } while (!last.isEmpty() && pause(deadlineNs));
+        if (!last.isEmpty()) {
+            throw new IOException(failure + " " + last);
+        }
+    }
+
+    private static long deadlineNs(int waitS) {
+        return System.nanoTime() + TimeUnit.SECONDS.toNanos(waitS);
+    }
+
+    /** Waits a moment. Returns whether there is time for another attempt. */
+    private static boolean pause(long deadlineNs) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(POLL_MS);
+        return System.nanoTime() - deadlineNs < 0;
     }
 }

@@ -2,14 +2,13 @@ package dev.rondo.server.cluster.commands;
 
 import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.command.CommandSpec.subcommand;
+import static java.util.Objects.requireNonNull;
 
-import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.LinkStats;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.MemberLookup;
 import dev.rondo.server.cluster.status.SlotCoverage;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
@@ -39,18 +38,18 @@ public final class ClusterCommands {
     /** This node's cluster; null on a plain server. */
     private final @Nullable ClusterService cluster;
 
-    private final Runnable leave;
+    private final @Nullable SafetyCommands safety;
     private final SlotStatsCommand statistics;
 
     /**
-     * Creates the commands. On a plain server, {@code cluster} is null, and they answer with an error.
+     * Creates the commands. On a plain server, the first two arguments are null.
      *
-     * @param leave makes this node hand over its slots and stop
      * @param load returns the load of the slots; null while it is not measured
      */
-    public ClusterCommands(@Nullable ClusterService cluster, Runnable leave, Supplier<@Nullable SlotLoad> load) {
+    public ClusterCommands(
+            @Nullable ClusterService cluster, @Nullable SafetyCommands safety, Supplier<@Nullable SlotLoad> load) {
         this.cluster = cluster;
-        this.leave = leave;
+        this.safety = safety;
         this.statistics = new SlotStatsCommand(load);
     }
 
@@ -59,7 +58,13 @@ public final class ClusterCommands {
                 command("cluster", -2)
                         .subcommands(reading().toArray(new CommandSpec[0]))
                         .subcommands(byHand().toArray(new CommandSpec[0]))
-                        .subcommands(sub("leave", -2, this::leave, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI))
+                        .subcommands(sub(
+                                "leave",
+                                -2,
+                                call -> requireNonNull(safety).leave(call),
+                                Flag.ADMIN,
+                                Flag.NOSCRIPT,
+                                Flag.NO_MULTI))
                         .container(),
                 command("readonly", 1)
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE)
@@ -239,26 +244,6 @@ public final class ClusterCommands {
         call.reply().integer(0);
     }
 
-    /** CLUSTER LEAVE [node]: the node, by default this one, hands over its slots and stops. An away node is gone. */
-    private void leave(Call call) {
-        if (call.count() > 3) {
-            throw new CommandException("ERR wrong number of arguments for 'cluster|leave' command");
-        }
-        if (call.count() == 3 && service().authority().absentVoters().contains(Ascii.string(call.argument(2)))) {
-            service().authority().removeVoter(Ascii.string(call.argument(2)));
-            call.reply().ok();
-            return;
-        }
-        Member member =
-                call.count() == 2 ? service().self() : new MemberLookup(service()).find(Ascii.string(call.argument(2)));
-        if (member.id().equals(service().self().id())) {
-            leave.run();
-        } else if (!service().bus().askToLeave(member.id())) {
-            throw new CommandException("ERR Node " + member.address() + " can't be reached from here");
-        }
-        call.reply().ok();
-    }
-
     // ---- keys of a slot: replicas only at the replica port, because everywhere else this node is a primary ----
 
     private static Slot slotArgument(Call call) {
@@ -327,8 +312,8 @@ public final class ClusterCommands {
                 "    Return information about the cluster.",
                 "KEYSLOT <key>",
                 "    Return the hash slot of <key>.",
-                "LEAVE [<node>]",
-                "    Have this or another node hand over what it serves, and stop.",
+                "LEAVE [<node>] [FORCE]",
+                "    Have this or another node hand over what it has, and stop for good, if that is safe.",
                 "LINKS",
                 "    Return the bus links of this node.",
                 "MYID",

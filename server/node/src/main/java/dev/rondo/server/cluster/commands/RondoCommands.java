@@ -2,8 +2,10 @@ package dev.rondo.server.cluster.commands;
 
 import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.command.CommandSpec.subcommand;
+import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.LinkCut;
 import dev.rondo.membership.group.LinkStats;
@@ -39,6 +41,7 @@ public final class RondoCommands {
             + " configuration file, and then restart the server.";
 
     private final @Nullable ClusterService cluster;
+    private final @Nullable SafetyCommands safety;
     private final Config config;
     private final List<CommandSpec> ofGateway;
 
@@ -47,8 +50,13 @@ public final class RondoCommands {
      *
      * @param ofGateway further subcommands, which gateways use
      */
-    public RondoCommands(@Nullable ClusterService cluster, Config config, List<CommandSpec> ofGateway) {
+    public RondoCommands(
+            @Nullable ClusterService cluster,
+            @Nullable SafetyCommands safety,
+            Config config,
+            List<CommandSpec> ofGateway) {
         this.cluster = cluster;
+        this.safety = safety;
         this.config = config;
         this.ofGateway = ofGateway;
     }
@@ -58,6 +66,8 @@ public final class RondoCommands {
                 .subcommands(
                         sub("nodes", 2, this::nodes),
                         sub("slots", 2, this::slots),
+                        sub("check", 2, call -> requireNonNull(safety).check(call)),
+                        sub("restart", -2, call -> requireNonNull(safety).restart(call)),
                         sub("links", 2, this::links),
                         sub("break-link", -3, this::breakLink),
                         sub("heal-link", 3, this::healLink),
@@ -111,12 +121,19 @@ public final class RondoCommands {
         }
     }
 
-    /** "myself", "reachable", "leaving" or "unreachable". */
+    /** "myself", "reachable", "stopping", "leaving", "unfit", "away" or "unreachable". */
     private String state(Member member) {
         boolean reachable =
                 service().reachable().stream().anyMatch(each -> each.id().equals(member.id()));
         boolean myself = member.id().equals(service().self().id());
-        return !reachable ? "unreachable" : member.weight() == 0 ? "leaving" : myself ? "myself" : "reachable";
+        MemberState state = service().bus().table().state(member.id());
+        if (!reachable) {
+            return state == MemberState.AWAY ? "away" : "unreachable";
+        }
+        return switch (state) {
+            case STOPPING, LEAVING, UNFIT -> state.name().toLowerCase(Locale.ROOT);
+            case UP, AWAY, GONE -> myself ? "myself" : "reachable";
+        };
     }
 
     private static int replicas(SlotTable table, Member member) {
@@ -332,6 +349,8 @@ public final class RondoCommands {
                 "RONDO <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
                 "BREAK-LINK <node> [ONEWAY (IN|OUT)]",
                 "    Drop all traffic of the cluster bus between this node and <node>, or one direction of it.",
+                "CHECK",
+                "    Return whether the cluster can lose a node or a zone, and which nodes may be stopped.",
                 "DIGEST [<slot>]",
                 "    Return digests of the slots that this node holds, or of the keys in one, to compare copies with.",
                 "HEAL-ALL",
@@ -344,6 +363,8 @@ public final class RondoCommands {
                 "    Return the nodes that this one knows of.",
                 "REBALANCE",
                 "    Have the slots planned anew.",
+                "RESTART [<node>] [FORCE]",
+                "    Have this or another node stop and start again, if that is safe.",
                 "SLOTS",
                 "    Return the slot ranges, their owners and their owners to be.",
                 "UPGRADE (STATUS|FINISH)",

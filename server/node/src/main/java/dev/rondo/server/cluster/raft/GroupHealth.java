@@ -7,8 +7,13 @@ import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.PlannedNode;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.routing.ReplicaSet;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +84,26 @@ final class GroupHealth {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** The groups that a node leads. A voter is in sync if it has their entries, and has applied them. */
+    List<ReplicaSet> replicaSets(NodeId leader) {
+        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
+        List<ReplicaSet> sets = new ArrayList<>();
+        for (int group = 0; group < statuses.size(); group++) {
+            GroupStatus status = statuses.get(group);
+            if (status.isKnown() && status.voters().get(0) == PeerTable.number(leader)) {
+                Set<NodeId> inSync = peerTable.ready(group, SILENT_NS).stream()
+                        .filter(member -> status.inSync().contains(member.node()))
+                        .map(peerTable::node)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.toSet());
+                BitSet slots = new BitSet();
+                slots.set(SlotGroups.first(group), SlotGroups.first(group) + SlotGroups.SLOTS_PER_GROUP);
+                sets.add(new ReplicaSet(slots, inSync, status.voters().size()));
+            }
+        }
+        return sets;
     }
 
     /** Whether any group may still count on a node. */

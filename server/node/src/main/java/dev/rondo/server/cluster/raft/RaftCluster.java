@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.raft;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.RateLimitedWarning;
 import dev.rondo.membership.placement.table.SlotTable;
@@ -21,6 +22,7 @@ import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.Packet;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.cluster.transaction.MetadataEffects;
 import dev.rondo.server.cluster.transaction.Transactions;
@@ -294,6 +296,17 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         return running != null && running.isDiskFailing() && served.any() < 0
                 ? "The disk is full or failing: the checkpoints of the Raft groups can't be written."
                 : null;
+    }
+
+    /** Why this node can neither serve nor redirect clients, as a sentence; null if it can. */
+    public @Nullable String outage() {
+        boolean isCutOff = peerTable.groups(SILENT_NS).stream().allMatch(List::isEmpty);
+        return isCutOff ? "The node knows no leader of any Raft group." : diskFault();
+    }
+
+    @Override
+    public List<ReplicaSet> replicaSets() {
+        return health.replicaSets(service.self().id());
     }
 
     /** The number of slots that would lack a voter for want of memory, if some nodes were gone. Runs the planner. */
@@ -809,8 +822,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      */
     public boolean retire(Duration timeout) {
         isRetiring = true;
+        service.bus().setState(MemberState.LEAVING); // otherwise the node would count as away afterwards
+        NodeId self = service.self().id();
         long endNs = System.nanoTime() + timeout.toNanos();
-        while (health.needs(PeerTable.number(service.self().id()))) {
+        while (health.needs(PeerTable.number(self)) || service.bus().table().state(self) == MemberState.UP) {
             if (System.nanoTime() - endNs > 0 || timer.isShutdown()) {
                 return false;
             }

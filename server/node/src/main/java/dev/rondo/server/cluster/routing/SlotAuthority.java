@@ -46,6 +46,9 @@ public interface SlotAuthority {
      */
     boolean wasHeardAfter(NodeId node, long atNs);
 
+    /** The slots that this node serves, with the nodes that have them. */
+    List<ReplicaSet> replicaSets();
+
     /** The number of replicas that WAIT can reach for every slot of this node. */
     int replicaCount();
 

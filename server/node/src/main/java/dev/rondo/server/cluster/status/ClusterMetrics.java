@@ -45,6 +45,10 @@ public final class ClusterMetrics {
                         "Nodes of the cluster",
                         table.members().size())
                 .gauge("rondo_cluster_nodes_reachable", "Nodes that this node can reach, with itself", reachable.size())
+                .gauge(
+                        "rondo_cluster_nodes_away",
+                        "Nodes that are down and keep their places",
+                        cluster.bus().table().away().size())
                 .gauge("rondo_cluster_epoch", "Number of the slot table; it grows with each change", table.epoch())
                 .gauge(
                         "rondo_cluster_slots_unserved",
@@ -63,14 +67,14 @@ public final class ClusterMetrics {
                 })
                 .gauge(
                         "rondo_slots_moving",
-                        "Slots that this node copies or hands over at the moment",
+                        "Slots that this node syncs or hands over at the moment",
                         progress.movingSlots())
-                .counter("rondo_slots_copied", "Slots copied to other nodes", replication.slotsSynced())
-                .counter("rondo_slots_copied_bytes", "Bytes of these copies", progress.copiedBytes())
+                .counter("rondo_slots_synced", "Slots synced to other nodes", replication.slotsSynced())
+                .counter("rondo_slots_synced_bytes", "Bytes of these syncs", progress.copiedBytes())
                 .counter("rondo_slots_handed_over", "Slots handed over to other nodes", replication.slotsHandedOver())
                 .counter(
                         "rondo_slots_taken_outdated",
-                        "Slots that this node took over from a copy that was not in sync",
+                        "Slots that this node took over from a replica that was not in sync",
                         cluster.slotsTakenOutdated());
     }
 

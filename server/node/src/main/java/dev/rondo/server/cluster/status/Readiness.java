@@ -5,10 +5,7 @@ import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides whether a node serves its slots, and whether these slots have enough replicas to lose another node. Automatic
- * upgrades wait until all nodes are ready before they stop the next one. Thread-safe.
- */
+/** Decides whether a node without Raft serves, and whether its slots are at rest. Thread-safe. */
 public final class Readiness {
     private final ClusterService cluster;
     private final Keyspace keyspace;
@@ -18,14 +15,19 @@ public final class Readiness {
         this.keyspace = keyspace;
     }
 
-    /** What the node still waits for, as a sentence; null if it is ready. */
-    public @Nullable String obstacle() {
+    /** Why the node does not serve, as a sentence; null if it does. */
+    public @Nullable String outage() {
         if (cluster.ownership().lease().isOver(System.nanoTime(), System.currentTimeMillis())) {
             return "The node asks the others whether they have replaced it.";
         }
         if (cluster.ownership().isReplaced()) {
             return "The other nodes have replaced this one, and it has not returned yet.";
         }
+        return null;
+    }
+
+    /** What the slots of a serving node still wait for, as a sentence; null if they are at rest. */
+    public @Nullable String obstacle() {
         if (cluster.ownership().nextDue(0) >= 0) {
             return "The node is about to serve more slots.";
         }

@@ -4,11 +4,17 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.routing.ClientRouting;
+import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.Replication;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -114,6 +120,30 @@ public final class PlannerAuthority implements SlotAuthority {
     @Override
     public boolean wasHeardAfter(NodeId node, long atNs) {
         return false; // only the view counts
+    }
+
+    @Override
+    public List<ReplicaSet> replicaSets() {
+        record Holders(List<NodeId> replicas, int members) {}
+        SlotTable now = table.get();
+        Map<Holders, BitSet> slots = new HashMap<>();
+        for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
+            if (replication.states().of(slot).slot().isServed()) {
+                slots.computeIfAbsent(
+                                new Holders(
+                                        replication.completeReplicas(slot),
+                                        now.target(slot).size()),
+                                holders -> new BitSet())
+                        .set(slot);
+            }
+        }
+        List<ReplicaSet> sets = new ArrayList<>();
+        slots.forEach((holders, served) -> {
+            Set<NodeId> inSync = new HashSet<>(holders.replicas());
+            inSync.add(self);
+            sets.add(new ReplicaSet(served, inSync, holders.members()));
+        });
+        return sets;
     }
 
     /** The number of replicas that the slot table names for this node's slot with the fewest. */

@@ -167,6 +167,17 @@ public final class InSyncReplicas {
         return now.owners(slot).size() == 1 && now.members().size() > 1;
     }
 
+    /** The peers that {@link #complete} counts. Any thread. */
+    public List<NodeId> completePeers(int slot) {
+        List<NodeId> peers = new ArrayList<>();
+        for (SlotSubscription subscription : of(slot)) {
+            if (subscription.isComplete()) {
+                peers.add(subscription.stream.peer());
+            }
+        }
+        return peers;
+    }
+
     /** Begins to collect the followers that the newest table names. */
     public ConfirmedReplicas followers() {
         return new ConfirmedReplicas(this, table.get());

@@ -1,0 +1,194 @@
+package dev.rondo.compat.clients.operator;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.rondo.compat.testkit.ManualPage;
+import dev.rondo.compat.testkit.RepositoryRoot;
+import dev.rondo.compat.testkit.RondoNodes;
+import dev.rondo.compat.testkit.ServerProcess;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the Helm chart without a Kubernetes cluster. */
+@Tag("helm")
+class HelmChartIT {
+    private static final String CHART = "server/packaging/helm/rondo";
+    private static final String EVERYTHING = "With Raft, TLS, backups and Prometheus";
+    /** Generated from the schemas of Kubernetes and the Prometheus Operator. */
+    private static final List<Class<? extends HasMetadata>> KINDS = List.of(
+            ConfigMap.class,
+            NetworkPolicy.class,
+            PodDisruptionBudget.class,
+            Service.class,
+            ServiceMonitor.class,
+            StatefulSet.class);
+
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    private final ObjectMapper yaml = new YAMLMapper().setAnnotationIntrospector(new NoUnknownFields());
+
+    @TempDir
+    Path folder;
+
+    private ManualPage page;
+
+    /** The generated classes would keep unknown fields in a map. */
+    private static final class NoUnknownFields extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public Boolean hasAnySetter(Annotated member) {
+            return false;
+        }
+    }
+
+    @BeforeEach
+    void openPage() throws IOException {
+        page = new ManualPage("operating/kubernetes.md", folder)
+                .replacing("upgrade --install", "template")
+                .replacing(CHART, RepositoryRoot.find().resolve(CHART));
+    }
+
+    private String render(String heading, String options) {
+        return page.runCommand(page.commands(heading).get(0) + " " + options);
+    }
+
+    private List<HasMetadata> parse(String text) throws IOException {
+        List<HasMetadata> objects = new ArrayList<>();
+        for (JsonNode each :
+                yaml.readerFor(JsonNode.class).<JsonNode>readValues(text).readAll()) {
+            Class<? extends HasMetadata> kind = KINDS.stream()
+                    .filter(known ->
+                            known.getSimpleName().equals(each.get("kind").asText()))
+                    .findAny()
+                    .orElseThrow();
+            assertEquals(HasMetadata.getApiVersion(kind), each.get("apiVersion").asText());
+            objects.add(yaml.treeToValue(each, kind));
+        }
+        return objects;
+    }
+
+    private static <T> T find(List<HasMetadata> objects, Class<T> kind) {
+        return objects.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void theChartPassesLintAndItsObjectsMeetTheirSchemas() throws IOException {
+        page.runCommand(page.commands(EVERYTHING).get(0).replace("template rondo", "lint --strict"));
+        String everything = render(EVERYTHING, "");
+        assertEquals(
+                KINDS.size(),
+                parse(everything).stream().map(HasMetadata::getKind).distinct().count());
+        assertThrows(IOException.class, () -> parse(everything.replace("preStop:", "preStopp:")));
+        parse(render("Install", "--set persistence.enabled=false,gateway.enabled=false,zoneFrom=machine"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "node=3, node",
+        "commitMode=sync, commitMode",
+        "persistence.enabled=false, needs persistence",
+        "backup.claim=b, either"
+    })
+    void wrongValuesAreRefused(String value, String hint) {
+        String message = assertThrows(IllegalStateException.class, () -> render(EVERYTHING, "--set " + value))
+                .getMessage();
+        assertTrue(message.contains(hint), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Install", EVERYTHING})
+    void aNodeStartsWithTheCommandAndTheConfigurationOfAPod(String heading) throws Exception {
+        Files.writeString(folder.resolve("values.yaml"), "config: {maxmemory: 100000000, protected-mode: yes}");
+        List<HasMetadata> objects = parse(render(heading, "-f values.yaml"));
+        Container container = find(objects, StatefulSet.class)
+                .getSpec()
+                .getTemplate()
+                .getSpec()
+                .getContainers()
+                .get(0);
+        List<Integer> ports = RondoNodes.freePorts(3);
+        mount(find(objects, ConfigMap.class).getData().get("rondo.conf"), ports);
+        Files.writeString(folder.resolve("start"), container.getCommand().get(2).replaceAll("/(opt|etc)/rondo/", "./"));
+        String variables = "POD_IP=127.0.0.2 MACHINE=m ZONE=a AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=s AWS_REGION=r"
+                + " AWS_ENDPOINT_URL=http://127.0.0.1:1";
+        try (ServerProcess node = page.startNode("env " + variables + " sh start", ports.get(0))) {
+            String ready = container.getReadinessProbe().getHttpGet().getPath();
+            await().atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions()
+                    .until(() -> !node.isAlive() || get(ports.get(2), ready).statusCode() == 200);
+            assertTrue(node.isAlive(), node.output());
+            assertEquals(
+                    200,
+                    get(ports.get(2), container.getLivenessProbe().getHttpGet().getPath())
+                            .statusCode());
+            String hook = container.getLifecycle().getPreStop().getHttpGet().getPath();
+            String answer = get(ports.get(2), hook.replace("600", "0")).body();
+            assertTrue(answer.contains("would lose their"), answer);
+        }
+    }
+
+    /** Writes the files of a pod. The node gets free ports, and no seeds. */
+    private void mount(String config, List<Integer> ports) throws IOException {
+        String seeds = "join rondo-0.rondo-nodes:16379,rondo-1.rondo-nodes:16379,rondo-2.rondo-nodes:16379";
+        assertTrue(config.contains(seeds), config);
+        Files.writeString(
+                folder.resolve("rondo.conf"),
+                config.replace(seeds, "")
+                        .replace(" 6379", " " + ports.get(0))
+                        .replace(" 6380", " " + ports.get(1))
+                        .replace(" 9121", " " + ports.get(2))
+                        .replace("/data", folder + "/data")
+                        .replaceAll("/run/secrets/\\w+", folder.toString()));
+        page.runCommand(
+                """
+                openssl rand -hex 32 >password
+                openssl rand -hex 32 >cluster-secret
+                openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=rondo -keyout tls.key -out tls.crt
+                cp tls.crt ca.crt
+                chmod 440 password cluster-secret tls.key
+                """);
+    }
+
+    private static HttpResponse<String> get(int port, String path) throws IOException, InterruptedException {
+        return HTTP.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.2:" + port + path))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+}

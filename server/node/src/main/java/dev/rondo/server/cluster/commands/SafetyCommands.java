@@ -1,0 +1,107 @@
+package dev.rondo.server.cluster.commands;
+
+import dev.rondo.membership.Member;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.MemberLookup;
+import dev.rondo.server.cluster.safety.Safety;
+import dev.rondo.server.cluster.safety.SafetyCheck;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The subcommands that wait for the {@link SafetyCheck}. */
+public final class SafetyCommands {
+    private final ClusterService cluster;
+    private final SafetyCheck check;
+
+    public SafetyCommands(ClusterService cluster, SafetyCheck check) {
+        this.cluster = cluster;
+        this.check = check;
+    }
+
+    /** RONDO CHECK. */
+    void check(Call call) {
+        boolean usesTls = Client.of(call).connection().usesTls();
+        replyLater(call, check::check, (safety, reply) -> write(safety, usesTls, reply));
+    }
+
+    private static void write(Safety safety, boolean usesTls, ReplyWriter reply) {
+        reply.map(4);
+        reply.bulk("safe");
+        reply.integer(safety.isSafe() ? 1 : 0);
+        reply.bulk("reasons");
+        reply.array(safety.sentences().size());
+        safety.sentences().forEach(reply::bulk);
+        field(reply, "activity", safety.activity());
+        reply.bulk("nodes");
+        reply.array(safety.nodes().size());
+        for (Safety.NodeVerdict node : safety.nodes()) {
+            reply.map(6);
+            field(reply, "id", node.member().id().hex());
+            field(reply, "address", node.member().address(usesTls));
+            field(reply, "incarnation", Long.toString(node.incarnation()));
+            field(reply, "outage", node.outage());
+            field(reply, "stop-refusal", node.stopRefusal());
+            field(reply, "leave-refusal", node.leaveRefusal());
+        }
+    }
+
+    private static void field(ReplyWriter reply, String name, @Nullable String text) {
+        reply.bulk(name);
+        reply.bulk(text == null ? "" : text);
+    }
+
+    /** CLUSTER LEAVE [node] [FORCE]. */
+    void leave(Call call) {
+        String name = call.count() > 2 ? Ascii.string(call.argument(2)) : "";
+        if (cluster.authority().absentVoters().contains(name)) { // needs no check: each group's quorum must agree
+            cluster.authority().removeVoter(name);
+            cluster.known().stream()
+                    .map(Member::id)
+                    .filter(id -> id.hex().startsWith(name))
+                    .forEach(cluster.bus()::askToLeave);
+            call.reply().ok();
+        } else {
+            stop(call, check::leave);
+        }
+    }
+
+    /** RONDO RESTART [node] [FORCE]. */
+    void restart(Call call) {
+        stop(call, check::restart);
+    }
+
+    private void stop(Call call, BiFunction<Member, Boolean, CompletableFuture<String>> action) {
+        boolean isForced = Ascii.string(call.argument(call.count() - 1)).equalsIgnoreCase("force");
+        int names = call.count() - (isForced ? 3 : 2);
+        if (names > 1) {
+            throw CommandException.syntax();
+        }
+        Member node = names == 0 ? cluster.self() : new MemberLookup(cluster).find(Ascii.string(call.argument(2)));
+        replyLater(call, () -> action.apply(node, isForced), (refusal, reply) -> {
+            if (refusal.isEmpty()) {
+                reply.ok();
+            } else {
+                reply.error("ERR " + refusal.replaceAll("\\s+", " "));
+            }
+        });
+    }
+
+    private static <T> void replyLater(
+            Call call, Supplier<CompletableFuture<T>> work, BiConsumer<T, ReplyWriter> writer) {
+        if (!call.mayWait()) {
+            throw new CommandException("ERR This command asks other nodes, which a transaction can't wait for");
+        }
+        Connection connection = Client.of(call).connection();
+        work.get().thenAccept(result -> connection.resume(reply -> writer.accept(result, reply)));
+        connection.suspend();
+    }
+}

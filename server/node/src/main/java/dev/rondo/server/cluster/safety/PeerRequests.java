@@ -1,0 +1,64 @@
+package dev.rondo.server.cluster.safety;
+
+import dev.rondo.membership.ClusterVersion;
+import dev.rondo.membership.NodeId;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.proto.SafetyProtos.Reply;
+import dev.rondo.server.proto.SafetyProtos.Request;
+import dev.rondo.server.proto.SafetyProtos.SafetyMessage;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Sends requests to nodes, this one included, and matches their replies. Thread-safe. */
+final class PeerRequests {
+    private final ClusterService cluster;
+    private final Function<Request, CompletableFuture<Reply>> handler;
+    private final Map<Long, CompletableFuture<Reply>> waiting = new ConcurrentHashMap<>();
+
+    /** @param handler answers the requests to this node. It must not block */
+    PeerRequests(ClusterService cluster, Function<Request, CompletableFuture<Reply>> handler) {
+        this.cluster = cluster;
+        this.handler = handler;
+    }
+
+    /** Whether the node may run a release without these messages. It must get none. */
+    boolean isOutdated(NodeId node) {
+        if (node.equals(cluster.self().id()) || cluster.version().allows(ClusterVersion.V2)) {
+            return false;
+        }
+        ClusterVersion supported = cluster.bus().supportedVersion(node);
+        return supported == null || !supported.allows(ClusterVersion.V2);
+    }
+
+    /** The result fails if no reply comes in time. */
+    CompletableFuture<Reply> ask(NodeId node, Request request, long timeoutMs) {
+        if (node.equals(cluster.self().id())) {
+            return handler.apply(request).orTimeout(timeoutMs, TimeUnit.MILLISECONDS);
+        }
+        long id = ThreadLocalRandom.current().nextLong(); // a reply may be meant for an earlier incarnation
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        waiting.put(id, reply);
+        send(node, SafetyMessage.newBuilder().setId(id).setRequest(request));
+        return reply.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).whenComplete((result, failure) -> waiting.remove(id));
+    }
+
+    void received(NodeId from, SafetyMessage message) {
+        if (message.hasRequest()) {
+            handler.apply(message.getRequest())
+                    .thenAccept(reply -> send(from, message.toBuilder().setReply(reply)));
+            return;
+        }
+        CompletableFuture<Reply> reply = waiting.get(message.getId());
+        if (reply != null && message.hasReply()) {
+            reply.complete(message.getReply());
+        }
+    }
+
+    private void send(NodeId to, SafetyMessage.Builder message) {
+        cluster.directMessages().toSafetyCheck(to, message.build());
+    }
+}

@@ -1,0 +1,310 @@
+package dev.rondo.server.cluster.safety;
+
+import dev.rondo.membership.ClusterVersion;
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.WhatIf;
+import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.routing.ReplicaSet;
+import dev.rondo.server.cluster.safety.Survey.Redundancy;
+import dev.rondo.server.proto.SafetyProtos.Reply;
+import dev.rondo.server.proto.SafetyProtos.Request;
+import dev.rondo.server.proto.SafetyProtos.Status.Intent;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks all nodes for their reports, judges them, and stops nodes if that is safe. Works only when asked. Thread-safe;
+ * no method blocks.
+ *
+ * <p>Two nodes never both get the permission to stop. Each shows its intent in its own report before it reads the
+ * reports of the others. So at least one of them sees the other's intent.
+ */
+public final class SafetyCheck {
+    private static final Logger log = LoggerFactory.getLogger(SafetyCheck.class);
+    private static final long REPORT_TIMEOUT_MS = 2000;
+    /** Callers within this time share a survey, so they can't keep the cluster busy. */
+    private static final long SURVEY_DELAY_MS = 200;
+
+    private static final long SURVEY_TIMEOUT_MS = 8000;
+    /**
+     * For this time, a refusal is checked again. Its reason may be a handover, or a node that asks at the same time.
+     */
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long STOP_TIMEOUT_MS = 15_000;
+    /** A node without slots stops at once, so its reply gets a head start. */
+    private static final long REPLY_MS = 200;
+    /** Raft groups of the first cluster version never shrink below this. */
+    private static final int MIN_VOTERS_OF_V1 = 3;
+
+    private record Result(Survey survey, Safety safety) {}
+
+    private final ClusterService cluster;
+    private final IntSupplier replicas;
+    private final @Nullable ToIntFunction<Set<NodeId>> raftForecast;
+    private final LocalNode local;
+    private final PeerRequests peers;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, SafetyCheck::newThread);
+    private final Forecasts forecasts = new Forecasts(); // confined to the thread
+    private final AtomicBoolean asksToStop = new AtomicBoolean();
+    private final AtomicReference<@Nullable CompletableFuture<Result>> nextSurvey = new AtomicReference<>();
+
+    /**
+     * Begins to answer other nodes.
+     *
+     * @param replicas the directive of this name
+     * @param raftForecast the number of slots that would find no room after the loss of some nodes; null without Raft
+     */
+    public SafetyCheck(
+            ClusterService cluster,
+            IntSupplier replicas,
+            @Nullable ToIntFunction<Set<NodeId>> raftForecast,
+            LocalNode local) {
+        this.cluster = cluster;
+        this.replicas = replicas;
+        this.raftForecast = raftForecast;
+        this.local = local;
+        thread.setKeepAliveTime(1, TimeUnit.SECONDS); // so the thread ends by itself
+        thread.allowCoreThreadTimeOut(true);
+        this.peers = new PeerRequests(cluster, this::answer);
+        cluster.directMessages().whenToldBySafetyCheck(peers::received);
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "safety-check");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    public Member self() {
+        return cluster.self();
+    }
+
+    // ---- the answer ----
+
+    /** Judges reports that are all made after this call. The result never fails: a failure counts as not safe. */
+    public CompletableFuture<Safety> check() {
+        if (cluster.table().epoch() == 0) {
+            return CompletableFuture.completedFuture(unknown("The node has not joined its cluster yet."));
+        }
+        return survey().thenApply(Result::safety)
+                .exceptionally(failure -> unknown("The check has failed: " + failure.getCause() + "."));
+    }
+
+    private Safety unknown(String why) {
+        return new Safety(
+                List.of(new Safety.Finding(Safety.Risk.UNSERVED, why)),
+                List.of(new Safety.NodeVerdict(self(), 0, why, why, why)),
+                why);
+    }
+
+    private CompletableFuture<Result> survey() {
+        CompletableFuture<Result> fresh = new CompletableFuture<>();
+        CompletableFuture<Result> scheduled = nextSurvey.compareAndExchange(null, fresh);
+        if (scheduled != null) {
+            return scheduled;
+        }
+        thread.schedule(() -> runSurvey(fresh), SURVEY_DELAY_MS, TimeUnit.MILLISECONDS);
+        return fresh.orTimeout(SURVEY_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void runSurvey(CompletableFuture<Result> result) {
+        nextSurvey.set(null);
+        try {
+            Survey survey = collect();
+            result.complete(new Result(survey, SafetyRules.judge(survey)));
+        } catch (RuntimeException e) {
+            log.warn("The safety check has failed", e);
+            result.completeExceptionally(e);
+        }
+    }
+
+    private Survey collect() {
+        Set<NodeId> outdated = new HashSet<>();
+        Map<NodeId, CompletableFuture<Reply>> replies = new HashMap<>();
+        for (Member member : cluster.reachable()) {
+            if (peers.isOutdated(member.id())) {
+                outdated.add(member.id());
+            } else {
+                replies.put(
+                        member.id(), peers.ask(member.id(), request(Request.Kind.REPORT, false), REPORT_TIMEOUT_MS));
+            }
+        }
+        Map<NodeId, NodeReport> reports = new HashMap<>();
+        replies.forEach((node, reply) -> {
+            try {
+                reports.put(node, NodeReport.fromProto(reply.join().getStatus()));
+            } catch (CompletionException | IOException e) {
+                log.debug("Node {} has not reported", node, e);
+            }
+        });
+        List<Member> members = cluster.known().stream()
+                .sorted(Comparator.comparing(Member::host).thenComparing(Member::mainPort))
+                .toList();
+        reports.keySet().retainAll(members.stream().map(Member::id).toList());
+        SlotTable table = cluster.table();
+        if (raftForecast != null) {
+            int minNodes = cluster.version().allows(ClusterVersion.V2) ? 1 : MIN_VOTERS_OF_V1;
+            return new Survey(members, reports, outdated, table, Redundancy.QUORUM, minNodes, lost -> {
+                int slots = raftForecast.applyAsInt(lost); // a voter leaves only for a successor
+                return new WhatIf(0, slots, 0, slots, 0);
+            });
+        }
+        List<SlotReport> slotReports = reports.values().stream()
+                .map(NodeReport::slotReport)
+                .filter(Objects::nonNull)
+                .toList();
+        Redundancy redundancy = replicas.getAsInt() == 0 ? Redundancy.NONE : Redundancy.REPLICA;
+        return new Survey(members, reports, outdated, table, redundancy, 1, forecasts.of(table, slotReports));
+    }
+
+    private static Request request(Request.Kind kind, boolean isForced) {
+        return Request.newBuilder().setKind(kind).setForced(isForced).build();
+    }
+
+    // ---- this node's report ----
+
+    private CompletableFuture<Reply> answer(Request request) {
+        return switch (request.getKind()) {
+            case REPORT ->
+                report().thenApply(report ->
+                        Reply.newBuilder().setStatus(report.toProto()).build());
+            case LEAVE, RESTART -> stopSelf(request).thenApply(SafetyCheck::refusal);
+            case UNRECOGNIZED -> CompletableFuture.completedFuture(refusal("The node does not know this request."));
+        };
+    }
+
+    private static Reply refusal(String sentence) {
+        return Reply.newBuilder().setRefusal(sentence).build();
+    }
+
+    private CompletableFuture<NodeReport> report() {
+        if (raftForecast != null || cluster.table().epoch() == 0) {
+            return CompletableFuture.completedFuture(report(null));
+        }
+        return cluster.bus().report().thenApply(this::report);
+    }
+
+    private NodeReport report(@Nullable SlotReport slotReport) {
+        Intent intent = local.isStopping() ? Intent.STOPS : asksToStop.get() ? Intent.ASKS_TO_STOP : Intent.STAYS;
+        List<ReplicaSet> served = cluster.authority().replicaSets();
+        return new NodeReport(
+                self().incarnation(), intent, Objects.requireNonNullElse(local.outage(), ""), served, slotReport);
+    }
+
+    // ---- stops ----
+
+    /** Has a node stop and start again. The result is the refusal, or empty if the node has begun. It never fails. */
+    public CompletableFuture<String> restart(Member node, boolean isForced) {
+        if (!isReachable(node)) {
+            return CompletableFuture.completedFuture(unreachable(node));
+        }
+        if (peers.isOutdated(node.id())) {
+            return CompletableFuture.completedFuture(
+                    node.address() + " runs an older release, which can't restart itself.");
+        }
+        return askToStop(node, request(Request.Kind.RESTART, isForced));
+    }
+
+    /** Like {@link #restart}, for a node that leaves for good. It may be down already. */
+    public CompletableFuture<String> leave(Member node, boolean isForced) {
+        if (isReachable(node) && !peers.isOutdated(node.id())) {
+            return askToStop(node, request(Request.Kind.LEAVE, isForced));
+        }
+        return check().thenApply(safety -> {
+            String refusal = isForced ? null : safety.of(node).leaveRefusal();
+            return refusal != null ? refusal : dismiss(node.id()) ? "" : unreachable(node);
+        });
+    }
+
+    /** Returns false if neither the membership nor a Raft group can act on it. */
+    private boolean dismiss(NodeId node) {
+        List<String> voters = cluster.authority().absentVoters().stream()
+                .filter(node.hex()::startsWith)
+                .toList();
+        voters.forEach(cluster.authority()::removeVoter);
+        return cluster.bus().askToLeave(node) || !voters.isEmpty();
+    }
+
+    private boolean isReachable(Member node) {
+        return cluster.reachable().stream().anyMatch(each -> each.id().equals(node.id()));
+    }
+
+    private static String unreachable(Member node) {
+        return "Node " + node.address() + " can't be reached from here.";
+    }
+
+    private CompletableFuture<String> askToStop(Member node, Request request) {
+        return peers.ask(node.id(), request, STOP_TIMEOUT_MS)
+                .thenApply(Reply::getRefusal)
+                .exceptionally(failure -> node.address() + " has not answered. It may stop nevertheless.");
+    }
+
+    private CompletableFuture<String> stopSelf(Request request) {
+        if (local.isStopping() && request.getKind() == Request.Kind.LEAVE) {
+            return CompletableFuture.completedFuture(
+                    request.getForced() ? beginStop(request) : self().address() + " is stopping already.");
+        }
+        if (!asksToStop.compareAndSet(false, true)) {
+            return CompletableFuture.completedFuture(self().address() + " was asked to stop already.");
+        }
+        CompletableFuture<String> permission = request.getForced()
+                ? CompletableFuture.completedFuture("")
+                : permission(request.getKind(), System.nanoTime() + PATIENCE_NS);
+        return permission
+                .thenApplyAsync(refusal -> refusal.isEmpty() ? beginStop(request) : refusal, thread)
+                .whenComplete((refusal, failure) -> asksToStop.set("".equals(refusal)));
+    }
+
+    private CompletableFuture<String> permission(Request.Kind kind, long deadlineNs) {
+        return survey().thenCompose(result -> {
+            Safety.NodeVerdict verdict = result.safety().of(self());
+            String refusal = kind == Request.Kind.LEAVE ? verdict.leaveRefusal() : verdict.stopRefusal();
+            boolean isFinal = refusal == null || mustYield(result.survey()) || System.nanoTime() - deadlineNs > 0;
+            return isFinal
+                    ? CompletableFuture.completedFuture(Objects.requireNonNullElse(refusal, ""))
+                    : permission(kind, deadlineNs);
+        });
+    }
+
+    /** Whether another node stops first. Of the nodes that ask at the same time, the one with the lowest id goes on. */
+    private boolean mustYield(Survey survey) {
+        return survey.reports().entrySet().stream()
+                .anyMatch(each -> each.getValue().intent() == Intent.STOPS
+                        || each.getValue().intent() == Intent.ASKS_TO_STOP
+                                && each.getKey().compareTo(self().id()) < 0);
+    }
+
+    private String beginStop(Request request) {
+        if (request.getKind() == Request.Kind.LEAVE) {
+            thread.schedule(() -> local.leave(request.getForced()), REPLY_MS, TimeUnit.MILLISECONDS);
+            return "";
+        }
+        String refusal = local.isStopping() ? "It is stopping already." : local.restartRefusal();
+        if (refusal != null) {
+            return self().address() + " would not start again. " + refusal;
+        }
+        thread.schedule(local::restart, REPLY_MS, TimeUnit.MILLISECONDS);
+        return "";
+    }
+}

@@ -1,0 +1,40 @@
+package dev.rondo.server.cluster.safety;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.WhatIf;
+import dev.rondo.membership.placement.table.SlotTable;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The facts that {@link SafetyRules} judges.
+ *
+ * @param members all members, also those that are away
+ * @param reports the reports of those that have answered
+ * @param outdated the members with a release that can't report
+ * @param table the slot table of the node that has asked
+ * @param minNodes the smallest size that the cluster can shrink to
+ * @param forecast runs the planner without some nodes
+ */
+record Survey(
+        List<Member> members,
+        Map<NodeId, NodeReport> reports,
+        Set<NodeId> outdated,
+        SlotTable table,
+        Redundancy redundancy,
+        int minNodes,
+        Function<Set<NodeId>, WhatIf> forecast) {
+
+    /** What keeps a slot available when a node stops. */
+    enum Redundancy {
+        /** There are no replicas, so the node moves its slots first. */
+        NONE,
+        /** One in-sync replica takes over. */
+        REPLICA,
+        /** A quorum of the voters goes on. */
+        QUORUM
+    }
+}

@@ -1,0 +1,80 @@
+# server/docs/operating/kubernetes.md explains the chart.
+
+image:
+  repository: rondo
+  # Empty means the appVersion of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The number of pods.
+nodes: 3
+# async, replica or raft.
+commitMode: async
+# Further directives, such as {maxmemory-policy: allkeys-lru}.
+config: {}
+
+# An existing Secret with the keys "password" and "cluster-secret". Empty means the name of the StatefulSet.
+secret: ""
+
+resources:
+  requests: {cpu: "1", memory: 2Gi}
+  limits: {memory: 2Gi}
+# The heap, in percent of the memory limit. The limit for data follows from the heap.
+heapPercent: 70
+javaOptions: ""
+
+persistence:
+  # Without it, data is only in memory, and a replaced pod is a new member. Mode raft needs it.
+  enabled: true
+  size: 10Gi
+  storageClass: ""
+
+# Copies of a slot go to different zones. "label" takes the zone from topology.kubernetes.io/zone of the machine, and
+# the machine's name if the pod does not get that label. "machine" always takes the name.
+zoneFrom: label
+
+stop:
+  # A pod that is deleted first waits until the cluster can do without it, but at most this long.
+  waitSeconds: 600
+  # Then it has this long to hand over its slots.
+  handoverSeconds: 60
+
+# A Service that shows the cluster as one plain server.
+gateway:
+  enabled: true
+  type: ClusterIP
+  annotations: {}
+
+tls:
+  # An existing Secret with tls.crt, tls.key and ca.crt. With it, all clients need TLS.
+  secret: ""
+  # Whether clients need a certificate.
+  authClients: false
+
+backup:
+  # Either s3://BUCKET/PREFIX, with an existing Secret that has the variables of AWS...
+  s3: ""
+  s3Secret: ""
+  # ...or an existing PersistentVolumeClaim that all pods can write (ReadWriteMany).
+  claim: ""
+  intervalSeconds: 86400
+  keep: 7
+
+networkPolicy:
+  # Only the pods of the cluster reach the ports between nodes.
+  enabled: true
+  # Who reaches the ports for clients, and the one for metrics: peers of a NetworkPolicy. Empty means everybody.
+  clients: []
+  monitoring: []
+
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}

@@ -4,17 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ManualPage;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is told to stop hands over first, never waits for nobody, and ends with exit code 0. */
 class LeaveIT {
@@ -81,7 +85,7 @@ class LeaveIT {
     /** Otherwise a node with more data than it can copy within leave-timeout would end as if it had crashed. */
     @Test
     void aLeavingNodeHandsOverItsSlotsWithoutWaitingForCopies() {
-        try (RondoCluster cluster = RondoCluster.start(3, "--leave-timeout", "600")) {
+        try (RondoCluster cluster = RondoCluster.start(3, "--leave-timeout", "600", "--away-timeout", "0")) {
             ServerProcess leaver = cluster.primaryOf("key");
             for (ServerProcess node : cluster.nodes()) {
                 assertEquals(Reply.status("OK"), node.ask("CONFIG", "SET", "copy-rate", "1"));
@@ -110,13 +114,13 @@ class LeaveIT {
             ServerProcess leaver = cluster.node(0);
             assertEquals(0, leaver.stop());
             assertFalse(leaver.output().contains("Leaving the cluster"), leaver.tail());
-            cluster.awaitOk();
+            cluster.awaitServed();
         }
     }
 
     @Test
     void aNodeThatIsStoppedWhileItStartsEndsAndLeavesNoTrace() {
-        try (RondoCluster cluster = RondoCluster.start(3)) {
+        try (RondoCluster cluster = RondoCluster.start(3, "--away-timeout", "0")) {
             for (int delayMs = 100; delayMs <= 1300; delayMs += 300) {
                 ServerProcess starting = cluster.addNode();
                 LockSupport.parkNanos(delayMs * 1_000_000L); // one moment of the start after the other
@@ -128,16 +132,22 @@ class LeaveIT {
     }
 
     @Test
-    void shutdownHandsOverFirst() {
+    void shutdownHandsOverFirstAndTheNodeReturnsAsTheManualSays(@TempDir Path folder) throws IOException {
         try (RondoCluster cluster = RondoCluster.start(3)) {
-            ServerProcess leaver = cluster.node(1);
-            RespConnection connection = leaver.connect();
-            connection.queue(List.of("SHUTDOWN"));
-            connection.flush();
-            assertEquals(0, leaver.awaitExit(Duration.ofSeconds(60)));
-            assertTrue(leaver.output().contains("Everything is handed over"), leaver.tail());
-            connection.close();
-            cluster.awaitOk();
+            ServerProcess node = cluster.node(1);
+            List<List<ServerProcess>> before = cluster.owners();
+            ManualPage page = new ManualPage("operating/restarts.md", folder)
+                    .replacing("-h 10.0.0.1", "-p " + cluster.node(0).port())
+                    .replacing("-h 10.0.0.2", "-p " + node.port());
+
+            assertEquals("OK", page.run("Give a node more time").strip());
+            page.run("Restart a node");
+            assertEquals(0, node.awaitExit(Duration.ofSeconds(60)));
+            assertTrue(node.output().contains("Everything is handed over"), node.tail());
+            cluster.restart(node);
+
+            assertEquals(before, cluster.awaitOk().owners());
+            assertTrue(page.run("What a returning node fetches").contains("sync_sent_bytes:"));
         }
     }
 

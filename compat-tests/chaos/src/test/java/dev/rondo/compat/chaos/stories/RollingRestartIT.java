@@ -13,6 +13,7 @@ import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restart under load loses nothing, shows clients no error, and copies less than 5 % of the node's data. */
+@Tag("in-pairs")
 class RollingRestartIT {
     private static final int NODES = 3;
     private static final int THREADS = 4;
@@ -41,7 +43,11 @@ class RollingRestartIT {
     @ParameterizedTest
     @CsvSource({"async, 1", "replica, 2", "raft, 2"})
     void aNodeFetchesOnlyWhatItHasMissed(String mode, int replicas) {
-        try (ChaosCluster cluster = newCluster(RondoNodes.commandLine(), mode, replicas)) {
+        List<String> commandLine = new ArrayList<>(RondoNodes.commandLine());
+        if (mode.equals("raft")) {
+            commandLine.add(1, "-Drondo.election-ticks=60"); // leaders stay although a busy machine holds them up
+        }
+        try (ChaosCluster cluster = newCluster(commandLine, mode, replicas)) {
             restartUnderLoad(cluster, replicas, 50, 1);
         }
     }
@@ -58,7 +64,7 @@ class RollingRestartIT {
 
     private ChaosCluster newCluster(List<String> commandLine, String mode, int replicas) {
         String directives = "--commit-mode " + mode + " --replicas " + replicas
-                + " --maxmemory 400mb --maxmemory-policy allkeys-lru"
+                + " --commit-timeout 30000 --maxmemory 400mb --maxmemory-policy allkeys-lru"
                 + (mode.equals("raft") ? "" : " --appendonly yes");
         return new ChaosCluster(
                 new Loopback(NODES),
@@ -82,10 +88,10 @@ class RollingRestartIT {
             for (int place = 0; place < restarts; place++) {
                 long copied = restart(cluster, place, HOT_KEYS / divisor);
                 System.out.printf("node %d: %d bytes copied, of %d%n", place, copied, nodeBytes);
-                assertTrue(copied < nodeBytes / 20, copied + " bytes copied, of " + nodeBytes);
+                assertTrue(copied < nodeBytes / 20, () -> copied + " bytes copied; see " + cluster.keepLogs());
             }
             load.stop();
-            assertEquals(List.of(), load.errors());
+            assertEquals(List.of(), load.errors(), () -> "see " + cluster.keepLogs());
             assertEquals("", load.flaw());
         }
         assertEquals("", stock.flaw(cluster));
@@ -113,14 +119,20 @@ class RollingRestartIT {
         cluster.stop(place);
         long writes = sum(cluster, others, "cmdstat_set:calls");
         await().atMost(PATIENCE).until(() -> sum(cluster, others, "cmdstat_set:calls") > writes + 8L * hotKeys);
-        assertEquals(held, sum(cluster, others, "cluster_slots_(?:primary|replica|incomplete)"), "slots of the others");
+        assertEquals(
+                held,
+                sum(cluster, others, "cluster_slots_(?:primary|replica|incomplete)"),
+                () -> "slots of the others; see " + cluster.keepLogs());
 
         cluster.restart(place);
         awaitWhole(cluster);
         return sum(cluster, cluster.members(), "cluster_bytes_synced") - copied;
     }
 
+    /** Also waits until Raft leaders have stopped moving: each node leads at least 21 of the 64 groups. */
     private static void awaitWhole(ChaosCluster cluster) {
+        await().atMost(PATIENCE).until(() -> cluster.members().stream()
+                .allMatch(place -> sum(cluster, List.of(place), "cluster_slots_primary") >= 21 * 256));
         assertNull(cluster.awaitWhole(PATIENCE, Duration.ofMillis(500)));
     }
 

@@ -35,6 +35,7 @@
     <jgroups.version>5.5.7.Final</jgroups.version>
     <protobuf.version>4.36.2</protobuf.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <async-profiler.version>4.1</async-profiler.version>
@@ -187,6 +188,31 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <!-- S3 over the JDK's HTTP client, which needs no further library. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>

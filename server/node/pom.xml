@@ -98,6 +98,17 @@
       <artifactId>logback-classic</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Only for backups to S3. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Brings a parser for the log in JSON. -->
     <dependency>
       <groupId>redis.clients</groupId>

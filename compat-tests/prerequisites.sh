@@ -87,6 +87,18 @@ find_redis_py() {
     return 1
 }
 
+# Finds SeaweedFS, or installs it from conda-forge. Sets $s3_server to why S3 is not tried, or to nothing.
+find_s3_server() {
+    s3_server=
+    PATH=$PATH:$root/target/seaweedfs/bin
+    if ! command -v weed >/dev/null && command -v micromamba >/dev/null; then
+        echo "Missing: SeaweedFS; installing it." >&2
+        timeout -k 5 180 micromamba create -q -y -p "$root/target/seaweedfs" -c conda-forge 'seaweedfs>=4.18' \
+            >"$root/target/seaweedfs.log" 2>&1 </dev/null || true
+    fi
+    command -v weed >/dev/null || s3_server="Not tried: backups to S3. For that, install SeaweedFS, 4.18 or newer."
+}
+
 # Begins to build the example for Spring Boot, which is a project of its own.
 begin_spring_example() {
     spring_build=

@@ -127,3 +127,11 @@ groups:
         annotations:
           summary: "Garbage collections stop {{ $labels.instance }} for {{ $value | humanizePercentage }} of the time"
           description: "Give the JVM a larger heap, or use the collector that ./rondo chooses."
+      - alert: RondoBackupTooOld
+        expr: min by (job) (rondo_backup_age_seconds) > 1.5 * max by (job) (rondo_backup_interval_seconds > 0)
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has missed a scheduled backup"
+          description: "The log of the coordinator says why."

@@ -59,6 +59,7 @@ class ArchitectureTest {
             List.of("transport", "config", "client", "scripting", "state"),
             List.of("persistence", "replication", "console"),
             List.of("dispatch"),
+            List.of("backup"),
             // Only the assembly knows these, and so the rest knows data types only through their seam.
             List.of(
                     "types",

@@ -2,8 +2,10 @@ package dev.rondo.server.cli;
 
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cli.admin.Admin;
+import dev.rondo.server.cli.transfer.BackupCommand;
 import dev.rondo.server.cli.transfer.Export;
 import dev.rondo.server.cli.transfer.Import;
+import dev.rondo.server.cli.transfer.Restore;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
@@ -36,6 +38,8 @@ final class Subcommands {
         root.addSubcommand("admin", Admin.spec());
         root.addSubcommand("import", Import.spec());
         root.addSubcommand("export", Export.spec());
+        root.addSubcommand("backup", BackupCommand.spec());
+        root.addSubcommand("restore", Restore.spec());
         CommandLine line = new CommandLine(root);
         ParseResult result;
         try {
@@ -57,6 +61,8 @@ final class Subcommands {
             case "demo" -> demo();
             case "admin" -> Admin.run(subcommand, System.out, System.err);
             case "import" -> Import.run(subcommand, keysOf(), System.out, System.err);
+            case "backup" -> BackupCommand.run(subcommand, System.out, System.err);
+            case "restore" -> Restore.run(subcommand, System.out, System.err);
             case "export" -> Export.run(subcommand, System.out, System.err);
             default -> throw new IllegalStateException("server runs without picocli");
         };

@@ -106,6 +106,10 @@ final class ExpirySearch {
         return expiring > 0 || partsExpire;
     }
 
+    boolean mayHaveExpiringParts() {
+        return partsExpire;
+    }
+
     /** A search is useless until this Unix time in milliseconds. */
     long earliestMs() {
         return earliestMs;

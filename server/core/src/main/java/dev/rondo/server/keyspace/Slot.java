@@ -385,6 +385,11 @@ public final class Slot {
         return expiry.expiring();
     }
 
+    /** Whether a part of a value, such as a hash field, may have an expiry. */
+    public boolean mayHaveExpiringParts() {
+        return expiry.mayHaveExpiringParts();
+    }
+
     /** The entry of {@code key}, expired or not. */
     public @Nullable Entry find(byte[] key) {
         return entries.size() == 0 ? null : entries.find(key, HashTable.hash(key));

@@ -4,6 +4,7 @@ import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 
 /**
  * Writes an RDB file: a header, facts about the file, function libraries, the keys of each database, and a checksum.
@@ -20,17 +21,26 @@ public final class RdbFileWriter {
 
     private static final String MAGIC = "REDIS";
 
-    private final FileChannel file;
+    private final WritableByteChannel out;
     private final RdbWriter buffer = new RdbWriter();
-    private final byte[] header = header(RdbWriter.VERSION);
-    private int version = RdbWriter.VERSION;
+    private final byte[] header;
+    private final int headerVersion;
+    private int version;
     private long checksum;
     private long written;
     private long forced;
 
     /** Begins a file, which must be empty. */
     public RdbFileWriter(FileChannel file) {
-        this.file = file;
+        this(file, RdbWriter.VERSION);
+    }
+
+    /** Begins a stream. Its header can't be corrected later, so the version must cover all keys. */
+    public RdbFileWriter(WritableByteChannel out, int version) {
+        this.out = out;
+        this.header = header(version);
+        this.headerVersion = version;
+        this.version = version;
         buffer.writeBytes(header, 0, header.length);
     }
 
@@ -75,13 +85,8 @@ public final class RdbFileWriter {
      *
      * @param expireAtMs Unix time in milliseconds, or a negative number for none
      * @param payload the reply of DUMP, which contains the value in the encoding of the file
-     * @param types reads a payload of Valkey, which needs another encoding
      */
-    public void key(byte[] key, long expireAtMs, byte[] payload, RdbValue.Decoder types) throws IOException {
-        if (DumpPayload.versionOf(payload) == RdbReader.VALKEY_VERSION) { // which redis-server does not read
-            key(key, expireAtMs, withoutValkey(payload, types), types);
-            return;
-        }
+    public void key(byte[] key, long expireAtMs, byte[] payload) throws IOException {
         if (expireAtMs >= 0) {
             buffer.writeByte(RdbOpcode.EXPIRY_MS);
             buffer.writeLittleEndian(expireAtMs, Long.BYTES);
@@ -92,14 +97,6 @@ public final class RdbFileWriter {
         version = Math.max(version, DumpPayload.versionOf(payload));
         if (buffer.size() >= BUFFER_BYTES) {
             flush();
-        }
-    }
-
-    private static byte[] withoutValkey(byte[] payload, RdbValue.Decoder types) throws IOException {
-        try {
-            return DumpPayload.of(DumpPayload.parse(payload, types));
-        } catch (RdbFormatException e) {
-            throw new IOException("the reply of DUMP can't be read: " + e.getMessage(), e);
         }
     }
 
@@ -123,10 +120,10 @@ public final class RdbFileWriter {
     private void write(byte[] bytes, int length) throws IOException {
         checksum = Crc64.update(checksum, bytes, 0, length);
         for (int at = 0; at < length; ) {
-            at += file.write(ByteBuffer.wrap(bytes, at, Math.min(length - at, MAX_WRITTEN_BYTES)));
+            at += out.write(ByteBuffer.wrap(bytes, at, Math.min(length - at, MAX_WRITTEN_BYTES)));
         }
         written += length;
-        if (written - forced >= FORCED_BYTES) {
+        if (written - forced >= FORCED_BYTES && out instanceof FileChannel file) {
             file.force(false);
             forced = written;
         }
@@ -136,12 +133,14 @@ public final class RdbFileWriter {
     public long finish() throws IOException {
         buffer.writeByte(RdbOpcode.END);
         flush();
-        if (version != RdbWriter.VERSION) {
+        if (version != headerVersion) {
             raiseVersion();
         }
         buffer.writeLittleEndian(checksum, Long.BYTES);
         flush();
-        file.force(true);
+        if (out instanceof FileChannel file) {
+            file.force(true);
+        }
         return written;
     }
 
@@ -151,6 +150,10 @@ public final class RdbFileWriter {
      * bits followed by zeros.
      */
     private void raiseVersion() throws IOException {
+        if (!(out instanceof FileChannel file)) {
+            throw new IllegalStateException(
+                    "a key needs RDB version " + version + ", but the stream has " + headerVersion);
+        }
         byte[] newHeader = header(version);
         ByteBuffer bytes = ByteBuffer.wrap(newHeader);
         while (bytes.hasRemaining()) {

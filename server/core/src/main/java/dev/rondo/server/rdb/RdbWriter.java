@@ -14,7 +14,7 @@ public final class RdbWriter {
     /** The RDB version of Redis 7.0, which newer versions can read. Its encodings are used wherever they suffice. */
     public static final int VERSION = 10;
     /** The RDB version of Redis 7.4, the first one with expiring fields. */
-    private static final int VERSION_WITH_NEW_TYPES = 12;
+    public static final int VERSION_WITH_NEW_TYPES = 12;
 
     private static final int SHORTEST_COMPRESSED = 21;
     /** Compression can make a string longer, and the result must fit into an array. */

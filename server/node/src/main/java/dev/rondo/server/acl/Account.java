@@ -17,6 +17,11 @@ public final class Account {
         return new Account(new User(new UserRules(name, false)));
     }
 
+    /** An account with all permissions, for the requests of a node itself. It belongs to no list of users. */
+    public static Account ofNode() {
+        return new Account(User.initialDefault());
+    }
+
     public User user() {
         return user;
     }

@@ -10,7 +10,6 @@ import dev.rondo.server.command.admin.LatencyCommands;
 import dev.rondo.server.command.admin.MemoryCommands;
 import dev.rondo.server.command.admin.ModuleCommands;
 import dev.rondo.server.command.admin.ObserverCommands;
-import dev.rondo.server.command.admin.ReplicaOfCommands;
 import dev.rondo.server.command.admin.ServerCommands;
 import dev.rondo.server.command.admin.SnapshotCommands;
 import dev.rondo.server.command.connection.ClientCommands;
@@ -61,7 +60,7 @@ public final class Commands {
         all.addAll(ModuleCommands.commands());
         all.addAll(new SnapshotCommands(parts).commands());
         all.addAll(new MigrateCommand(parts).commands());
-        all.addAll(ReplicaOfCommands.commands());
+
         all.addAll(new ObserverCommands(parts).commands());
         all.addAll(new LatencyCommands(parts).commands());
         all.addAll(new ScriptCommands(parts.scripts(), parts.shared()).commands());

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.acl.Users;
+import dev.rondo.server.backup.node.BackupSchedule;
+import dev.rondo.server.backup.node.SnapshotSessions;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.directives.ClusterAddress;
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
@@ -37,6 +39,7 @@ import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.ErrorStats;
 import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.command.admin.ReplicaOfCommands;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Journal;
@@ -124,6 +127,8 @@ final class NodeAssembly {
     private final Replayer replayer;
     private final SlotHistory history = new ClusterHistory();
     private final Storage storage;
+    private final SnapshotSessions snapshotSessions;
+    private final BackupSchedule backups;
     private final Listener listener;
     private final NodeInfo nodeInfo;
     private final LiveConfig liveConfig;
@@ -173,6 +178,10 @@ final class NodeAssembly {
         ConfiguredTls tls = new ConfiguredTls();
         NodeParts parts = nodeParts(info, network, tls);
         this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
+        BackupTopology topology =
+                cluster == null ? null : new BackupTopology(cluster, raft == null ? null : raft.commonCut());
+        this.snapshotSessions = new SnapshotSessions(config, this::node, snapshotNeeds(clustered), topology);
+        this.backups = new BackupSchedule(snapshotSessions);
         node.set(newNode(databases, parts, users, clients, observers));
         this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node()), network);
         rollback.add(listener, Listener::close);
@@ -204,6 +213,7 @@ final class NodeAssembly {
                 gracefulLeave,
                 housekeeping,
                 slowReplies,
+                backups,
                 heap,
                 watchdog);
         config.whenChanged(() -> MemoryStats.measure(node())); // compares a new limit with the present use
@@ -233,7 +243,16 @@ final class NodeAssembly {
         PeriodicTasks tasks = new PeriodicTasks(
                 node(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster, raft);
         return new StartSequence(
-                config, addresses, node(), liveConfig, ports(), join, news -> logLibrary(news, 0), tasks, health);
+                config,
+                addresses,
+                node(),
+                liveConfig,
+                ports(),
+                join,
+                news -> logLibrary(news, 0),
+                tasks,
+                backups,
+                health);
     }
 
     StopSequence stopSequence() {
@@ -367,13 +386,14 @@ final class NodeAssembly {
     }
 
     private SnapshotSource snapshotNeeds(boolean clustered) {
-        return new NodeSnapshotSource(() -> scripts, clustered ? history : null, stats, clock);
+        return new NodeSnapshotSource(() -> scripts, clustered ? history : null, stats, clock, pauseGate);
     }
 
     /** The parts that have metrics. */
     private List<Consumer<Metrics>> metrics() {
         List<Consumer<Metrics>> parts = new ArrayList<>();
         parts.add(new NodeMetrics(node(), config, watchdog)::addTo);
+        parts.add(backups::addTo);
         if (cluster != null) {
             parts.add(new ClusterMetrics(
                     cluster, node().databases().get(0), node().commitMode().stats())::addTo);
@@ -394,13 +414,14 @@ final class NodeAssembly {
         List<CommandFamily> families = BuiltIns.families(hooks.types(), () -> config.get(Config.MAX_BULK_BYTES));
         List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
         commands.addAll(Commands.ofNode(parts, families));
+        commands.addAll(new ReplicaOfCommands(snapshotSessions).commands());
+        List<CommandSpec> ofRondo = new ArrayList<>(gateway == null ? List.of() : gateway.subcommands());
+        ofRondo.add(snapshotSessions.subcommand());
         SafetyCommands ofSafety = cluster == null || safety == null ? null : new SafetyCommands(cluster, safety);
         commands.addAll(new ClusterCommands(
                         cluster, ofSafety, () -> node().observers().load().slots())
                 .commands());
-        commands.addAll(
-                new RondoCommands(cluster, ofSafety, config, gateway == null ? List.of() : gateway.subcommands())
-                        .commands());
+        commands.addAll(new RondoCommands(cluster, ofSafety, config, ofRondo).commands());
         commands.addAll(
                 new ReplicationCommands(cluster, new AofSyncState(storage)).commands(config.get(Config.COMMIT_MODE)));
         return commands;

@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.scripting.FunctionLibrary;
@@ -18,8 +19,22 @@ import org.jspecify.annotations.Nullable;
  * @param scripts the scripts of this node, which are created later
  * @param history null without a cluster
  */
-record NodeSnapshotSource(Supplier<ScriptLanes> scripts, @Nullable SlotHistory history, CommandStats stats, Clock clock)
+record NodeSnapshotSource(
+        Supplier<ScriptLanes> scripts,
+        @Nullable SlotHistory history,
+        CommandStats stats,
+        Clock clock,
+        PauseGate pauseGate)
         implements SnapshotSource {
+    @Override
+    public void pauseRequests(boolean yes) {
+        if (yes) {
+            pauseGate.pause(PauseGate.Cause.SNAPSHOT, PauseGate.Mode.ALL, Long.MAX_VALUE);
+        } else {
+            pauseGate.unpause(PauseGate.Cause.SNAPSHOT);
+        }
+    }
+
     @Override
     public void betweenScripts(Runnable action) throws InterruptedException {
         scripts.get().betweenScripts(action);

@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
@@ -38,6 +39,7 @@ final class StartSequence {
     private final @Nullable ClusterJoin join; // null without a cluster
     private final Consumer<LibraryAnnouncement> libraryLog; // used only without a cluster
     private final PeriodicTasks tasks;
+    private final BackupSchedule backups;
     private final Health health;
 
     StartSequence(
@@ -49,6 +51,7 @@ final class StartSequence {
             @Nullable ClusterJoin join,
             Consumer<LibraryAnnouncement> libraryLog,
             PeriodicTasks tasks,
+            BackupSchedule backups,
             Health health) {
         this.config = config;
         this.addresses = addresses;
@@ -60,6 +63,7 @@ final class StartSequence {
         this.join = join;
         this.libraryLog = libraryLog;
         this.tasks = tasks;
+        this.backups = backups;
         this.health = health;
     }
 
@@ -106,6 +110,7 @@ final class StartSequence {
             throw new StartException("interrupted while joining the cluster", e);
         }
         tasks.start();
+        backups.start();
         health.startWatching();
         log.info(
                 "Ready to serve on port {} ({}, {})",

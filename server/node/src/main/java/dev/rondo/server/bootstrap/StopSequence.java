@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.HeapWatch;
@@ -58,6 +59,7 @@ final class StopSequence {
     private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
     private final Housekeeping housekeeping;
     private final SlowReplyExecutor slowReplies;
+    private final BackupSchedule backups;
     private final HeapMeter heap;
     private final HeapWatch heapWatch;
     private final Watchdog watchdog;
@@ -81,6 +83,7 @@ final class StopSequence {
             @Nullable GracefulLeave gracefulLeave,
             Housekeeping housekeeping,
             SlowReplyExecutor slowReplies,
+            BackupSchedule backups,
             HeapMeter heap,
             Watchdog watchdog) {
         this.config = config;
@@ -96,6 +99,7 @@ final class StopSequence {
         this.gracefulLeave = gracefulLeave;
         this.housekeeping = housekeeping;
         this.slowReplies = slowReplies;
+        this.backups = backups;
         this.heap = heap;
         this.heapWatch = new HeapWatch(node.databases().memory(), this::stopOutOfHeap);
         this.watchdog = watchdog;
@@ -259,6 +263,7 @@ final class StopSequence {
         if (state != null) {
             end(state::close);
         }
+        end(backups::close);
         end(this::endScripts);
         if (raft != null) {
             end(raft::close);

@@ -399,6 +399,18 @@ public final class Config {
     /** Start even if the end of the AOF is incomplete. */
     public static final Directive<Boolean> LOAD_TRUNCATED_LOG = add(ofNode("aof-load-truncated", true, yesNo()));
 
+    // ---- backups ----
+
+    /** Where scheduled backups go: a folder that all nodes share, or {@code s3://bucket/prefix}; empty = none. */
+    public static final Directive<String> BACKUP_TARGET = add(atStart(
+            "backup-target",
+            "",
+            string("s3://[^/@]+(/.*)?|(?!.*://).*", "argument must be a folder or s3://bucket/prefix")));
+    /** Seconds from one scheduled backup to the next. */
+    public static final Directive<Integer> BACKUP_INTERVAL = add(atStart("backup-interval", 86_400, integer(1, MOST)));
+    /** The number of scheduled backups to keep. */
+    public static final Directive<Integer> BACKUP_KEEP = add(atStart("backup-keep", 7, integer(1, MOST)));
+
     // ---- size limits of compact encodings ----
 
     /** Maximum fields of a compact hash. */

@@ -18,6 +18,8 @@ public final class PauseGate {
         CLIENT_PAUSE,
         DEBUG_SLEEP,
         SHUTDOWN,
+        /** A snapshot waits for the end of the running scripts. */
+        SNAPSHOT,
         /** The AOF is too far behind. */
         DISK
     }

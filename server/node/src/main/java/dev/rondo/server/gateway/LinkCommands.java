@@ -46,13 +46,19 @@ final class LinkCommands {
                 .runs(body);
     }
 
-    /** RONDO LINK SHARED|EXCLUSIVE: the connection carries the requests of many clients, or of one at a time. */
+    /**
+     * RONDO LINK SHARED|EXCLUSIVE|BACKUP: the connection carries the requests of many clients, of one at a time, or of
+     * a scheduled backup.
+     */
     private void link(Call call) {
         Client client = Client.of(call);
         if (!client.connection().isFromNode()) {
             throw new CommandException(NO_GATEWAY);
         }
         client.becomesGateway(Arguments.is(call.argument(2), "shared"));
+        if (Arguments.is(call.argument(2), "backup")) {
+            client.account(Account.ofNode());
+        }
         call.reply().ok();
     }
 

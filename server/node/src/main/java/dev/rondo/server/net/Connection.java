@@ -610,6 +610,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return context.channel().eventLoop();
     }
 
+    /** Runs an action on the event loop when the socket has closed. */
+    public void whenClosed(Runnable action) {
+        context.channel().closeFuture().addListener(closed -> action.run());
+    }
+
     /** Whether the socket is open. */
     public boolean isOpen() {
         return context.channel().isActive();

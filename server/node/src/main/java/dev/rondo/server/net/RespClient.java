@@ -3,6 +3,7 @@ package dev.rondo.server.net;
 import dev.rondo.server.net.tls.ClientTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -33,6 +34,7 @@ import io.netty.handler.codec.redis.SimpleStringRedisMessage;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -109,12 +111,7 @@ public final class RespClient implements AutoCloseable {
                         if (tls != null) {
                             opened.pipeline().addLast(tls.newHandler(opened.alloc(), host, port));
                         }
-                        opened.pipeline()
-                                .addLast(new RedisDecoder())
-                                .addLast(new RedisBulkStringAggregator())
-                                .addLast(new RedisArrayAggregator(MAX_ELEMENTS, MAX_DEPTH))
-                                .addLast(new RedisEncoder())
-                                .addLast(replies);
+                        addCodec(opened, replies);
                     }
                 })
                 .connect(host, port);
@@ -134,6 +131,35 @@ public final class RespClient implements AutoCloseable {
             throw new UnknownHostException(failure + "no such host");
         }
         throw new ConnectException(failure + opening.cause().getMessage());
+    }
+
+    /** Connects through a channel that somebody else opens, such as the transport between nodes. */
+    public static RespClient connect(ChannelOpener opener, int timeoutMs) throws IOException {
+        EventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("resp", true), Listener.newIo());
+        Future<Channel> opening = opener.open(group.next());
+        if (!opening.awaitUninterruptibly(timeoutMs) || !opening.isSuccess()) {
+            group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            throw new ConnectException(
+                    opening.cause() == null ? "no answer" : opening.cause().getMessage());
+        }
+        Replies replies = new Replies();
+        addCodec(opening.getNow(), replies);
+        return new RespClient(group, opening.getNow(), replies, timeoutMs);
+    }
+
+    private static void addCodec(Channel channel, Replies replies) {
+        channel.pipeline()
+                .addLast(new RedisDecoder())
+                .addLast(new RedisBulkStringAggregator())
+                .addLast(new RedisArrayAggregator(MAX_ELEMENTS, MAX_DEPTH))
+                .addLast(new RedisEncoder())
+                .addLast(replies);
+    }
+
+    /** From now on, a reply that is a bulk string is a {@code byte[]}. */
+    public void useBinaryReplies() {
+        replies.isBinary = true;
     }
 
     /** Without TLS there is no handshake to wait for. */
@@ -178,6 +204,10 @@ public final class RespClient implements AutoCloseable {
     }
 
     private void write(byte[] word) {
+        if (word.length == 0) { // Netty has no header for it
+            channel.write(FullBulkStringRedisMessage.EMPTY_INSTANCE);
+            return;
+        }
         channel.write(new BulkStringHeaderRedisMessage(word.length));
         int from = 0;
         for (; word.length - from > PIECE_BYTES; from += PIECE_BYTES) {
@@ -226,6 +256,7 @@ public final class RespClient implements AutoCloseable {
     /** Passes each reply to the oldest command that waits for one. */
     private static final class Replies extends SimpleChannelInboundHandler<RedisMessage> {
         final Queue<CompletableFuture<Object>> waiting = new ArrayDeque<>();
+        volatile boolean isBinary;
         /** What has ended the connection. With TLS, that can be a refusal before the first command. */
         @Nullable Throwable failure;
 
@@ -237,6 +268,8 @@ public final class RespClient implements AutoCloseable {
             }
             if (message instanceof ErrorRedisMessage error) {
                 reply.completeExceptionally(new ReplyException(error.content()));
+            } else if (isBinary && message instanceof FullBulkStringRedisMessage bulk && !bulk.isNull()) {
+                reply.complete(ByteBufUtil.getBytes(bulk.content()));
             } else {
                 reply.complete(value(message));
             }

@@ -19,6 +19,7 @@ import dev.rondo.server.persistence.aof.file.AofFailure;
 import dev.rondo.server.persistence.aof.file.AofReader;
 import dev.rondo.server.persistence.snapshot.LoadException;
 import dev.rondo.server.persistence.snapshot.LoadedContent;
+import dev.rondo.server.persistence.snapshot.ServedSnapshot;
 import dev.rondo.server.persistence.snapshot.SnapshotLoader;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.persistence.snapshot.SnapshotWriter;
@@ -219,6 +220,10 @@ public final class Storage {
         if (config.get(Config.APPEND_ONLY)) {
             load(new AofSlotLoader(databases.get(0), history, replay), nowMs);
         }
+        if (load == null && Files.exists(snapshotFile())) {
+            log.warn(
+                    "A cluster node does not load {}. If the cluster lacks its keys, use rondo import", snapshotFile());
+        }
     }
 
     private void load(LoadedContent content, long nowMs) throws StartException {
@@ -228,7 +233,9 @@ public final class Storage {
             } else if (aof.open()) {
                 loadLog(content, nowMs);
             } else {
-                loadSnapshotFile(content, nowMs); // Redis would start without keys, and replace the file later
+                if (content instanceof PlainContent || !ServedSnapshot.isOfClusterNode(snapshotFile())) {
+                    loadSnapshotFile(content, nowMs); // Redis would start without keys, and replace the file later
+                }
                 content.end();
                 aof.rewrites().run();
             }

@@ -144,7 +144,7 @@ public final class Import {
         }
     }
 
-    private static void print(KeyCopier copier, PrintStream out) {
+    static void print(KeyCopier copier, PrintStream out) {
         out.printf(
                 Locale.ROOT,
                 "%d keys and %d function libraries were copied, in %.1f s.%n",

@@ -14,6 +14,7 @@ import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.exceptions.JedisClusterException;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisRedirectionException;
 import redis.clients.jedis.params.RestoreParams;
 
@@ -73,8 +74,8 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
                 client.functionLoad(code);
             }
             libraries++;
-        } catch (JedisDataException e) {
-            if (replaces || !String.valueOf(e.getMessage()).matches("ERR Library '.*' already exists")) {
+        } catch (JedisException e) { // the client of a cluster wraps the errors of the nodes
+            if (replaces || !Remote.reason(e).matches("ERR Library '.*' already exists")) {
                 throw e;
             }
             kept++;
@@ -201,7 +202,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
 
     /** Throws the error, unless it only says that other nodes have not confirmed the write. */
     private static void requireUnconfirmed(JedisDataException error) {
-        if (!String.valueOf(error.getMessage()).matches("(NOQUORUM|CLUSTERDOWN) .*")) {
+        if (!String.valueOf(error.getMessage()).matches("(NOQUORUM|NOREPLICAS|CLUSTERDOWN|TRYAGAIN) .*")) {
             throw error;
         }
     }

@@ -1,8 +1,12 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.backup.ClusterLinks;
+import dev.rondo.server.backup.RespLink;
 import dev.rondo.server.cli.support.TlsOptions;
+import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.tls.ClientTls;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,7 +18,7 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisClusterClient;
 
 /**
- * The server or cluster that {@code rondo import} and {@code rondo export} talk to. Immutable.
+ * The server or cluster that a subcommand talks to. Immutable.
  *
  * @param address the server, or any node of the cluster
  * @param user null for "default"
@@ -74,6 +78,16 @@ record Remote(HostAndPort address, @Nullable String user, @Nullable String passw
     /** Another node of the same cluster. */
     Remote at(HostAndPort other) {
         return new Remote(other, user, password, tls);
+    }
+
+    /** Links to all nodes, for snapshots. */
+    ClusterLinks links() {
+        List<String> login = password == null ? List.of() : List.of("AUTH", user == null ? "default" : user, password);
+        return new ClusterLinks(address.toString(), node -> {
+            HostAndPort to = HostAndPort.from(node);
+            return new RespLink(
+                    node, () -> RespClient.connect(to.getHost(), to.getPort(), RespLink.TIMEOUT_MS, tls), login);
+        });
     }
 
     boolean isCluster() {

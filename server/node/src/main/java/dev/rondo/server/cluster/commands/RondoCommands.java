@@ -43,22 +43,22 @@ public final class RondoCommands {
     private final @Nullable ClusterService cluster;
     private final @Nullable SafetyCommands safety;
     private final Config config;
-    private final List<CommandSpec> ofGateway;
+    private final List<CommandSpec> further;
 
     /**
      * Creates the commands. On a plain server, {@code cluster} is null, and they answer with an error.
      *
-     * @param ofGateway further subcommands, which gateways use
+     * @param further the subcommands of gateways and backups, which enable-admin-command does not guard
      */
     public RondoCommands(
             @Nullable ClusterService cluster,
             @Nullable SafetyCommands safety,
             Config config,
-            List<CommandSpec> ofGateway) {
+            List<CommandSpec> further) {
         this.cluster = cluster;
         this.safety = safety;
         this.config = config;
-        this.ofGateway = ofGateway;
+        this.further = further;
     }
 
     public List<CommandSpec> commands() {
@@ -76,7 +76,7 @@ public final class RondoCommands {
                         sub("upgrade", 3, call -> new UpgradeCommand(service()).run(call)),
                         sub("digest", -2, this::digest),
                         sub("help", 2, RondoCommands::help))
-                .subcommands(ofGateway.toArray(CommandSpec[]::new))
+                .subcommands(further.toArray(CommandSpec[]::new))
                 .container());
     }
 
@@ -367,6 +367,8 @@ public final class RondoCommands {
                 "    Have this or another node stop and start again, if that is safe.",
                 "SLOTS",
                 "    Return the slot ranges, their owners and their owners to be.",
+                "SNAPSHOT <step> [<arg>]",
+                "    Take a step of a backup. For rondo backup, export and restore.",
                 "UPGRADE (STATUS|FINISH)",
                 "    Return the cluster version, or raise it to that of this release. It can't be lowered again.",
                 "HELP",

@@ -11,6 +11,7 @@ import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
 import dev.rondo.raft.wal.PacketCodec;
+import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
@@ -341,6 +342,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Decides when the clients' replies may leave. */
     public CommitMode commitMode() {
         return commits;
+    }
+
+    public CommonCut commonCut() {
+        return transactions.commonCut();
     }
 
     /**

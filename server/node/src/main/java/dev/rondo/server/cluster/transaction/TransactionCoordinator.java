@@ -109,6 +109,11 @@ final class TransactionCoordinator {
         }
     }
 
+    /** Whether all transactions of this node are decided or given up. */
+    boolean isIdle() {
+        return running.isEmpty();
+    }
+
     // ---- reserving ----
 
     void begin(Work work) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ final class TransactionParticipant {
     private final Executor thread;
     private final Map<Integer, SlotHolder> holders = new ConcurrentHashMap<>(); // by slot; some may be outdated
     private final Set<Waiting> waiting = new HashSet<>();
+    private final AtomicLong reservationCount = new AtomicLong();
     /** The last transactions that were released. Their late requests would only disturb others. */
     private final Set<TransactionId> released = Collections.newSetFromMap(new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -80,6 +82,7 @@ final class TransactionParticipant {
 
     private void occupy(Slot slot, TransactionId id, Reservation reservation, boolean isInherited) {
         SlotHolder holder = new SlotHolder(id, reservation, isInherited, nanoTime);
+        reservationCount.incrementAndGet();
         slot.occupy(holder);
         holders.put(slot.index(), holder);
     }
@@ -89,6 +92,11 @@ final class TransactionParticipant {
                         && holder.id().equals(id)
                 ? holder
                 : null;
+    }
+
+    /** How often a slot was reserved on this node. Called on any thread. */
+    long reservations() {
+        return reservationCount.get();
     }
 
     // ---- the first phase ----

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.transaction;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.SlotTransactions;
 import dev.rondo.server.jvm.Guard;
@@ -32,6 +33,7 @@ public final class Transactions implements SlotTransactions {
     private final TransactionParticipant participant;
     private final DecisionPublisher publisher;
     private final TransactionCoordinator coordinator;
+    private final TransactionBarrier barrier;
 
     /**
      * @param commits whose replies wait for a majority
@@ -55,6 +57,12 @@ public final class Transactions implements SlotTransactions {
         this.participant = new TransactionParticipant(groups, databases, slots, nanoTime, this::later);
         this.publisher = new DecisionPublisher(groups, keyspace, slots, nanoTime);
         this.coordinator = new TransactionCoordinator(groups, keyspace, slots, publisher, nanoTime, this::later);
+        this.barrier = new TransactionBarrier(groups, commits, coordinator, participant, nanoTime, this::later);
+    }
+
+    /** Keeps transactions whole in backups. Its methods block. */
+    public CommonCut commonCut() {
+        return barrier;
     }
 
     /** Runs a task on the thread of the transactions. After a fault, the others go on. */
@@ -77,7 +85,7 @@ public final class Transactions implements SlotTransactions {
 
     @Override
     public void begin(Work work) {
-        later(() -> coordinator.begin(work));
+        later(() -> barrier.begin(work));
     }
 
     /** This node begins to serve a slot. Called under the slot's lock, before any request can use the slot. */
@@ -93,6 +101,7 @@ public final class Transactions implements SlotTransactions {
     public void tick() {
         later(() -> {
             slots.look();
+            barrier.tick();
             coordinator.tick();
             publisher.tick();
             participant.tick();

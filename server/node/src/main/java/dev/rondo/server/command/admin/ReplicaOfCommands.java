@@ -2,6 +2,7 @@ package dev.rondo.server.command.admin;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
+import dev.rondo.server.backup.node.SnapshotSessions;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -14,22 +15,26 @@ import java.util.Locale;
 /**
  * The commands that make one Redis server the replica of another, and those that such a replica sends: FAILOVER, PSYNC,
  * REPLCONF, REPLICAOF, SLAVEOF and SYNC. Nodes of a cluster copy slots in a format of their own. So these commands are
- * refused with an error that says what to do instead.
+ * refused with an error that says what to do instead. Only {@code redis-cli --rdb} gets a snapshot.
  */
 public final class ReplicaOfCommands {
-    private ReplicaOfCommands() {}
+    private final SnapshotSessions sessions;
 
-    public static List<CommandSpec> commands() {
+    public ReplicaOfCommands(SnapshotSessions sessions) {
+        this.sessions = sessions;
+    }
+
+    public List<CommandSpec> commands() {
         return List.of(
                 manual("failover", -1).runs(ReplicaOfCommands::failover),
                 manual("replicaof", 3).flags(Flag.NO_ASYNC_LOADING).runs(ReplicaOfCommands::replicaOf),
                 manual("slaveof", 3).flags(Flag.NO_ASYNC_LOADING).runs(ReplicaOfCommands::replicaOf),
-                sync("psync", -3),
-                sync("sync", 1),
+                sync("psync", -3).runs(ReplicaOfCommands::refuseSync),
+                sync("sync", 1).runs(this::sendSnapshot),
                 command("replconf", -1)
                         .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ALLOW_BUSY)
                         .routing(Routing.LOCAL)
-                        .runs(ReplicaOfCommands::refuseSync));
+                        .runs(this::configure));
     }
 
     private static CommandSpec manual(String name, int arity) {
@@ -39,8 +44,7 @@ public final class ReplicaOfCommands {
     private static CommandSpec sync(String name, int arity) {
         return command(name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING, Flag.NO_MULTI, Flag.ENDLESS_REPLY)
-                .routing(Routing.LOCAL)
-                .runs(ReplicaOfCommands::refuseSync);
+                .routing(Routing.LOCAL);
     }
 
     private static void failover(Call call) {
@@ -66,9 +70,30 @@ public final class ReplicaOfCommands {
         call.reply().ok();
     }
 
+    /** Accepts what {@code redis-cli --rdb} sends before SYNC. */
+    private void configure(Call call) {
+        if (hasOption(call, "rdb-only", "1")) {
+            SnapshotCommands.refuseAtGateway(call);
+            sessions.open(call);
+        } else if (!hasOption(call, "capa", "eof")) {
+            refuseSync(call);
+        }
+        call.reply().ok();
+    }
+
+    private static boolean hasOption(Call call, String name, String value) {
+        return call.count() == 3 && Arguments.is(call.argument(1), name) && Arguments.is(call.argument(2), value);
+    }
+
+    private void sendSnapshot(Call call) {
+        if (!sessions.sendSnapshot(call)) {
+            refuseSync(call);
+        }
+    }
+
     private static void refuseSync(Call call) {
         throw new CommandException(
                 "ERR " + call.spec().name().toUpperCase(Locale.ROOT) + " is refused: a Redis server can't"
-                        + " replicate from this one; fetch its keys by SCAN and DUMP, or have it sent them by MIGRATE");
+                        + " replicate from this one; fetch its keys with rondo export or redis-cli --rdb");
     }
 }

@@ -25,9 +25,9 @@ public final class SnapshotCommands {
     private static final String IN_REWRITE =
             "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to"
                     + " schedule a BGSAVE whenever possible.";
-    private static final String IN_CLUSTER =
-            "ERR A cluster node does not load snapshots. 'appendonly yes' keeps its data on disk, and 'rondo export' saves"
-                    + " the keys of the whole cluster.";
+    private static final String AT_GATEWAY =
+            "ERR A snapshot has only the slots of one node. Ask the client port of that node, or save the whole"
+                    + " cluster with 'rondo backup' or 'rondo export'.";
     private static final long MS_PER_S = 1000;
 
     private final NodeParts parts;
@@ -84,7 +84,7 @@ public final class SnapshotCommands {
         if (call.count() > 2 || call.count() == 2 && !Arguments.is(call.argument(1), "schedule")) {
             throw CommandException.syntax();
         }
-        checkPlain(call);
+        refuseAtGateway(call);
         boolean isInTransaction = Client.of(call).isInTransaction();
         if (!isInTransaction && snapshots().saveInBackground()) {
             call.reply().simple("Background saving started");
@@ -98,15 +98,16 @@ public final class SnapshotCommands {
         }
     }
 
-    private static void checkPlain(Call call) {
-        if (call.isCluster()) {
-            throw new CommandException(IN_CLUSTER);
+    /** The client of a gateway would take the file of one node for all data. */
+    static void refuseAtGateway(Call call) {
+        if (Client.of(call).proxySession() != null) {
+            throw new CommandException(AT_GATEWAY);
         }
     }
 
     /** Other clients are served meanwhile, unlike in Redis. */
     private void save(Call call) {
-        checkPlain(call);
+        refuseAtGateway(call);
         DiskWork.answer(call, "save", () -> {
             try {
                 boolean saved = snapshots().save();

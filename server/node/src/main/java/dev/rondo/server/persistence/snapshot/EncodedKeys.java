@@ -4,6 +4,7 @@ import dev.rondo.server.datatype.FrozenMembers;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
@@ -51,6 +52,11 @@ final class EncodedKeys {
             return false;
         }
 
+        /** About the memory that only this copy keeps. Never changes. */
+        default long ownBytes() {
+            return 0;
+        }
+
         /** Must be called once, when the copy is written or given up. */
         default void release() {}
     }
@@ -58,12 +64,22 @@ final class EncodedKeys {
     /** A value that nobody changes. It is encoded later, without the lock. */
     private record ValueCopy(byte[] key, long expireAtMs, Object value, long version) implements Copy {
         @Override
+        public long ownBytes() {
+            return Footprint.ofEntries(1) + key.length + (StringValue.isString(value) ? StringValue.length(value) : 0);
+        }
+
+        @Override
         public int writeTo(RdbWriter keys) {
             return keys.writeKey(key, expireAtMs, value);
         }
     }
 
     private record EncodedCopy(byte[] bytes, int rdbVersion, long version) implements Copy {
+        @Override
+        public long ownBytes() {
+            return Footprint.ofEntries(1) + bytes.length;
+        }
+
         @Override
         public int writeTo(RdbWriter keys) {
             keys.writeBytes(bytes, 0, bytes.length);

@@ -1,6 +1,7 @@
 package dev.rondo.server.persistence.snapshot;
 
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.rdb.RdbFileWriter;
@@ -12,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ final class KeyspaceSnapshot {
     private final boolean hasVersions;
     private final List<DatabaseSnapshot> databases = new ArrayList<>();
     private final AtomicLong keysWritten = new AtomicLong();
+    private final AtomicLong copiedBytes = new AtomicLong();
 
     private KeyspaceSnapshot(boolean hasVersions) {
         this.hasVersions = hasVersions;
@@ -46,13 +49,19 @@ final class KeyspaceSnapshot {
      * @param then runs at the same moment, with every slot locked; must not block
      */
     static KeyspaceSnapshot take(Databases databases, boolean hasVersions, Runnable then) {
+        return take(databases, hasVersions, Keyspace::slots, then);
+    }
+
+    /** As the other method, for the slots that {@code choice} returns for each locked database. */
+    static KeyspaceSnapshot take(
+            Databases databases, boolean hasVersions, Function<Keyspace, List<Slot>> choice, Runnable then) {
         KeyspaceSnapshot snapshot = new KeyspaceSnapshot(hasVersions);
         databases.withAll(all -> {
             SlotLocks locks = new SlotLocks();
             all.forEach(locks::addAll);
             locks.lock();
             try {
-                all.forEach(each -> snapshot.add(each.database(), each.slots()));
+                all.forEach(each -> snapshot.add(each.database(), choice.apply(each)));
                 then.run();
             } catch (RuntimeException | Error e) {
                 snapshot.drop();
@@ -78,12 +87,20 @@ final class KeyspaceSnapshot {
         Queue<EncodedKeys.Copy> copies = new ConcurrentLinkedQueue<>();
         for (Slot slot : all) {
             if (slot.size() > 0) { // an empty slot had nothing, whatever it gets later
-                slots.add(new SlotSnapshot(slot, copies::add));
+                slots.add(new SlotSnapshot(slot, copy -> {
+                    copiedBytes.addAndGet(copy.ownBytes());
+                    copies.add(copy);
+                }));
                 keys += slot.size();
                 expiring += slot.expiring();
             }
         }
         databases.add(new DatabaseSnapshot(database, keys, expiring, slots, copies));
+    }
+
+    /** The memory of the old values that wait to be written. */
+    long copiedBytes() {
+        return copiedBytes.get();
     }
 
     /** The number of keys. */
@@ -147,7 +164,9 @@ final class KeyspaceSnapshot {
             for (DatabaseSnapshot each : databases) {
                 while (!each.copies.isEmpty()) {
                     select(each); // if this fails, drop() must still find the copy
-                    encoded.add(each.copies.remove(), file);
+                    EncodedKeys.Copy copy = each.copies.remove();
+                    copiedBytes.addAndGet(-copy.ownBytes());
+                    encoded.add(copy, file);
                     encoded.writeIfEnough(file);
                 }
             }

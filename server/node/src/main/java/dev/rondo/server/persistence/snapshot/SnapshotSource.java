@@ -9,6 +9,9 @@ public interface SnapshotSource {
     /** Runs a short action at a moment when no script is half done. */
     void betweenScripts(Runnable action) throws InterruptedException;
 
+    /** Holds new requests back, or lets them go on. Scripts that have begun can end meanwhile. */
+    default void pauseRequests(boolean yes) {}
+
     /** The code of the function libraries. */
     List<byte[]> libraries();
 

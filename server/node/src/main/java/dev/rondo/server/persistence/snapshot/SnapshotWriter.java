@@ -123,7 +123,11 @@ public final class SnapshotWriter {
         }
         boolean isDone = false;
         try {
-            write(work, steps);
+            if (purpose == Purpose.SNAPSHOT && source.history() != null) {
+                writeServedSlots(work, steps);
+            } else {
+                write(work, steps);
+            }
             isDone = true;
             return true;
         } catch (ClosedByInterruptException | InterruptedException e) {
@@ -143,6 +147,29 @@ public final class SnapshotWriter {
         present = null;
         Thread.interrupted(); // a late interrupt() must not affect what the thread does next
         notifyAll();
+    }
+
+    private void writeServedSlots(Work work, Steps steps) throws IOException, InterruptedException {
+        Path file = steps.begin();
+        try (ServedSnapshot snapshot = ServedSnapshot.takeAll(databases, source);
+                FileChannel channel = create(file)) {
+            work.snapshot = snapshot.keyspace();
+            steps.end(file, snapshot.result(snapshot.write(channel, config)));
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private static FileChannel create(Path file) throws IOException {
+        return FileChannel.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+    }
+
+    /** Writes the auxiliary fields that redis-server logs when it loads a file. */
+    public static void writeFacts(RdbFileWriter file, long atMs) {
+        file.aux("redis-ver", Version.REDIS);
+        file.aux("redis-bits", "64");
+        file.aux("ctime", Long.toString(TimeUnit.MILLISECONDS.toSeconds(atMs)));
     }
 
     private void write(Work work, Steps steps) throws IOException, InterruptedException {
@@ -176,13 +203,10 @@ public final class SnapshotWriter {
             long atMs,
             Path to)
             throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                to, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = create(to)) {
             RdbFileWriter file = new RdbFileWriter(channel);
             FileFormat.SNAPSHOT.writeLabel(file::aux);
-            file.aux("redis-ver", Version.REDIS);
-            file.aux("redis-bits", "64");
-            file.aux("ctime", Long.toString(TimeUnit.MILLISECONDS.toSeconds(atMs)));
+            writeFacts(file, atMs);
             file.aux("aof-base", purpose == Purpose.LOG_BASE ? "1" : "0");
             if (positions != null) {
                 file.aux(SnapshotLoader.POSITIONS, positions.text());

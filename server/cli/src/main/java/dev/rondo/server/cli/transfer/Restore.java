@@ -1,0 +1,190 @@
+package dev.rondo.server.cli.transfer;
+
+import dev.rondo.server.backup.ClusterLinks;
+import dev.rondo.server.backup.ClusterLinks.LinkedNode;
+import dev.rondo.server.backup.NodeStatus;
+import dev.rondo.server.backup.store.BackupStore;
+import dev.rondo.server.backup.store.SlotRanges;
+import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * {@code rondo restore}: writes a backup to a running cluster or server, as a client. So size and commit mode do not
+ * matter. It writes nothing before it knows that the backup is intact and fits.
+ */
+public final class Restore {
+    private static final Remote.Names TARGET = Remote.Names.of("--to");
+    private static final String REPLACE = "--replace";
+    private static final String KEEP = "--keep-existing";
+
+    private static final int MAX_SURVEYS = 20;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private Restore() {}
+
+    /** The subcommand and its options. */
+    public static CommandSpec spec() {
+        CommandSpec spec = BackupCommand.withLocation(
+                "Fills an empty cluster or server of any size and commit mode from a backup.",
+                "BACKUP",
+                "as rondo backup list shows it");
+        TARGET.addTo(spec);
+        spec.addOption(OptionSpec.builder(REPLACE)
+                .type(boolean.class)
+                .description("accept a cluster with keys, and overwrite those that the backup has")
+                .build());
+        return spec.addOption(OptionSpec.builder(KEEP)
+                .type(boolean.class)
+                .description("accept a cluster with keys, and add only the missing ones")
+                .build());
+    }
+
+    /** Runs the restore. Returns the exit code. */
+    public static int run(ParseResult options, PrintStream out, PrintStream err) {
+        String outcome = "Nothing was restored.";
+        try (BackupStore store = BackupCommand.storeOf(options);
+                ClusterLinks links = TARGET.read(options).links()) {
+            boolean keeps = options.hasMatchedOption(KEEP);
+            boolean replaces = options.hasMatchedOption(REPLACE);
+            if (keeps && replaces) {
+                throw new IOException(REPLACE + " and " + KEEP + " exclude one another");
+            }
+            StoredBackup backup = choose(store);
+            List<LinkedNode> before = check(backup, links, keeps || replaces, err);
+            outcome = "The restore is incomplete. Run it again with " + (keeps ? KEEP : REPLACE) + ".";
+            try (KeyCopier copier = new KeyCopier(TARGET.read(options), !keeps)) {
+                try (ProgressBar bar = new ProgressBar("Restoring", err)) {
+                    backup.read(BuiltIns.TYPES, copier, bar);
+                }
+                copier.finish();
+                checkUndisturbed(before, survey(links));
+                Import.print(copier, out);
+            }
+            return 0;
+        } catch (IOException e) {
+            err.println("rondo: " + e.getMessage());
+        } catch (JedisException e) {
+            err.println("rondo: " + Remote.reason(e));
+        }
+        err.println(outcome);
+        return 1;
+    }
+
+    /** Never guesses: after an accident, the newest backup can be the wrong one. */
+    private static StoredBackup choose(BackupStore store) throws IOException {
+        List<StoredBackup> all = BackupCommand.backupsIn(store);
+        if (all.size() > 1) {
+            throw new IOException(
+                    store.locate("") + " has " + all.size() + " backups; name one that rondo backup list shows");
+        }
+        return all.get(0);
+    }
+
+    private static List<LinkedNode> check(StoredBackup backup, ClusterLinks links, boolean mayHaveKeys, PrintStream err)
+            throws IOException {
+        long keys =
+                survey(links).stream().mapToLong(node -> node.status().keys()).sum();
+        if (keys > 0 && !mayHaveKeys) {
+            throw new IOException("the cluster has " + keys + " keys; empty it, or add " + KEEP + " or " + REPLACE);
+        }
+        Demand demand = new Demand();
+        try (ProgressBar bar = new ProgressBar("Verifying", err)) {
+            backup.read(BuiltIns.TYPES, demand, bar);
+        }
+        List<LinkedNode> nodes = survey(links);
+        for (LinkedNode node : nodes) {
+            demand.check(node.address(), node.status());
+        }
+        return nodes;
+    }
+
+    /** Asks all nodes. They answer one after the other, so a slot that moves can seem to have no node. */
+    private static List<LinkedNode> survey(ClusterLinks links) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            List<LinkedNode> nodes = links.connect(absent -> {});
+            links.close();
+            BitSet unserved = SlotRanges.all();
+            nodes.forEach(node -> unserved.andNot(node.status().served()));
+            if (unserved.isEmpty()) {
+                return nodes;
+            }
+            if (attempt == MAX_SURVEYS) {
+                throw new IOException("no node that can be reached serves " + unserved.cardinality() + " of the slots");
+            }
+            LockSupport.parkNanos(RETRY_NS);
+        }
+    }
+
+    /** Evictions lose keys without an error. So can a failover, except with Raft. */
+    private static void checkUndisturbed(List<LinkedNode> before, List<LinkedNode> after) throws IOException {
+        Map<String, NodeStatus> now = new HashMap<>();
+        after.forEach(node -> now.put(node.status().run(), node.status()));
+        for (LinkedNode node : before) {
+            NodeStatus status = now.get(node.status().run());
+            if (status == null && !node.status().needsCommonCut()) {
+                throw new IOException(node.address() + " has stopped meanwhile, and may have lost keys");
+            }
+            if (status != null && status.evictedKeys() > node.status().evictedKeys()) {
+                throw new IOException(node.address() + " has too little memory, and has evicted keys meanwhile");
+            }
+        }
+    }
+
+    /** What a backup needs of its target. Measures each key in a slot, as a node would. */
+    private static final class Demand implements RdbFileReader.Visitor {
+        private final long[] slotBytes = new long[KeySlot.SLOTS];
+        private final Slot scale = Keyspace.ofSlots(BuiltIns.TYPES, 0).slot(0);
+        private final long nowMs = System.currentTimeMillis();
+        private int lastDatabase;
+
+        @Override
+        public void database(int number) {
+            lastDatabase = Math.max(lastDatabase, number);
+        }
+
+        @Override
+        public void key(byte[] key, Object value, long expireAtMs) {
+            if (expireAtMs >= 0 && expireAtMs <= nowMs) {
+                return;
+            }
+            scale.lock();
+            try {
+                scale.clear();
+                scale.add(key, value);
+            } finally {
+                scale.unlock(); // packs the value
+            }
+            slotBytes[KeySlot.of(key)] += scale.bytes();
+        }
+
+        void check(String address, NodeStatus status) throws IOException {
+            if (lastDatabase >= status.databases()) {
+                throw new IOException(
+                        "the backup has keys in database " + lastDatabase + ", which " + address + " does not have");
+            }
+            long bytes =
+                    status.held().stream().mapToLong(slot -> slotBytes[slot]).sum();
+            if (bytes > status.roomBytes()) {
+                throw new IOException(address + " has too little memory: its share of the backup needs "
+                        + InfoText.human(bytes) + ", and it has room for " + InfoText.human(status.roomBytes()));
+            }
+        }
+    }
+}

@@ -1,0 +1,265 @@
+package dev.rondo.server.backup;
+
+import dev.rondo.server.backup.ClusterLinks.LinkedNode;
+import dev.rondo.server.backup.store.BackupManifest;
+import dev.rondo.server.backup.store.BackupManifest.Part;
+import dev.rondo.server.backup.store.BackupStore;
+import dev.rondo.server.backup.store.Progress;
+import dev.rondo.server.backup.store.SlotRanges;
+import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one backup. In each round, it asks the nodes for the slots that it still lacks, and streams their snapshots to
+ * the store side by side. After a failover or a move, the next round gets the rest. A common cut needs all slots in one
+ * round. For one thread.
+ */
+public final class Backup {
+    /** How long a backup goes on without getting any further slot. It covers a failover. */
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final Logger log = LoggerFactory.getLogger(Backup.class);
+    private static final long RETRY_MS = 500;
+    /** A stream can take longer than the patience. So many rounds with only broken streams renew it. */
+    private static final int MAX_BROKEN_ROUNDS = 3;
+
+    /** Slots of one node. {@code keys} is 0 until they are taken. */
+    private record Share(SnapshotLink link, BitSet slots, long keys) {}
+
+    private interface Task<T> {
+        T run(Share share) throws IOException;
+    }
+
+    private final ClusterLinks links;
+    private final BackupStore store;
+    private final String folder;
+    private final Progress progress;
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "backup-part"));
+    private final Queue<Part> parts = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger files = new AtomicInteger();
+    private final AtomicLong keysDone = new AtomicLong();
+    private volatile boolean isRoundLost; // the other streams can end
+    private boolean needsCommonCut;
+    private String obstacle = "no node serves them";
+
+    /** @param name of the new folder in the store */
+    public Backup(ClusterLinks links, BackupStore store, String name, Progress progress) {
+        this.links = links;
+        this.store = store;
+        this.folder = name + "/";
+        this.progress = progress;
+    }
+
+    /** Takes the backup, once. After a failure, it deletes its own files. */
+    public StoredBackup take(Duration patience) throws IOException, InterruptedException {
+        if (!store.list(folder).isEmpty()) {
+            throw new IOException(store.locate(folder) + " exists already");
+        }
+        Instant time = Instant.ofEpochMilli(System.currentTimeMillis());
+        try {
+            collect(patience);
+            BackupManifest manifest = new BackupManifest(
+                    time,
+                    parts.stream().sorted(Comparator.comparing(Part::file)).toList());
+            try (BackupStore.Upload upload = store.create(folder + BackupManifest.FILE)) {
+                byte[] bytes = manifest.encode();
+                upload.write(bytes, 0, bytes.length);
+                upload.commit();
+            }
+            return new StoredBackup(store, folder, manifest);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            threads.shutdownNow();
+            try {
+                threads.awaitTermination(RespLink.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                discardParts();
+                store.delete(folder);
+            } catch (IOException second) {
+                e.addSuppressed(second);
+            }
+            throw e;
+        } finally {
+            threads.shutdown();
+            links.close();
+        }
+    }
+
+    /** Tells the nodes of a backup, for their metrics. The backup is good even if this fails. */
+    public static void announce(ClusterLinks links, BackupManifest manifest) {
+        try {
+            for (LinkedNode node : links.connect(absent -> {})) {
+                node.link()
+                        .call(
+                                SnapshotStep.DONE,
+                                Long.toString(Math.max(
+                                        0,
+                                        System.currentTimeMillis()
+                                                - manifest.time().toEpochMilli())));
+            }
+        } catch (IOException e) {
+            log.warn("Not all nodes know of the new backup: {}", e.getMessage());
+        }
+    }
+
+    private void collect(Duration patience) throws IOException, InterruptedException {
+        long advancedAtNs = System.nanoTime();
+        int brokenRounds = 0;
+        while (true) {
+            int before = parts.size();
+            int filesBefore = files.get();
+            round(links.connect(this::note));
+            if (missing().isEmpty()) {
+                return;
+            }
+            links.close();
+            if (needsCommonCut) {
+                discardParts();
+            }
+            if (parts.size() > before || files.get() > filesBefore && ++brokenRounds <= MAX_BROKEN_ROUNDS) {
+                advancedAtNs = System.nanoTime();
+            } else if (System.nanoTime() - advancedAtNs >= patience.toNanos()) {
+                throw new IOException(
+                        "the backup was given up without " + missing().cardinality() + " slots: " + obstacle);
+            }
+            Thread.sleep(RETRY_MS);
+        }
+    }
+
+    private void round(List<LinkedNode> nodes) throws IOException, InterruptedException {
+        isRoundLost = false;
+        BitSet unserved = missing();
+        List<Share> shares = new ArrayList<>();
+        for (LinkedNode node : nodes) {
+            needsCommonCut |= node.status().needsCommonCut();
+            BitSet slots = (BitSet) node.status().served().clone();
+            slots.and(unserved);
+            unserved.andNot(slots);
+            if (!slots.isEmpty()) {
+                shares.add(new Share(node.link(), slots, 0));
+            }
+        }
+        if (needsCommonCut && !unserved.isEmpty()) {
+            return;
+        }
+        List<Share> taken = needsCommonCut ? takeAtCommonCut(shares) : onAll(shares, this::takeShare);
+        keysDone.set(parts.stream().mapToLong(Part::keys).sum());
+        long total = keysDone.get() + taken.stream().mapToLong(Share::keys).sum();
+        onAll(taken, share -> parts.add(stream(share, total)));
+    }
+
+    /** Each step ends on all nodes before the next one begins. */
+    private List<Share> takeAtCommonCut(List<Share> shares) throws IOException, InterruptedException {
+        onAll(shares, share -> share.link.call(SnapshotStep.HOLD));
+        List<Share> taken = onAll(shares, this::takeShare);
+        onAll(shares, share -> share.link.call(SnapshotStep.CONFIRM));
+        onAll(shares, share -> share.link.call(SnapshotStep.RELEASE));
+        return taken;
+    }
+
+    private Share takeShare(Share wanted) throws IOException {
+        String[] reply = Ascii.string(wanted.link.call(SnapshotStep.TAKE, SlotRanges.format(wanted.slots)))
+                .split(" ", 2);
+        BitSet slots = SlotRanges.parse(reply[1]);
+        if (slots.isEmpty() || needsCommonCut && !slots.equals(wanted.slots)) {
+            throw new UnavailableException("slots have moved, or a script or transaction keeps them");
+        }
+        return new Share(wanted.link, slots, Long.parseLong(reply[0]));
+    }
+
+    private Part stream(Share share, long totalKeys) throws IOException {
+        String file = "part-" + files.incrementAndGet() + ".rdb";
+        MessageDigest digest = BackupManifest.newDigest();
+        long bytes = 0;
+        long keys = 0;
+        try (BackupStore.Upload upload = store.create(folder + file)) {
+            for (byte[] piece = read(share); piece.length > 0; piece = read(share)) {
+                int length = piece.length - Long.BYTES;
+                upload.write(piece, Long.BYTES, length);
+                digest.update(piece, Long.BYTES, length);
+                bytes += length;
+                long more = ByteBuffer.wrap(piece).getLong() - keys;
+                keys += more;
+                progress.advanced(keysDone.addAndGet(more), totalKeys);
+            }
+            upload.commit();
+        }
+        return new Part(file, bytes, share.keys, HexFormat.of().formatHex(digest.digest()), share.slots);
+    }
+
+    private byte[] read(Share share) throws IOException {
+        if (isRoundLost) {
+            throw new UnavailableException("another file has failed");
+        }
+        return share.link.call(SnapshotStep.READ);
+    }
+
+    /**
+     * Runs a task for all shares side by side, unless the round is lost. Returns the results of the available nodes.
+     */
+    private <T> List<T> onAll(List<Share> shares, Task<T> task) throws IOException, InterruptedException {
+        List<T> results = new ArrayList<>();
+        if (isRoundLost) {
+            return results;
+        }
+        CompletionService<T> running = new ExecutorCompletionService<>(threads);
+        shares.forEach(share -> running.submit(() -> task.run(share)));
+        IOException fatal = null;
+        for (int i = 0; i < shares.size(); i++) {
+            try {
+                results.add(running.take().get());
+            } catch (ExecutionException e) {
+                if (isRoundLost) {
+                    continue; // the first failure is the cause
+                }
+                if (e.getCause() instanceof UnavailableException unavailable) {
+                    note(unavailable);
+                } else {
+                    fatal = e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
+                }
+                isRoundLost = needsCommonCut || fatal != null;
+            }
+        }
+        if (fatal != null) {
+            throw fatal;
+        }
+        return results;
+    }
+
+    private void note(UnavailableException failure) {
+        obstacle = String.valueOf(failure.getMessage());
+        log.debug("The backup goes on after a failure: {}", obstacle);
+    }
+
+    private BitSet missing() {
+        BitSet missing = SlotRanges.all();
+        parts.forEach(part -> missing.andNot(part.slots()));
+        return missing;
+    }
+
+    private void discardParts() throws IOException {
+        for (Part part = parts.poll(); part != null; part = parts.poll()) {
+            store.delete(folder + part.file());
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.rondo.server.backup.node;
+
+import dev.rondo.server.backup.SnapshotLink;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What backups need of a node's cluster. Thread-safe. */
+public interface BackupCluster {
+    /** Differs between clusters that were founded apart. */
+    String id();
+
+    /** The addresses for clients of the other nodes that this one reaches. */
+    List<String> peers(boolean withTls);
+
+    /** Opens a link over the transport, to one of {@link #peers}. */
+    SnapshotLink open(String peer) throws IOException;
+
+    boolean isCoordinator();
+
+    /** Null if the commit mode has no transactions over several slots. */
+    @Nullable CommonCut commonCut();
+}

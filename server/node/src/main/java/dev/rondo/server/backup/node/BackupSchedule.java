@@ -1,0 +1,138 @@
+package dev.rondo.server.backup.node;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.backup.Backup;
+import dev.rondo.server.backup.ClusterLinks;
+import dev.rondo.server.backup.SnapshotLink;
+import dev.rondo.server.backup.store.BackupStore;
+import dev.rondo.server.backup.store.Progress;
+import dev.rondo.server.backup.store.Retention;
+import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.metrics.Metrics;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the backups of {@code backup-target} while this node is the coordinator. The target says when the next one is
+ * due, so the schedule survives restarts and failovers without any state. Thread-safe.
+ */
+public final class BackupSchedule implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BackupSchedule.class);
+    private static final String THIS_NODE = "this node";
+    private static final long CHECK_MS = 500;
+    private static final long RETRY_MS = TimeUnit.MINUTES.toMillis(5);
+    private static final long STOP_TIMEOUT_MS = 2000;
+
+    private final SnapshotSessions sessions;
+    private final Config config;
+    private final String target;
+    private final long intervalMs;
+    private final Thread thread = new Thread(this::run, "backup");
+    private volatile boolean isClosed;
+
+    public BackupSchedule(SnapshotSessions sessions) {
+        this.sessions = sessions;
+        this.config = sessions.config;
+        this.target = config.get(Config.BACKUP_TARGET);
+        this.intervalMs = TimeUnit.SECONDS.toMillis(config.get(Config.BACKUP_INTERVAL));
+    }
+
+    /** Called when the node serves. */
+    public void start() {
+        if (!target.isEmpty()) {
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    private void run() {
+        long dueAtNs = System.nanoTime();
+        try {
+            while (!isClosed) {
+                Thread.sleep(CHECK_MS);
+                if (System.nanoTime() - dueAtNs >= 0
+                        && (sessions.cluster == null || sessions.cluster.isCoordinator())) {
+                    long waitMs = backUpIfDue();
+                    dueAtNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+                }
+            }
+        } catch (InterruptedException e) {
+            log.debug("The node stops", e);
+        }
+    }
+
+    /** Returns the milliseconds until the next look. */
+    private long backUpIfDue() throws InterruptedException {
+        try (BackupStore store = BackupStore.open(target, Path.of(config.get(Config.DIR)))) {
+            long waitMs = 0;
+            for (StoredBackup each : StoredBackup.list(store, log::debug)) {
+                long atMs = each.manifest().time().toEpochMilli();
+                sessions.stats.taken(atMs);
+                if (Retention.isScheduled(each.folder())) { // a wrong clock may have dated it far ahead
+                    waitMs = Math.max(waitMs, intervalMs - Math.abs(System.currentTimeMillis() - atMs));
+                }
+            }
+            if (waitMs == 0) {
+                backUp(store);
+            }
+            return waitMs;
+        } catch (IOException | RuntimeException e) {
+            if (!isClosed) {
+                sessions.stats.failures.increment();
+                log.error(
+                        "The scheduled backup has failed: {}",
+                        e instanceof IOException ? e.getMessage() : e.toString());
+            }
+            return Math.min(intervalMs, RETRY_MS);
+        }
+    }
+
+    private void backUp(BackupStore store) throws IOException, InterruptedException {
+        try (ClusterLinks links = new ClusterLinks(THIS_NODE, this::open)) {
+            StoredBackup backup = new Backup(links, store, Retention.scheduledName(Instant.now()), Progress.NONE)
+                    .take(Backup.PATIENCE);
+            log.info("Backed up {} keys to {}", backup.manifest().keys(), backup.location());
+            Backup.announce(links, backup.manifest());
+        }
+        Retention.apply(store, config.get(Config.BACKUP_KEEP), Instant.now());
+    }
+
+    private SnapshotLink open(String address) throws IOException {
+        return address.equals(THIS_NODE)
+                ? new SnapshotSession(sessions, config.get(Config.PORT) == 0).start(() -> {})
+                : requireNonNull(sessions.cluster).open(address);
+    }
+
+    public void addTo(Metrics metrics) {
+        metrics.gauge(
+                        "rondo_backup_age_seconds",
+                        "Age of the newest backup that this node knows of; infinite without one.",
+                        sessions.stats.ageSeconds())
+                .gauge(
+                        "rondo_backup_interval_seconds",
+                        "Time between scheduled backups; 0 without a schedule.",
+                        target.isEmpty() ? 0 : intervalMs / 1e3)
+                .counter(
+                        "rondo_backup_failures",
+                        "Scheduled backups that have failed on this node.",
+                        sessions.stats.failures.sum());
+    }
+
+    /** Gives up a backup that is under way. */
+    @Override
+    public void close() {
+        isClosed = true;
+        thread.interrupt();
+        try {
+            thread.join(STOP_TIMEOUT_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package dev.rondo.server.backup.node;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** What a node knows of the backups of its cluster. Thread-safe. */
+final class BackupStats {
+    final LongAdder failures = new LongAdder();
+
+    private final AtomicLong newestAtMs = new AtomicLong(); // 0 if none is known
+
+    /** Notes that there is a complete backup from this Unix time. */
+    void taken(long atMs) {
+        newestAtMs.accumulateAndGet(Math.min(atMs, System.currentTimeMillis()), Math::max);
+    }
+
+    double ageSeconds() {
+        long atMs = newestAtMs.get();
+        return atMs == 0 ? Double.POSITIVE_INFINITY : (System.currentTimeMillis() - atMs) / 1e3;
+    }
+}

@@ -1,0 +1,156 @@
+package dev.rondo.server.backup.node;
+
+import dev.rondo.server.backup.NodeStatus;
+import dev.rondo.server.backup.SnapshotStep;
+import dev.rondo.server.backup.UnavailableException;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.persistence.snapshot.SnapshotSource;
+import dev.rondo.server.resp.Ascii;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** RONDO SNAPSHOT and SYNC: gives each connection that reads a snapshot its {@link SnapshotSession}. Thread-safe. */
+public final class SnapshotSessions {
+    /** Each has a thread, and may keep old values. */
+    private static final int MAX_SESSIONS = 8;
+    /** Enough for any set of slots. */
+    private static final int MAX_ARGUMENT_BYTES = 1 << 17;
+
+    final Config config;
+    final Supplier<Node> node;
+    final SnapshotSource source;
+    final @Nullable BackupCluster cluster;
+    final BackupStats stats = new BackupStats();
+    private final String run = Long.toHexString(ThreadLocalRandom.current().nextLong());
+    private final Map<Connection, SnapshotSession> sessions = new ConcurrentHashMap<>();
+
+    /** @param cluster null without a cluster */
+    public SnapshotSessions(
+            Config config, Supplier<Node> node, SnapshotSource source, @Nullable BackupCluster cluster) {
+        this.config = config;
+        this.node = node;
+        this.source = source;
+        this.cluster = cluster;
+    }
+
+    /** RONDO SNAPSHOT step [argument]. */
+    public CommandSpec subcommand() {
+        return CommandSpec.subcommand("rondo", "snapshot", -3)
+                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.CONNECTION_STATE)
+                .routing(Routing.LOCAL)
+                .runs(this::step);
+    }
+
+    private void step(Call call) {
+        SnapshotStep step = Stream.of(SnapshotStep.values())
+                .filter(each -> Arguments.is(call.argument(2), each.name().toLowerCase(Locale.ROOT)))
+                .findAny()
+                .orElseThrow(CommandException::syntax);
+        byte[] argument = call.count() > 3 ? call.argument(3) : new byte[0];
+        if (call.count() > 4 || argument.length > MAX_ARGUMENT_BYTES) {
+            throw CommandException.syntax();
+        }
+        Connection connection = Client.of(call).connection();
+        sessionOf(call)
+                .submit(step, Ascii.string(argument))
+                .whenComplete((bytes, failure) -> connection.resume(reply -> {
+                    if (failure == null) {
+                        reply.bulk(bytes);
+                    } else {
+                        reply.error(errorOf(failure));
+                    }
+                }));
+        connection.suspend();
+    }
+
+    static String errorOf(Throwable failure) {
+        return (failure instanceof UnavailableException ? "TRYAGAIN " : "ERR ") + failure.getMessage();
+    }
+
+    /** Notes that a client wants a snapshot and no stream of changes. */
+    public void open(Call call) {
+        sessionOf(call);
+    }
+
+    /** Answers SYNC. Returns false unless {@link #open} was called for the client. */
+    public boolean sendSnapshot(Call call) {
+        Connection connection = Client.of(call).connection();
+        if (!sessions.containsKey(connection)) {
+            return false;
+        }
+        new SyncReply(sessionOf(call), connection).start();
+        connection.suspend();
+        return true;
+    }
+
+    private synchronized SnapshotSession sessionOf(Call call) {
+        if (!node.get().access().mayReadAnyKeyWith(call.caller(), call.spec(), call.arguments())) {
+            throw new CommandException("NOPERM A snapshot needs the permission to read all keys");
+        }
+        Connection connection = Client.of(call).connection();
+        if (!sessions.containsKey(connection) && sessions.size() >= MAX_SESSIONS) {
+            throw new CommandException("TRYAGAIN Too many clients read snapshots from this node");
+        }
+        return sessions.computeIfAbsent(connection, any -> {
+            SnapshotSession session = new SnapshotSession(this, connection.usesTls());
+            connection.whenClosed(session::close);
+            return session.start(() -> {
+                sessions.remove(connection);
+                if (connection.isOpen()) {
+                    connection.close();
+                }
+            });
+        });
+    }
+
+    /** Whether other nodes may have replaced this one. */
+    boolean isInDoubt() {
+        return node.get()
+                .ownership()
+                .lease()
+                .isOver(System.nanoTime(), node.get().clock().nowMs());
+    }
+
+    NodeStatus status(boolean withTls) {
+        Databases databases = node.get().databases();
+        BitSet served = new BitSet();
+        BitSet held = new BitSet();
+        for (Slot slot : databases.get(0).slots()) {
+            served.set(slot.index(), slot.isPrimary());
+            held.set(slot.index(), slot.role() != Slot.Role.ABSENT);
+        }
+        MemoryUse memory = databases.memory();
+        long roomBytes = memory.limitBytes() - (memory.rules().policy().evicts() ? memory.storedBytes() : 0);
+        return new NodeStatus(
+                cluster == null ? "" : cluster.id(),
+                run,
+                cluster == null ? List.of() : cluster.peers(withTls),
+                cluster != null && cluster.commonCut() != null,
+                served,
+                held,
+                cluster == null ? databases.count() : 1,
+                databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum(),
+                Math.max(0, roomBytes),
+                node.get().commandStats().sum(shard -> shard.evicted));
+    }
+}

@@ -1,0 +1,126 @@
+package dev.rondo.server.backup.store;
+
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbValue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * A backup that has a manifest.
+ *
+ * @param folder its folder in the store
+ */
+public record StoredBackup(BackupStore store, String folder, BackupManifest manifest) {
+    /** Reads the manifest in a folder. */
+    public static StoredBackup open(BackupStore store, String folder) throws IOException {
+        String path = folder + BackupManifest.FILE;
+        try (InputStream in = store.read(path)) {
+            return new StoredBackup(store, folder, BackupManifest.read(in, store.locate(path)));
+        } catch (NoSuchFileException e) {
+            throw new IOException(store.locate(folder) + " is not a complete backup: it has no manifest", e);
+        }
+    }
+
+    /**
+     * The backups in the folders of a store, the oldest first.
+     *
+     * @param problems gets a sentence for each other folder
+     */
+    public static List<StoredBackup> list(BackupStore store, Consumer<String> problems) throws IOException {
+        List<StoredBackup> all = new ArrayList<>();
+        for (String name : store.list("")) {
+            try {
+                if (name.endsWith("/")) {
+                    all.add(open(store, name));
+                }
+            } catch (IOException e) {
+                problems.accept(String.valueOf(e.getMessage()));
+            }
+        }
+        all.sort(Comparator.comparing(each -> each.manifest.time()));
+        return all;
+    }
+
+    public String location() {
+        return store.locate(folder);
+    }
+
+    /**
+     * Passes the libraries and all keys to a visitor, and compares each file with the manifest. The visitor can get
+     * keys of a damaged file before this fails.
+     */
+    public void read(RdbValue.Decoder types, RdbFileReader.Visitor visitor, Progress progress) throws IOException {
+        long total = manifest.keys();
+        long done = 0;
+        for (BackupManifest.Part part : manifest.parts()) {
+            long before = done;
+            boolean isFirst = part.equals(manifest.parts().get(0));
+            read(part, types, new PartVisitor(part, isFirst, visitor, keys -> progress.advanced(before + keys, total)));
+            done += part.keys();
+        }
+    }
+
+    private void read(BackupManifest.Part part, RdbValue.Decoder types, PartVisitor visitor) throws IOException {
+        String path = folder + part.file();
+        MessageDigest digest = BackupManifest.newDigest();
+        try (InputStream in = new DigestInputStream(store.read(path), digest)) {
+            RdbFileReader.read(in, part.bytes(), types, visitor);
+            if (in.read() >= 0
+                    || visitor.keys != part.keys()
+                    || !HexFormat.of().formatHex(digest.digest()).equals(part.sha256())) {
+                throw new RdbFormatException("it does not match the manifest");
+            }
+        } catch (NoSuchFileException e) {
+            throw new IOException(store.locate(path) + " is missing", e);
+        } catch (RdbFormatException e) {
+            throw new IOException(store.locate(path) + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    private static final class PartVisitor implements RdbFileReader.Visitor {
+        private final BackupManifest.Part part;
+        private final boolean isFirst;
+        private final RdbFileReader.Visitor next;
+        private final LongConsumer progress;
+        private long keys;
+
+        PartVisitor(BackupManifest.Part part, boolean isFirst, RdbFileReader.Visitor next, LongConsumer progress) {
+            this.part = part;
+            this.isFirst = isFirst;
+            this.next = next;
+            this.progress = progress;
+        }
+
+        @Override
+        public void function(byte[] code) throws RdbFormatException {
+            if (isFirst) { // each file has all libraries
+                next.function(code);
+            }
+        }
+
+        @Override
+        public void database(int number) throws RdbFormatException {
+            next.database(number);
+        }
+
+        @Override
+        public void key(byte[] key, Object value, long expireAtMs) throws RdbFormatException {
+            if (!part.slots().get(KeySlot.of(key))) {
+                throw new RdbFormatException("a key belongs to the slots of another file");
+            }
+            next.key(key, value, expireAtMs);
+            progress.accept(++keys);
+        }
+    }
+}

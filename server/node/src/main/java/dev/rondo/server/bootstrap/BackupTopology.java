@@ -1,0 +1,47 @@
+package dev.rondo.server.bootstrap;
+
+import dev.rondo.membership.Member;
+import dev.rondo.server.backup.RespLink;
+import dev.rondo.server.backup.SnapshotLink;
+import dev.rondo.server.backup.UnavailableException;
+import dev.rondo.server.backup.node.BackupCluster;
+import dev.rondo.server.backup.node.CommonCut;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.net.ChannelOpener;
+import dev.rondo.server.net.RespClient;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster of this node, as its backups see it. */
+record BackupTopology(ClusterService cluster, @Nullable CommonCut commonCut) implements BackupCluster {
+    @Override
+    public String id() {
+        return Long.toHexString(cluster.table().clusterId());
+    }
+
+    @Override
+    public List<String> peers(boolean withTls) {
+        return cluster.reachable().stream()
+                .filter(member -> !member.id().equals(cluster.self().id()))
+                .map(member -> member.address(withTls))
+                .toList();
+    }
+
+    @Override
+    public SnapshotLink open(String peer) throws IOException {
+        Member member = cluster.reachable().stream()
+                .filter(each ->
+                        each.address(false).equals(peer) || each.address(true).equals(peer))
+                .findAny()
+                .orElseThrow(() -> new UnavailableException(peer + " has left the cluster"));
+        ChannelOpener transport = new GatewayTopology(cluster).transportTo(member);
+        return new RespLink(
+                peer, () -> RespClient.connect(transport, RespLink.TIMEOUT_MS), List.of("RONDO", "LINK", "BACKUP"));
+    }
+
+    @Override
+    public boolean isCoordinator() {
+        return cluster.self().id().equals(cluster.bus().coordinator());
+    }
+}

@@ -1,0 +1,374 @@
+package dev.rondo.server.backup;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.LocalCluster;
+import dev.rondo.server.RondoServer;
+import dev.rondo.server.backup.store.BackupManifest;
+import dev.rondo.server.backup.store.BackupStore;
+import dev.rondo.server.backup.store.Progress;
+import dev.rondo.server.backup.store.Retention;
+import dev.rondo.server.backup.store.SlotRanges;
+import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.net.RespClient;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.RedisClusterClient;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/** Backups of real nodes, with faults at chosen steps. */
+@Timeout(180)
+class BackupTest {
+    private static final int KEYS = 300;
+
+    @TempDir
+    Path folder;
+
+    /** Runs before each step. */
+    private interface Fault {
+        void before(int port, SnapshotStep step) throws Exception;
+    }
+
+    private static SnapshotLink link(int port) throws IOException {
+        return new RespLink(
+                "127.0.0.1:" + port, () -> RespClient.connect("127.0.0.1", port, RespLink.TIMEOUT_MS), List.of());
+    }
+
+    private static ClusterLinks links(int first, Fault fault) {
+        return new ClusterLinks("127.0.0.1:" + first, address -> {
+            int port = HostAndPort.from(address).getPort();
+            SnapshotLink real = link(port);
+            return new SnapshotLink() {
+                @Override
+                public byte[] call(SnapshotStep step, String argument) throws IOException {
+                    try {
+                        fault.before(port, step);
+                    } catch (IOException e) {
+                        throw e;
+                    } catch (Exception e) {
+                        throw new IllegalStateException(e);
+                    }
+                    return real.call(step, argument);
+                }
+
+                @Override
+                public void close() {
+                    real.close();
+                }
+            };
+        });
+    }
+
+    private BackupStore store() throws IOException {
+        return BackupStore.open("", folder);
+    }
+
+    private StoredBackup take(int port, String name, Fault fault) throws Exception {
+        return new Backup(links(port, fault), store(), name, Progress.NONE).take(Backup.PATIENCE);
+    }
+
+    private StoredBackup take(int port, String name) throws Exception {
+        return take(port, name, (node, step) -> {});
+    }
+
+    private static Set<String> keysOf(StoredBackup backup) throws IOException {
+        Set<String> keys = new HashSet<>();
+        backup.read(BuiltIns.TYPES, (key, value, expireAtMs) -> assertTrue(keys.add(Ascii.string(key))), Progress.NONE);
+        return keys;
+    }
+
+    private static RondoServer plain() throws Exception {
+        return RondoServer.builder().set("cluster-enabled", "no").start();
+    }
+
+    private static RedisClusterClient client(LocalCluster cluster) {
+        return RedisClusterClient.builder()
+                .nodes(Set.of(HostAndPort.from(cluster.address())))
+                .clientConfig(
+                        DefaultJedisClientConfig.builder().timeoutMillis(30_000).build())
+                .build();
+    }
+
+    private static Jedis client(int port) {
+        return new Jedis("127.0.0.1", port, 30_000);
+    }
+
+    private static void assertFails(String sentence, Executable action) {
+        String said = assertThrows(IOException.class, action).getMessage();
+        assertTrue(said.contains(sentence), said);
+    }
+
+    @Test
+    void aBackupHasEveryKeyOnceAlthoughSlotsMoveAndItsFirstNodeDies() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1);
+                RedisClusterClient client = client(cluster)) {
+            IntStream.range(0, KEYS).forEach(i -> client.set("key" + i, "value"));
+            RondoServer first = cluster.nodes().get(0);
+            StoredBackup moved = take(first.port(), "moved", (port, step) -> {
+                if (step == SnapshotStep.TAKE && cluster.nodes().size() == 1) {
+                    cluster.add();
+                }
+            });
+            assertEquals(KEYS, keysOf(moved).size());
+            assertTrue(moved.manifest().parts().size() > 1);
+
+            StoredBackup failedOver = take(first.port(), "failed-over", (port, step) -> {
+                if (step == SnapshotStep.READ && port == first.port()) {
+                    cluster.kill(first);
+                }
+            });
+            assertEquals(KEYS, keysOf(failedOver).size());
+            assertEquals(
+                    failedOver.manifest().parts().size() + 1,
+                    store().list("failed-over/").size());
+        }
+    }
+
+    @Test
+    void aTransactionThatCrossesTheCutMakesTheBackupBeginAgain() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1, "commit-mode raft", "cross-slot-transactions yes")) {
+            int leader = cluster.primaryOf("a").port();
+
+            try (SnapshotLink link = link(leader);
+                    Jedis client = client(leader)) {
+                String slot = Integer.toString(KeySlot.of(Ascii.bytes("a")));
+                link.call(SnapshotStep.TAKE, slot);
+                client.mset("a", "1", "b", "1");
+                assertFails("has crossed the snapshot", () -> link.call(SnapshotStep.CONFIRM));
+
+                AtomicBoolean isFirst = new AtomicBoolean(true);
+                StoredBackup backup = take(leader, "cut", (port, step) -> {
+                    if (step == SnapshotStep.CONFIRM && isFirst.getAndSet(false)) {
+                        client.mset("{a}2", "1", "{b}2", "1"); // waits until the hold runs out
+                    }
+                });
+                assertEquals(4, keysOf(backup).size());
+            }
+        }
+    }
+
+    @Test
+    void aSlotIsNeverTakenInTheMiddleOfAScript() throws Exception {
+        String script = "redis.call('SET', '{a}begun', 1) for i = 1, 2e7 do end redis.call('SET', '{a}ended', 1)";
+        try (RondoServer node = RondoServer.builder().start();
+                Jedis client = client(node.port());
+                SnapshotLink link = link(node.port())) {
+            CompletableFuture<Object> running = CompletableFuture.supplyAsync(() -> client.eval(script, 1, "a"));
+            await().until(() ->
+                    NodeStatus.decode(link.call(SnapshotStep.STATUS)).keys() > 0);
+            assertEquals(Set.of("{a}begun", "{a}ended"), keysOf(take(node.port(), "whole")));
+            running.get();
+        }
+    }
+
+    @Test
+    void aBackupThatFailsLeavesOnlyTheOlderOnes() throws Exception {
+        try (RondoServer node = plain()) {
+            StoredBackup older = take(node.port(), "older");
+            assertFails("exists already", () -> take(node.port(), "older"));
+            ClusterLinks broken = links(node.port(), (port, step) -> {
+                if (step == SnapshotStep.READ) {
+                    throw new UnavailableException("the node is gone");
+                }
+            });
+            assertFails(
+                    "without 16384 slots: the node is gone",
+                    () -> new Backup(broken, store(), "lost", Progress.NONE).take(Duration.ZERO));
+            assertFails("No space left", () -> new Backup(
+                            links(node.port(), (port, step) -> {}), new FullDisk(store()), "full", Progress.NONE)
+                    .take(Backup.PATIENCE));
+
+            assertEquals(List.of("older/"), store().list(""));
+            assertEquals(Set.of(), keysOf(older));
+        }
+    }
+
+    /** Has room for everything but the manifest. */
+    private record FullDisk(BackupStore disk) implements BackupStore {
+        @Override
+        public Upload create(String path) throws IOException {
+            if (path.endsWith(BackupManifest.FILE)) {
+                throw new IOException("No space left on device");
+            }
+            return disk.create(path);
+        }
+
+        @Override
+        public List<String> list(String folder) throws IOException {
+            return disk.list(folder);
+        }
+
+        @Override
+        public InputStream read(String path) throws IOException {
+            return disk.read(path);
+        }
+
+        @Override
+        public void delete(String path) throws IOException {
+            disk.delete(path);
+        }
+
+        @Override
+        public String locate(String path) {
+            return disk.locate(path);
+        }
+    }
+
+    @Test
+    void everyChangedOrMissingByteOfABackupIsFound() throws Exception {
+        try (RondoServer node = plain();
+                Jedis client = client(node.port())) {
+            client.hset("hash", "field", "value");
+            take(node.port(), "b");
+        }
+        Executable verify = () -> keysOf(StoredBackup.open(store(), "b/"));
+        for (String name : store().list("b/")) {
+            Path file = folder.resolve("b").resolve(name);
+            byte[] good = Files.readAllBytes(file);
+            for (int i = 0; i < good.length; i++) {
+                byte[] changed = good.clone();
+                changed[i] ^= 1;
+                for (byte[] bad : List.of(changed, Arrays.copyOf(good, i), Arrays.copyOf(good, good.length + 1))) {
+                    Files.delete(file);
+                    Files.write(file, bad);
+                    assertFails(file.toString(), verify);
+                }
+            }
+            Files.delete(file);
+            assertFails(name, verify);
+            Files.write(file, good);
+        }
+        assertDoesNotThrow(verify);
+    }
+
+    @Test
+    void aManifestHasEverySlotExactlyOnce() throws IOException {
+        BackupManifest.Part low = new BackupManifest.Part("part-1.rdb", 0, 0, "0", SlotRanges.parse("0-99"));
+        for (String rest : List.of("99-16383", "101-16383", "99-16382")) {
+            BackupManifest.Part high = new BackupManifest.Part("part-2.rdb", 0, 0, "0", SlotRanges.parse(rest));
+            assertThrows(IllegalArgumentException.class, () -> new BackupManifest(Instant.EPOCH, List.of(low, high)));
+        }
+    }
+
+    @Test
+    void retentionSparesManualBackupsAndEmptyOnesDisplaceNoData() throws Exception {
+        IntFunction<String> name = day -> Retention.scheduledName(Instant.EPOCH.plus(Duration.ofDays(day)));
+        try (RondoServer node = plain();
+                Jedis client = client(node.port())) {
+            client.set("a", "1");
+            take(node.port(), "manual");
+            take(node.port(), name.apply(1));
+            take(node.port(), name.apply(2));
+            client.flushAll();
+            take(node.port(), name.apply(3));
+            take(node.port(), name.apply(4));
+        }
+        for (String incomplete : List.of("foreign", name.apply(0), name.apply(5))) {
+            Files.createFile(Files.createDirectory(folder.resolve(incomplete)).resolve("part-1.rdb"));
+        }
+
+        Retention.apply(store(), 1, Instant.EPOCH.plus(Duration.ofDays(5)));
+
+        assertEquals(
+                List.of("foreign/", "manual/", name.apply(2) + "/", name.apply(4) + "/", name.apply(5) + "/"),
+                store().list(""));
+    }
+
+    @Test
+    void theScheduleNeedsNoPasswordAndOutlivesItsNode() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(
+                1, "requirepass secret", "backup-target " + folder, "backup-interval 1", "backup-keep 2")) {
+            RondoServer coordinator = cluster.nodes().get(0);
+            try (Jedis client = client(coordinator.port())) {
+                client.auth("secret");
+                client.mset("a", "1");
+                client.mset("b", "1");
+                for (String directive : List.of("backup-target", "backup-interval", "backup-keep")) {
+                    assertThrows(JedisDataException.class, () -> client.configSet(directive, "1"));
+                }
+            }
+            assertFails("NOAUTH", () -> take(coordinator.port(), "stranger"));
+            cluster.add();
+            await().atMost(Backup.PATIENCE).until(() -> withKeys().stream()
+                    .anyMatch(each -> each.parts().size() == 2));
+            cluster.kill(coordinator);
+            Instant killed = Instant.now();
+            await().atMost(Backup.PATIENCE)
+                    .until(
+                            this::withKeys,
+                            all -> all.size() == 2 && all.get(0).time().isAfter(killed));
+        }
+    }
+
+    private List<BackupManifest> withKeys() throws IOException {
+        return StoredBackup.list(store(), problem -> {}).stream()
+                .map(StoredBackup::manifest)
+                .filter(each -> each.keys() == 2)
+                .toList();
+    }
+
+    @Test
+    void theMetricShowsTheAgeOfTheNewestBackup() throws Exception {
+        int port = FreePorts.takeOne();
+        try (RondoServer node = RondoServer.builder()
+                        .set("cluster-enabled", "no")
+                        .set("metrics-port", Integer.toString(port))
+                        .start();
+                ClusterLinks links = links(node.port(), (any, step) -> {})) {
+            assertEquals("+Inf", age(port));
+            Backup.announce(
+                    links,
+                    new BackupManifest(
+                            Instant.now().minusSeconds(3600),
+                            take(node.port(), "b").manifest().parts()));
+            await().until(() -> !age(port).equals("+Inf"));
+            assertEquals(3600, Double.parseDouble(age(port)), 180);
+        }
+    }
+
+    private static String age(int port) throws IOException {
+        try (InputStream page =
+                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+            return Ascii.string(page.readAllBytes()).replaceFirst("(?s).*\nrondo_backup_age_seconds (\\S+).*", "$1");
+        }
+    }
+
+    @Test
+    void aUserWhoMayNotReadAllKeysGetsNoSnapshot() throws Exception {
+        try (RondoServer node = plain();
+                Jedis client = client(node.port())) {
+            client.aclSetUser("default", "resetkeys", "~own:*");
+            assertFails("NOPERM", () -> take(node.port(), "denied"));
+            client.aclSetUser("default", "resetkeys", "%R~*", "-@all", "+rondo|snapshot");
+            assertEquals(Set.of(), keysOf(take(node.port(), "allowed")));
+        }
+    }
+}

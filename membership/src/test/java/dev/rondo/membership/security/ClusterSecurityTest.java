@@ -175,7 +175,7 @@ class ClusterSecurityTest {
 
         assertThrows(
                 IOException.class,
-                () -> connect(end(new Agreement(1, anonymous), true), socket -> {
+                () -> connect(end(new Agreement(ProtocolVersions.SUPPORTED.highest(), anonymous), true), socket -> {
                     refusal.complete(assertThrows(SSLException.class, () -> called.secure(socket))
                             .getMessage());
                     throw new EOFException();

@@ -36,6 +36,7 @@ final class Subcommands {
         root.addSubcommand("server", serverSpec());
         root.addSubcommand("demo", demoSpec());
         root.addSubcommand("admin", Admin.spec());
+        root.addSubcommand("recover", Recover.spec());
         root.addSubcommand("import", Import.spec());
         root.addSubcommand("export", Export.spec());
         root.addSubcommand("backup", BackupCommand.spec());
@@ -60,6 +61,7 @@ final class Subcommands {
         return switch (subcommand.commandSpec().name()) {
             case "demo" -> demo();
             case "admin" -> Admin.run(subcommand, System.out, System.err);
+            case "recover" -> Recover.run(subcommand, System.out, System.err);
             case "import" -> Import.run(subcommand, keysOf(), System.out, System.err);
             case "backup" -> BackupCommand.run(subcommand, System.out, System.err);
             case "restore" -> Restore.run(subcommand, System.out, System.err);

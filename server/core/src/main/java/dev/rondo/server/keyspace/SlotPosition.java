@@ -58,6 +58,11 @@ public final class SlotPosition {
         return lastVersion;
     }
 
+    /** The Unix time of a version, in milliseconds. */
+    public static long timeOf(long version) {
+        return version >>> VERSION_COUNTER_BITS;
+    }
+
     void reset(long number, long version) {
         sequence = number;
         lastVersion = version;

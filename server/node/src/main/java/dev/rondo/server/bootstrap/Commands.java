@@ -27,6 +27,9 @@ import java.util.function.LongSupplier;
 
 /** All commands of a node, by family. */
 public final class Commands {
+    /** Maximum number of commands and subcommands. */
+    public static final int MAX_COMMANDS = 1024;
+
     private Commands() {}
 
     /**

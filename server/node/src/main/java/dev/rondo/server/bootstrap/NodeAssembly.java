@@ -98,7 +98,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Some parts need others that are created later. They reach those through callbacks.
  */
 final class NodeAssembly {
-    private static final int MAX_COMMANDS = 1024;
 
     private final Config config;
     private final BindAddresses addresses;
@@ -106,7 +105,7 @@ final class NodeAssembly {
     private final DataDirectory directory;
     private final TestHooks hooks;
     private final Clock clock;
-    private final CommandStats stats = new CommandStats(MAX_COMMANDS);
+    private final CommandStats stats = new CommandStats(Commands.MAX_COMMANDS);
     private final AtomicReference<Node> node = new AtomicReference<>();
     private final Housekeeping housekeeping = new Housekeeping();
     private final SlowReplyExecutor slowReplies = new SlowReplyExecutor();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /** The form of records in an entry of the log. Each has its length in four bytes, and then its own bytes. */
-final class Records {
+public final class Records {
     /** What a record needs besides its own bytes. */
     static final int OVERHEAD_BYTES = Integer.BYTES;
 
@@ -41,7 +41,7 @@ final class Records {
      * applies a record does this work, and finds the record in the processor's cache. The iterator throws an {@link
      * IllegalStateException} if an entry is damaged.
      */
-    static Iterable<byte[]> of(List<byte[]> entries) {
+    public static Iterable<byte[]> of(List<byte[]> entries) {
         return () -> new Reader(entries.iterator());
     }
 

@@ -9,8 +9,15 @@ import java.io.IOException;
 public final class CorruptWalException extends IOException {
     private static final long serialVersionUID = 1L;
 
+    private final String reason;
+
     CorruptWalException(WalFolder folder, String reason) {
         super(reason + ". So this node may lack Raft data that it has promised to keep. Delete the content of " + folder
                 + ", and it can join the groups again as a new member");
+        this.reason = reason;
+    }
+
+    String reason() {
+        return reason;
     }
 }

@@ -13,9 +13,16 @@ import java.util.stream.Stream;
 /** A folder of the file system. */
 final class DiskFolder implements WalFolder {
     private final Path path;
+    private final boolean isWritable;
 
-    private DiskFolder(Path path) {
+    private DiskFolder(Path path, boolean isWritable) {
         this.path = path;
+        this.isWritable = isWritable;
+    }
+
+    /** A folder that opens its files only for reading. */
+    static DiskFolder readOnly(Path path) {
+        return new DiskFolder(path, false);
     }
 
     /** Opens a folder, and creates it if it is missing. Its parent must exist. */
@@ -23,8 +30,8 @@ final class DiskFolder implements WalFolder {
         if (!Files.isDirectory(path)) {
             Files.createDirectory(path);
         }
-        new DiskFolder(path.toAbsolutePath().resolve("..")).force();
-        return new DiskFolder(path);
+        new DiskFolder(path.toAbsolutePath().resolve(".."), true).force();
+        return new DiskFolder(path, true);
     }
 
     @Override
@@ -41,7 +48,9 @@ final class DiskFolder implements WalFolder {
 
     @Override
     public WalFile open(String name) throws IOException {
-        return open(name, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        return isWritable
+                ? open(name, StandardOpenOption.READ, StandardOpenOption.WRITE)
+                : open(name, StandardOpenOption.READ);
     }
 
     private WalFile open(String name, StandardOpenOption... options) throws IOException {

@@ -6,6 +6,7 @@ import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.WalFolder.WalFile;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,16 +45,31 @@ final class WalRecovery {
      */
     static WalRecovery read(WalFolder folder) throws IOException {
         WalRecovery recovery = new WalRecovery(folder);
-        recovery.deleteUnfinishedSegment();
+        String unfinished = recovery.unfinishedSegment();
+        if (unfinished != null) {
+            folder.delete(unfinished);
+            log.info("Deleted {} in {}, which a crash has left without content", unfinished, folder);
+        }
+        recovery.readSegments(recovery.starts());
+        return recovery;
+    }
+
+    /** As {@link #read}, but deletes nothing. */
+    static WalRecovery inspect(WalFolder folder) throws IOException {
+        WalRecovery recovery = new WalRecovery(folder);
         long[] starts = recovery.starts();
+        recovery.readSegments(recovery.unfinishedSegment() == null ? starts : Arrays.copyOf(starts, starts.length - 1));
+        return recovery;
+    }
+
+    private void readSegments(long[] starts) throws IOException {
         for (int i = 0; i < starts.length; i++) {
-            recovery.readSegment(starts[i], i == starts.length - 1 ? WalIndex.NONE : starts[i + 1]);
+            readSegment(starts[i], i == starts.length - 1 ? WalIndex.NONE : starts[i + 1]);
         }
         if (starts.length > 0) {
-            recovery.checkThatAllIsThere(starts[0]);
+            checkThatAllIsThere(starts[0]);
             folder.force(); // a killed process leaves names that are not on disk yet
         }
-        return recovery;
     }
 
     /** Which records are needed. */
@@ -80,19 +96,15 @@ final class WalRecovery {
     }
 
     /** A crash can leave a new segment without its header. Nothing else was written to it. */
-    private void deleteUnfinishedSegment() throws IOException {
+    private @Nullable String unfinishedSegment() throws IOException {
         long[] starts = starts();
         if (starts.length == 0) {
-            return;
+            return null;
         }
         String newest = Segment.fileName(starts[starts.length - 1]);
         try (WalFile file = folder.open(newest)) {
-            if (file.size() > SegmentHeader.BYTES || SegmentHeader.read(folder, file) != null) {
-                return;
-            }
+            return file.size() > SegmentHeader.BYTES || SegmentHeader.read(folder, file) != null ? null : newest;
         }
-        folder.delete(newest);
-        log.info("Deleted {} in {}, which a crash has left without content", newest, folder);
     }
 
     // ---- first reading: which records count ----

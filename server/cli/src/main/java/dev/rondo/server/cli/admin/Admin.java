@@ -21,6 +21,7 @@ public final class Admin {
         List<Action> actions = new ArrayList<>();
         actions.addAll(SlotActions.all());
         actions.addAll(StopActions.all());
+        actions.add(UpgradeAction.action());
         actions.addAll(LinkActions.all());
         return actions;
     }

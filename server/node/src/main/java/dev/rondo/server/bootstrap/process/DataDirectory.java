@@ -7,12 +7,15 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
 /** The data folder of one running node. A lock file keeps other nodes out. */
 public final class DataDirectory implements AutoCloseable {
+    private static final String LOCK_FILE = "rondo.lock";
+
     private final Path path;
     private final FileChannel lockFile;
 
@@ -36,7 +39,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             // Only the owner may open the file. Anybody else could lock it, and so prevent the node from starting.
             channel = FileChannel.open(
-                    path.resolve("rondo.lock"),
+                    path.resolve(LOCK_FILE),
                     Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
                     SecretFile.ownerOnly(path));
         } catch (IOException e) {
@@ -55,6 +58,17 @@ public final class DataDirectory implements AutoCloseable {
             throw new StartException("the data folder " + path + " can't be locked: " + reason(e), e);
         }
         throw new StartException("the data folder " + path + " is in use by another node");
+    }
+
+    /** Whether a node runs on a folder. Writes nothing. */
+    public static boolean isInUse(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.READ)) {
+            return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (OverlappingFileLockException e) {
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     private static void closeQuietly(FileChannel channel) {

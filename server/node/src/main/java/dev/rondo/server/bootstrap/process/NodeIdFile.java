@@ -31,7 +31,7 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
     private NodeIdFile(Path folder) throws IOException {
         this.folder = folder;
         this.id = loadOrCreate(folder);
-        ClusterVersion label = new ClusterVersion(FileFormat.NODE_ID.checkVersion(folder.resolve(FILE_NAME)));
+        ClusterVersion label = versionOf(folder);
         boolean isNew = label.equals(ClusterVersion.OLDEST) && Files.exists(folder.resolve(UNJOINED));
         this.versionAtStart = isNew ? null : label;
     }
@@ -48,6 +48,19 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
         } catch (IOException e) {
             throw new StartException("the node's id can't be kept: " + e.getMessage(), e);
         }
+    }
+
+    /** The version in the label of the file; the oldest one if there is no file. Writes nothing. */
+    public static ClusterVersion versionOf(Path folder) throws IOException {
+        Path file = folder.resolve(FILE_NAME);
+        return Files.exists(file) ? new ClusterVersion(FileFormat.NODE_ID.checkVersion(file)) : ClusterVersion.OLDEST;
+    }
+
+    /** Generates an id, and returns it when it is on disk. */
+    public static NodeId create(Path folder, ClusterVersion version) throws IOException {
+        NodeId id = NodeId.random(new SecureRandom());
+        write(folder, id, version);
+        return id;
     }
 
     public NodeId id() {
@@ -77,9 +90,7 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
     public static NodeId loadOrCreate(Path folder) throws IOException {
         Path file = folder.resolve(FILE_NAME);
         if (!Files.exists(file)) {
-            NodeId id = NodeId.random(new SecureRandom());
-            write(folder, id, ClusterVersion.OLDEST);
-            return id;
+            return create(folder, ClusterVersion.OLDEST);
         }
         try {
             return new NodeId(Ascii.string(FileFormat.NODE_ID.read(file)).strip());

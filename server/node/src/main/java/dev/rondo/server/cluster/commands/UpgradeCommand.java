@@ -4,12 +4,15 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 record UpgradeCommand(ClusterService cluster) {
     void run(Call call) {
         switch (Ascii.string(call.argument(2)).toLowerCase(Locale.ROOT)) {
-            case "status" -> status(call.reply());
+            case "status" -> status(call.reply(), Client.of(call).connection().usesTls());
             case "finish" -> finish(call.reply());
             default -> throw CommandException.syntax();
         }
     }
 
-    private void status(ReplyWriter reply) {
+    private void status(ReplyWriter reply, boolean withTls) {
         reply.map(4);
         reply.bulk("cluster-version");
         reply.integer(cluster.version().number());
@@ -36,9 +39,11 @@ record UpgradeCommand(ClusterService cluster) {
         reply.array(members.size());
         for (Member member : members) {
             ClusterVersion supported = cluster.bus().supportedVersion(member.id());
-            reply.map(2);
+            reply.map(3);
             reply.bulk("id");
             reply.bulk(member.id().hex());
+            reply.bulk("address");
+            reply.bulk(member.address(withTls));
             reply.bulk("supported-version");
             reply.integer(supported == null ? 0 : supported.number());
         }
@@ -61,12 +66,23 @@ record UpgradeCommand(ClusterService cluster) {
         for (Member member : cluster.known()) {
             ClusterVersion supported = cluster.bus().supportedVersion(member.id());
             if (supported == null) {
-                return "node " + member.address() + " is away, and may return with an older release";
+                return away(member.address());
             }
             if (!supported.allows(ClusterVersion.NEWEST)) {
                 return "node " + member.address() + " runs an older release";
             }
         }
-        return null;
+        List<String> voters = cluster.authority().absentVoters();
+        if (!voters.isEmpty()) {
+            return away(voters.get(0));
+        }
+        SlotTable table = cluster.table();
+        return table.anyRun(slot -> table.owners(slot).isEmpty())
+                ? "not all slots are served, so nodes may be away"
+                : null;
+    }
+
+    private static String away(String node) {
+        return "node " + node + " is away, and may return with an older release";
     }
 }

@@ -24,7 +24,6 @@ import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -122,7 +121,7 @@ final class GroupHost implements AutoCloseable {
 
     /** Opens the log below a folder. The groups in it wait for {@link #start}. */
     static GroupHost open(
-            Path folder,
+            RaftFolder folder,
             String cluster,
             long number,
             NodeOptions options,
@@ -132,9 +131,9 @@ final class GroupHost implements AutoCloseable {
             ServedGroups served,
             LongSupplier nanoTime)
             throws IOException {
-        WriteAheadLog store = WriteAheadLog.open(folder.resolve("log"), cluster, number);
+        WriteAheadLog store = WriteAheadLog.open(folder.wal(), cluster, number);
         try {
-            MemberIdFile identities = new MemberIdFile(folder.resolve("departures"), store.self(), store.isEmpty());
+            MemberIdFile identities = new MemberIdFile(folder.departures(), store.self(), store.isEmpty());
             return new GroupHost(cluster, store, identities, options, network, slots, checkpointer, served, nanoTime);
         } catch (IOException | RuntimeException | Error e) {
             try {

@@ -189,10 +189,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.databases = databases;
         this.stop = stop;
         this.leaderless = new LeaderlessSlots(databases.get(0), service::isServedElsewhere, leaderWaitTimeout::mayWait);
-        Path raft = folder.resolve(FOLDER);
-        this.checkpoints = new CheckpointFolder(raft.resolve("checkpoints"));
-        this.file = new ClusterFile(raft);
-        this.libraries = new LegacyLibraries(new LibraryFile(raft.resolve("libraries")), this::send, libraryThread);
+        RaftFolder raft = new RaftFolder(folder.resolve(FOLDER));
+        this.checkpoints = new CheckpointFolder(raft.checkpoints());
+        this.file = new ClusterFile(raft.path());
+        this.libraries = new LegacyLibraries(raft.libraryFile(), this::send, libraryThread);
         this.clock = clock;
         databases.expireOnlyAt(clock::isAgreed);
         this.transfers = new CheckpointTransfers(
@@ -241,7 +241,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         clusterMark = Long.parseUnsignedLong(cluster.substring(0, MARK_DIGITS), 16);
         RaftLogBudget budget = RaftLogBudget.ofHeap();
         return GroupHost.open(
-                file.folder(),
+                new RaftFolder(file.folder()),
                 cluster,
                 PeerTable.number(service.self().id()),
                 budget.options(),

@@ -105,6 +105,7 @@ public final class ClusterInfo {
         SlotAuthority.SyncProgress progress = cluster.authority().syncProgress();
         Replication replication = cluster.replication();
         text.field("cluster_enabled", true)
+                .field("cluster_version", cluster.version().number())
                 .field("cluster_leaving", isLeaving.getAsBoolean())
                 .field("cluster_withdrawals", cluster.withdrawals())
                 .field("cluster_slots_primary", slots.primary())

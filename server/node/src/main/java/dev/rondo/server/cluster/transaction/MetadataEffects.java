@@ -4,6 +4,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.EffectApplier;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies effects to slots, and also the changes of {@linkplain Slot#metadata metadata}. These look like a command
@@ -31,6 +32,11 @@ public final class MetadataEffects implements EffectApplier {
     /** The effect that removes a note. */
     static byte[][] withoutNote(String name) {
         return new byte[][] {NOTE, Ascii.bytes(name)};
+    }
+
+    /** The name of the note that an effect removes; null for all other effects. */
+    static @Nullable String removedNote(byte[][] command) {
+        return command.length == 2 && Arrays.equals(command[0], NOTE) ? Ascii.string(command[1]) : null;
     }
 
     @Override

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionParticipant {
     /** The name of the note on a reservation. */
-    private static final String RESERVED = "reserved";
+    static final String RESERVED = "reserved";
 
     private static final int MAX_RELEASED = 10_000;
 

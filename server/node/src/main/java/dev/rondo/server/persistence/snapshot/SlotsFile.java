@@ -1,5 +1,7 @@
 package dev.rondo.server.persistence.snapshot;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
@@ -54,6 +56,16 @@ public final class SlotsFile {
             snapshot.write(writer, false, 0);
             writer.finish();
             return true;
+        } finally {
+            snapshot.drop();
+        }
+    }
+
+    /** Adds only the keys to another RDB file. No script may use the slots. */
+    public static void appendKeys(List<Slot> slots, RdbFileWriter file) throws IOException {
+        KeyspaceSnapshot snapshot = requireNonNull(take(slots, new StringBuilder(), new ArrayList<>()));
+        try {
+            snapshot.write(file, true, 0);
         } finally {
             snapshot.drop();
         }

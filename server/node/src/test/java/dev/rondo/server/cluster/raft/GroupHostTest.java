@@ -113,7 +113,7 @@ class GroupHostTest {
             Checkpointer checkpointer = new Checkpointer(
                     checkpoints, copies, databases, loader, RaftLogBudget.ofHeap(), served, System::nanoTime);
             host = GroupHost.open(
-                    folder,
+                    new RaftFolder(folder),
                     "cluster",
                     PeerTable.number(id),
                     NodeOptions.DEFAULT,

@@ -45,6 +45,11 @@ public final class CheckpointFolder {
 
     /** The file of a checkpoint. */
     public Path file(int group, Snapshot checkpoint) {
+        return file(folder, group, checkpoint);
+    }
+
+    /** The same for a folder that must stay as it is. */
+    public static Path file(Path folder, int group, Snapshot checkpoint) {
         return folder.resolve(group + "-" + checkpoint.index() + "-" + checkpoint.term() + ".rdb");
     }
 

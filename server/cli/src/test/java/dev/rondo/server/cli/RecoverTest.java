@@ -1,0 +1,127 @@
+package dev.rondo.server.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.OlderFolders;
+import dev.rondo.server.PlainNode;
+import dev.rondo.server.RondoServer;
+import dev.rondo.server.WireClient;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RecoverTest {
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void unpack() throws IOException {
+        OlderFolders.unpack("raft", folder);
+    }
+
+    @Test
+    void oneFolderOfThreeBecomesANewClusterAndStaysAsItIs() throws Exception {
+        Map<Path, String> before = contentOf("node1");
+        recover(0, "node1 node1 --to-dir new", "112 keys are in", "writes may be missing in 16384 slots: 0-16383.");
+        assertEquals(before, contentOf("node1"));
+        recover(1, "node0 new --to-dir other", "belong to different clusters");
+
+        try (RondoServer node = PlainNode.on(folder.resolve("new"), PlainNode.clusterOfOne("commit-mode", "raft"));
+                WireClient client = WireClient.to(node.port())) {
+            OlderFolders.assertData(client::call);
+            assertEquals(2L, client.call("INCR", "key:1"));
+            recover(1, "new --to-dir other", "a node runs on");
+        }
+    }
+
+    @Test
+    void twoFoldersOfThreeLackNothing() throws Exception {
+        recover(0, "node0 node2 --to-file new/dump.rdb", "No acknowledged write is missing");
+        try (RondoServer node = PlainNode.on(folder.resolve("new"));
+                WireClient client = WireClient.to(node.port())) {
+            OlderFolders.assertData(client::call);
+        }
+    }
+
+    @Test
+    void aDamagedCheckpointNeedsAnotherFolderOrTheOperatorsConsent() throws IOException {
+        damage("node0/raft/checkpoints");
+        recover(1, "node0 --to-dir new", "No folder has the keys of 256 slots: 15360-15615.", "nothing was written");
+        assertFalse(Files.exists(folder.resolve("new")));
+        recover(0, "node0 --to-file part.rdb --allow-missing-slots", "keys are in", "No folder has the keys of 256");
+        recover(0, "node0 node1 --to-file all.rdb", "112 keys", "is damaged or missing", "may be missing in 256 slots");
+    }
+
+    @Test
+    void aDamagedWalIsRefusedWithoutTheAdviceToDeleteIt() throws IOException {
+        damage("node0/raft/log");
+        assertFalse(recover(1, "node0 --to-dir new", "is damaged at offset").contains("Delete"));
+    }
+
+    @Test
+    void nothingIsOverwritten() throws IOException {
+        Map<Path, String> before = contentOf("");
+        recover(1, "node0 --to-dir node1", "is not empty");
+        recover(1, "node0 --to-dir node0/new", "must stay as it is");
+        recover(1, "node0 --to-file node1/node-id", "exists already");
+        assertEquals(before, contentOf(""));
+    }
+
+    @Test
+    void otherFoldersGetTheAdviceThatFitsThem() throws IOException {
+        OlderFolders.unpack("async", folder.resolve("async"));
+        OlderFolders.unpack("plain", folder.resolve("plain"));
+        recover(1, "async/node0 --to-dir new", "Its mode needs no majority");
+        recover(1, "plain/node0 --to-dir new", "rondo import");
+        recover(1, "node0/raft --to-dir new", "name the folder that the node had as its dir");
+        recover(1, "nothing --to-dir new", "is not a folder");
+        recover(1, "node0", "needs either --to-dir or --to-file");
+    }
+
+    private String recover(int exitCode, String line, String... expected) {
+        String[] arguments = Stream.of(line.split(" "))
+                .map(word -> word.startsWith("--") ? word : folder.resolve(word).toString())
+                .toArray(String[]::new);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, UTF_8);
+        int actual = Recover.run(new CommandLine(Recover.spec()).parseArgs(arguments), out, out);
+        String output = bytes.toString(UTF_8);
+        assertEquals(exitCode, actual, output);
+        assertTrue(Stream.of(expected).allMatch(output::contains), output);
+        return output;
+    }
+
+    private void damage(String subfolder) throws IOException {
+        try (Stream<Path> files = Files.list(folder.resolve(subfolder))) {
+            Path file = files.findFirst().orElseThrow();
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(file, bytes);
+        }
+    }
+
+    /** The size and the time of the last change of each file and folder. */
+    private Map<Path, String> contentOf(String subfolder) throws IOException {
+        Map<Path, String> content = new HashMap<>();
+        try (Stream<Path> files = Files.walk(folder.resolve(subfolder))) {
+            for (Path file : files.toList()) {
+                content.put(file, Files.size(file) + " " + Files.getLastModifiedTime(file));
+            }
+        }
+        return content;
+    }
+}

@@ -1,0 +1,150 @@
+package dev.rondo.server.bootstrap.recovery;
+
+import dev.rondo.server.bootstrap.Commands;
+import dev.rondo.server.cluster.raft.StoredGroup;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.transaction.TransactionRecovery;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.dispatch.Replayer;
+import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotPosition;
+import dev.rondo.server.replication.protocol.SlotChangeCodec;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Rebuilds the slots of each Raft group from the newest copy that can be read. Only one group is in memory at a time.
+ * So each is loaded twice: first to find the decisions on transactions, and then for the result. For one thread.
+ */
+final class RecoveredGroups {
+    /** Takes the slots of a group, which are not locked. */
+    @FunctionalInterface
+    interface Sink {
+        void accept(List<Slot> slots) throws IOException;
+    }
+
+    private Databases databases;
+    private Replayer replayer;
+    private final CommandTable commands = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
+    private final TransactionRecovery transactions = new TransactionRecovery(this::replay);
+    private final SlotChangeCodec changes = new SlotChangeCodec(transactions::apply, BuiltIns.TYPES);
+    private final long nowMs;
+    private final Map<Integer, StoredGroup> chosen = new HashMap<>();
+    private final BitSet missing = new BitSet();
+    private final BitSet withoutQuorum = new BitSet();
+    private final List<Path> unreadable = new ArrayList<>();
+    private long keys;
+    private long newestVersion;
+
+    RecoveredGroups(List<StoredGroup> copies, long nowMs) throws IOException {
+        this.nowMs = nowMs;
+        startEmpty();
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            choose(group, copies);
+        }
+    }
+
+    private void startEmpty() {
+        databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+        replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
+    }
+
+    private boolean replay(Slot slot, long version, long atMs, byte[][] command) {
+        return replayer.apply(slot, version, atMs, command);
+    }
+
+    private void choose(int group, List<StoredGroup> all) throws IOException {
+        Deque<StoredGroup> copies = all.stream()
+                .filter(each -> each.group() == group)
+                .sorted(StoredGroup.NEWEST_FIRST)
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        while (!copies.isEmpty() && !tryToLoad(copies.getFirst())) {
+            copies.removeFirst();
+        }
+        if (copies.isEmpty()) {
+            missing.set(SlotGroups.first(group), SlotGroups.first(group + 1));
+            return;
+        }
+        chosen.put(group, copies.getFirst());
+        if (!copies.getFirst()
+                .isEveryQuorumMetBy(copies.stream().map(StoredGroup::member).toList())) {
+            withoutQuorum.set(SlotGroups.first(group), SlotGroups.first(group + 1));
+        }
+        forEachSlot(group, slot -> {
+            transactions.survey(slot);
+            newestVersion = Math.max(newestVersion, slot.position().lastVersion());
+        });
+        unload(group);
+    }
+
+    private boolean tryToLoad(StoredGroup copy) throws IOException {
+        try {
+            copy.load(databases, changes, nowMs);
+            return true;
+        } catch (FileFormat.UnknownVersionException | AccessDeniedException e) {
+            throw e; // the file is not damaged
+        } catch (IOException e) {
+            unreadable.add(copy.checkpoint());
+            startEmpty(); // a damaged key can be in any slot
+            return false;
+        }
+    }
+
+    /** Passes the final state of a group to the sink. Must be called once for each group. */
+    void recover(int group, Sink sink) throws IOException {
+        StoredGroup copy = chosen.get(group);
+        if (copy != null) {
+            copy.load(databases, changes, nowMs);
+            forEachSlot(group, slot -> {
+                transactions.settle(slot, nowMs);
+                keys += slot.size();
+            });
+        }
+        sink.accept(SlotGroups.slots(databases.get(0), group));
+        unload(group);
+    }
+
+    private void unload(int group) {
+        forEachSlot(group, slot -> {
+            slot.clear();
+            slot.reset(0, 0);
+        });
+    }
+
+    private void forEachSlot(int group, Consumer<Slot> action) {
+        for (Slot slot : SlotGroups.slots(databases.get(0), group)) {
+            slot.lock();
+            try {
+                action.accept(slot);
+            } finally {
+                slot.unlock();
+            }
+        }
+    }
+
+    /** The numbers of keys and transactions cover the groups that were {@linkplain #recover recovered} so far. */
+    RecoveryReport report() {
+        return new RecoveryReport(
+                keys,
+                SlotPosition.timeOf(newestVersion),
+                missing,
+                withoutQuorum,
+                List.copyOf(unreadable),
+                transactions.completed(),
+                transactions.undecidedSlots());
+    }
+}

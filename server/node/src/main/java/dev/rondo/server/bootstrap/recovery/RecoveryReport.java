@@ -1,0 +1,64 @@
+package dev.rondo.server.bootstrap.recovery;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * What a recovery has found, and what may be missing.
+ *
+ * @param newestWriteMs Unix time of the newest write; 0 if there is none
+ * @param missing the slots that no folder has
+ * @param withoutQuorum the slots for which the lost nodes were a quorum by themselves
+ * @param unreadable the checkpoints that were passed over
+ * @param undecided the slots that a transaction had reserved, without a decision to change them
+ */
+public record RecoveryReport(
+        long keys,
+        long newestWriteMs,
+        BitSet missing,
+        BitSet withoutQuorum,
+        List<Path> unreadable,
+        int completedTransactions,
+        BitSet undecided) {
+
+    /** Sentences for the operator. */
+    public List<String> findings() {
+        List<String> lines = new ArrayList<>();
+        unreadable.forEach(file -> lines.add(file + " is damaged or missing, and was not used."));
+        if (newestWriteMs > 0) {
+            lines.add("The newest write is from " + Instant.ofEpochMilli(newestWriteMs) + ".");
+        }
+        if (completedTransactions > 0) {
+            lines.add(completedTransactions + " decided transactions over several slots were completed.");
+        }
+        if (missing.isEmpty() && withoutQuorum.isEmpty()) {
+            lines.add("No acknowledged write is missing, unless a folder is an older copy.");
+            return lines;
+        }
+        if (!missing.isEmpty()) {
+            lines.add("No folder has the keys of " + describe(missing) + ".");
+        }
+        if (!withoutQuorum.isEmpty()) {
+            lines.add("The last acknowledged writes may be missing in " + describe(withoutQuorum) + ".");
+        }
+        if (!undecided.isEmpty()) {
+            lines.add("A part of a transaction over several slots may be missing in " + describe(undecided) + ".");
+        }
+        return lines;
+    }
+
+    private static String describe(BitSet slots) {
+        StringJoiner ranges = new StringJoiner(", ", slots.cardinality() + " slots: ", "");
+        int first = slots.nextSetBit(0);
+        while (first >= 0) {
+            int last = slots.nextClearBit(first) - 1;
+            ranges.add(first == last ? Integer.toString(first) : first + "-" + last);
+            first = slots.nextSetBit(last + 1);
+        }
+        return ranges.toString();
+    }
+}

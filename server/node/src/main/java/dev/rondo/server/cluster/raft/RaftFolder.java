@@ -1,0 +1,99 @@
+package dev.rondo.server.cluster.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.raft.core.HardState;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.Members;
+import dev.rondo.raft.core.Output;
+import dev.rondo.raft.core.Snapshot;
+import dev.rondo.raft.wal.GroupStore;
+import dev.rondo.raft.wal.WalContents;
+import dev.rondo.raft.wal.WriteAheadLog;
+import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.file.Folders;
+import dev.rondo.server.scripting.LibraryAnnouncement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/** The layout of the folder {@value RaftCluster#FOLDER}. Reads and writes such a folder while no node runs on it. */
+public record RaftFolder(Path path) {
+    /** Writes the first checkpoint of a group, and returns when it is on disk. */
+    @FunctionalInterface
+    public interface CheckpointSource {
+        void write(int group, Path file) throws IOException;
+    }
+
+    /** The id of a cluster, and the groups of which a folder has a state. */
+    public record Contents(String cluster, List<StoredGroup> groups) {}
+
+    Path wal() {
+        return path.resolve("log");
+    }
+
+    Path checkpoints() {
+        return path.resolve("checkpoints");
+    }
+
+    Path departures() {
+        return path.resolve("departures");
+    }
+
+    LibraryFile libraryFile() {
+        return new LibraryFile(path.resolve("libraries"));
+    }
+
+    /** The function libraries in the file of cluster version 1. */
+    public List<LibraryAnnouncement> libraries() throws IOException {
+        return libraryFile().read();
+    }
+
+    /** Changes nothing on disk. */
+    public Contents read() throws IOException {
+        WalContents wal = WalContents.read(wal());
+        IntFunction<MemberId> identities = identities(wal.member());
+        List<StoredGroup> groups = new ArrayList<>();
+        wal.groups().forEach((group, state) -> {
+            if (state.snapshot().index() >= 0) { // otherwise the node still waited for its first checkpoint
+                Path checkpoint = CheckpointFolder.file(checkpoints(), group, state.snapshot());
+                groups.add(new StoredGroup(group, identities.apply(group), state, checkpoint));
+            }
+        });
+        return new Contents(wal.cluster(), groups);
+    }
+
+    private IntFunction<MemberId> identities(MemberId first) {
+        try {
+            return new MemberIdFile(departures(), first, false)::in;
+        } catch (IOException e) {
+            return group -> first; // the data is still good. At worst, the node is not recognized as a voter
+        }
+    }
+
+    /** Writes the folder of a new cluster with a new id. The node is the only member of all groups. */
+    public void found(NodeId node, CheckpointSource source) throws IOException {
+        ClusterFile cluster = new ClusterFile(path);
+        cluster.found();
+        CheckpointFolder files = new CheckpointFolder(checkpoints());
+        try (WriteAheadLog wal = WriteAheadLog.open(wal(), requireNonNull(cluster.cluster()), PeerTable.number(node))) {
+            List<MemberId> voters = List.of(new MemberIdFile(departures(), wal.self(), true).in(0));
+            Snapshot first = new Snapshot(1, 1, new Members(voters, List.of())); // index 0 would mean "empty"
+            Output start = new Output(
+                    1, 1, new HardState(1, null), first, List.of(), List.of(), List.of(), List.of(), 0, null, null);
+            List<GroupStore.Change> changes = new ArrayList<>();
+            for (int group = 0; group < SlotGroups.GROUPS; group++) {
+                source.write(group, files.file(group, first));
+                changes.add(new GroupStore.Step(group, start));
+            }
+            Folders.force(checkpoints());
+            wal.write(changes);
+            cluster.choose(voters);
+        }
+    }
+}

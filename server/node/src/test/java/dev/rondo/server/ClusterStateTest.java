@@ -182,12 +182,12 @@ class ClusterStateTest {
     @Test
     void anEditOfTheFilesChangesTheClusterOnce() throws Exception {
         Path password = Files.writeString(folder.resolve("password"), "one");
-        configure("requirepass-file " + password, "hz 20", "timeout 500", "user old on >p");
+        configure("requirepass-file " + password, "lost-slots reset", "hz 20", "timeout 500", "user old on >p");
         start(0);
         start(1);
         expect("OK", logIn(0, "one"), "ACL SETUSER default -time");
         Files.writeString(password, "two");
-        configure("requirepass-file " + password, "hz 30", "replicas 2", "user new on >p");
+        configure("requirepass-file " + password, "lost-slots reset", "hz 30", "replicas 2", "user new on >p");
         start(1);
         expect("OK", logIn(1, "two"), "ACL SETUSER new"); // waits for the other node
         WireClient admin = logIn(0, "two");

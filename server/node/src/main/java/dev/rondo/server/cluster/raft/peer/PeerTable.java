@@ -230,17 +230,6 @@ public final class PeerTable {
         return statuses;
     }
 
-    /** Whether every group has a leader that was heard within the last {@code maxAgeNs} nanoseconds. */
-    public synchronized boolean areAllLed(long maxAgeNs) {
-        long nowNs = nanoTime.getAsLong();
-        for (Leader leader : leaders) {
-            if (leader == null || nowNs - leader.atNs > maxAgeNs) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     /**
      * Whether the members of a group that were heard within the last {@code maxAgeNs} nanoseconds, by this node or by
      * one that it hears, may be a majority. Half of the known members is enough: a member that lags is not known.

@@ -12,13 +12,11 @@ import dev.rondo.raft.core.MemberId;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -263,19 +261,6 @@ class PeerTableTest {
         peerTable.heard(ONE, new Heartbeat("", null, List.of(), 0, List.of()));
         assertEquals(Set.of(), peerTable.counted(MAX_AGE_NS));
         assertEquals(List.of(), peerTable.seen(MAX_AGE_NS));
-    }
-
-    @Test
-    void allGroupsAreLedOnceTheLastLeaderIsHeard() {
-        Heartbeat.Led[] led = IntStream.range(0, SlotGroups.GROUPS)
-                .mapToObj(group -> led(group, 5, ONE))
-                .toArray(Heartbeat.Led[]::new);
-        peerTable.heard(ONE, heartbeat(ONE, Arrays.copyOf(led, led.length - 1)));
-        assertFalse(peerTable.areAllLed(MAX_AGE_NS));
-        peerTable.heard(ONE, heartbeat(ONE, led));
-        assertTrue(peerTable.areAllLed(MAX_AGE_NS));
-        nowNs += MAX_AGE_NS + 1;
-        assertFalse(peerTable.areAllLed(MAX_AGE_NS));
     }
 
     @Test

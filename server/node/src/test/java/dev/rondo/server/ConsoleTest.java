@@ -252,7 +252,7 @@ class ConsoleTest {
             }
             // What a server without a cluster refuses is asked only once.
             String errors = String.valueOf(node.connect().call("INFO", "errorstats"));
-            assertTrue(errors.contains("errorstat_ERR:count=5"), errors);
+            assertTrue(errors.contains("errorstat_ERR:count=6"), errors);
         }
     }
 }

@@ -379,7 +379,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 log.warn(
                         "This node does not belong to a cluster yet. A new one begins only when all nodes of --join are"
                                 + " there, because any of them may have data. Missing here: {}",
-                        missingSeeds);
+                        missingSeeds.isEmpty() ? "none; see the logs of the others" : String.join(", ", missingSeeds));
             }
         }
     }

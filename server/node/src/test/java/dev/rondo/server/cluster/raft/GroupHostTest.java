@@ -137,6 +137,10 @@ class GroupHostTest {
             return Long.bitCount(host.heartbeat(List.of(), List.of(), List.of()).loaded());
         }
 
+        boolean isCurrent(int group) {
+            return (host.heartbeat(List.of(), List.of(), List.of()).loaded() >>> group & 1) != 0;
+        }
+
         Slot slot(int group) {
             return databases.get(0).slot(SlotGroups.first(group));
         }
@@ -293,6 +297,7 @@ class GroupHostTest {
         try {
             LeaderTerm term = stopping.change(group);
             await().until(() -> term.committed() == 1);
+            await().until(() -> Stream.of(nodes.get(1), nodes.get(2)).noneMatch(each -> each.isCurrent(group)));
             stopping.host.handOver(stopping.peerTable);
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> leads(nodes.get(1), group) || leads(nodes.get(2), group));

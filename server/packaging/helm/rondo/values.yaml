@@ -7,11 +7,12 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The number of pods.
+# The number of pods. Mode raft needs at least 3.
 nodes: 3
 # async, replica or raft.
 commitMode: async
-# Further directives, such as {maxmemory-policy: allkeys-lru}.
+# Further directives, such as {maxmemory-policy: allkeys-lru}. Without persistence, a running cluster takes those of the
+# cluster only from CONFIG SET.
 config: {}
 
 # An existing Secret with the keys "password" and "cluster-secret". Empty means the name of the StatefulSet.
@@ -35,7 +36,8 @@ persistence:
 zoneFrom: label
 
 stop:
-  # A pod that is deleted first waits until the cluster can do without it, but at most this long.
+  # A pod that is deleted first waits until the cluster can do without it, but at most this long. A single pod always
+  # waits for the whole time, so choose 0 for it.
   waitSeconds: 600
   # Then it has this long to hand over its slots.
   handoverSeconds: 60

@@ -14,12 +14,15 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
-{{/* The file rondo.conf. Only the first three pods are seeds, so that more nodes restart no pod. */}}
+{{/* The file rondo.conf. The first three pods are the seeds. */}}
 {{- define "rondo.conf" -}}
 {{- $name := include "rondo.name" . }}
 {{- $isRaft := eq .Values.commitMode "raft" }}
 {{- if and $isRaft (not .Values.persistence.enabled) }}
 {{- fail "commitMode raft needs persistence.enabled" }}
+{{- end }}
+{{- if and $isRaft (lt (int .Values.nodes) 3) }}
+{{- fail "commitMode raft needs at least 3 nodes, or each stop of a pod takes the majority away" }}
 {{- end }}
 {{- if and .Values.backup.s3 .Values.backup.claim }}
 {{- fail "choose either backup.s3 or backup.claim" }}

@@ -18,7 +18,8 @@ spec:
       labels:
         {{- include "rondo.selector" . | nindent 8 }}
       annotations:
-        checksum/config: {{ include "rondo.conf" . | sha256sum | quote }}
+        # Without the seeds, so that another number of nodes restarts no pod.
+        checksum/config: {{ regexReplaceAll "\njoin .*" (include "rondo.conf" .) "" | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -100,12 +101,10 @@ spec:
             httpGet: {path: /ready, port: metrics}
             periodSeconds: 2
             timeoutSeconds: 2
-          {{- if gt (int .Values.nodes) 1 }}
           # An update goes on when the previous pod serves. This waits until that pod has its replicas too.
           lifecycle:
             preStop:
               httpGet: {path: "/stoppable?wait={{ int .Values.stop.waitSeconds }}", port: metrics}
-          {{- end }}
           resources: {{ toJson .Values.resources }}
           securityContext:
             allowPrivilegeEscalation: false

@@ -175,12 +175,17 @@ public final class Cluster implements AutoCloseable {
         membership.setZoneAndWeight(zone, weight);
     }
 
-    /** Announces that this node is up, unfit, stopping or leaving. It never goes back from one of the last two. */
+    /** Announces that this node is up, unfit, stopping or leaving. Only {@link #stay} takes the last two back. */
     public void setState(MemberState state) {
         if (state == MemberState.AWAY || state == MemberState.GONE) {
             throw new IllegalArgumentException("only other nodes can find a node " + state);
         }
         membership.setState(state);
+    }
+
+    /** Takes back the announcement that this node stops or leaves. */
+    public void stay() {
+        membership.stay();
     }
 
     /**

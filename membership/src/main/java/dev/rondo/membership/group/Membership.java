@@ -70,6 +70,8 @@ final class Membership implements AutoCloseable {
     // Read by all threads.
     private volatile Member self;
     private volatile MemberState state = MemberState.UP;
+    /** The state that the node would have if it were neither stopping nor leaving. */
+    private volatile MemberState runningState = MemberState.UP;
     /** The nodes that an operator has declared gone here, as long as the table counts on them. */
     private final Set<Identity> dismissed = ConcurrentHashMap.newKeySet();
     /** The cluster's directives, including changes that were made here since the newest table. */
@@ -185,11 +187,21 @@ final class Membership implements AutoCloseable {
 
     void setState(MemberState next) {
         synchronized (this) {
+            if (next == MemberState.UP || next == MemberState.UNFIT) {
+                runningState = next;
+            }
             boolean isRunning = state == MemberState.UP || state == MemberState.UNFIT;
             if (next == state || !isRunning && next != MemberState.LEAVING) {
                 return;
             }
             state = next;
+        }
+        reportSoon();
+    }
+
+    void stay() {
+        synchronized (this) {
+            state = runningState;
         }
         reportSoon();
     }

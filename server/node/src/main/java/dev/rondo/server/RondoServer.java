@@ -61,6 +61,11 @@ public final class RondoServer implements AutoCloseable {
         return node.table();
     }
 
+    /** Lets RONDO RESTART stop the node. The caller starts a new one. */
+    void allowRestart() {
+        node.allowRestart(() -> null);
+    }
+
     /** Waits until the node has stopped and returns the exit code of its process. */
     public int awaitStop() throws InterruptedException {
         return node.awaitStop();

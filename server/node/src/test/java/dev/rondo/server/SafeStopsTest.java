@@ -80,6 +80,30 @@ class SafeStopsTest {
     }
 
     @Test
+    void aRestartWaitsForItsLastCopiesAndIsTakenBackIfTheyFindNoRoom() throws InterruptedException {
+        try (RestartingNodes nodes =
+                new RestartingNodes(folder, "replicas 0", "enable-admin-command yes", "leave-timeout 0")) {
+            nodes.start(0, 1);
+            nodes.awaitWhole(0, 1);
+            nodes.node(0).allowRestart();
+            for (int i = 0; i < 200; i++) {
+                assertEquals("OK", nodes.route(0, "SET", "key" + i, "x".repeat(50_000)));
+            }
+            assertEquals("OK", nodes.ask(0, "CONFIG", "SET", "copy-rate", "50kb"));
+            assertEquals("OK", nodes.ask(0, "RONDO", "RESTART"));
+            assertEquals("OK", nodes.ask(1, "CONFIG", "SET", "maxmemory", "5mb"));
+            assertEquals("OK", nodes.ask(0, "CONFIG", "SET", "copy-rate", "100mb"));
+            eventually(() -> !nodes.ask(0, "RONDO", "CHECK").toString().contains("is stopping"));
+            eventually(() -> nodes.ask(0, "RONDO", "NODES").toString().contains("myself"));
+
+            assertEquals("OK", nodes.ask(1, "CONFIG", "SET", "maxmemory", "0"));
+            eventually(() -> "OK".equals(nodes.ask(0, "RONDO", "RESTART")));
+            assertEquals(0, nodes.node(0).awaitStop());
+            eventually(() -> nodes.ask(1, "DBSIZE").equals(200L));
+        }
+    }
+
+    @Test
     void whileANodeIsAwayNoOtherRestartsUntilItIsRemoved() {
         try (RestartingNodes nodes = safeCluster("async")) {
             String dead = address(nodes, 2);

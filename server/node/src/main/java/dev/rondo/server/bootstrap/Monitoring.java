@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.rondo.membership.Member;
+import dev.rondo.server.cluster.safety.Safety;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.PageServer;
@@ -158,9 +159,11 @@ final class Monitoring implements AutoCloseable {
 
     private static void awaitStoppable(SafetyCheck check, long deadlineNs, CompletableFuture<Answer> answer) {
         check.check().thenAccept(safety -> {
-            String refusal = safety.of(check.self()).stopRefusal();
+            Safety.NodeVerdict verdict = safety.of(check.self());
+            String refusal = verdict.stopRefusal();
             if (refusal == null) {
-                answer.complete(Answer.text(OK, "The node may be stopped."));
+                String warning = verdict.stopWarning() == null ? "" : "\nWarning: " + verdict.stopWarning();
+                answer.complete(Answer.text(OK, "The node may be stopped." + warning));
             } else if (answer.isCancelled() || System.nanoTime() - deadlineNs >= 0) {
                 answer.complete(Answer.text(UNAVAILABLE, refusal));
             } else {

@@ -352,8 +352,8 @@ final class NodeAssembly {
         }
 
         @Override
-        public void restart() {
-            stopSequence.restart();
+        public void restart(boolean isForced) {
+            stopSequence.restart(isForced);
         }
 
         @Override

@@ -23,9 +23,8 @@ import dev.rondo.server.persistence.Storage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,6 @@ final class StopSequence {
     private static final long LAST_REPLIES_TIMEOUT_MS = 1_000;
 
     private static final long DRAIN_TIMEOUT_MS = 5_000;
-    private static final long LEAVE_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MS_PER_S = 1000;
 
     private final Config config;
@@ -68,7 +66,9 @@ final class StopSequence {
     private volatile Runnable afterwards = () -> {};
     private volatile Supplier<@Nullable String> restartRefusal = () -> "It runs inside another program.";
     private volatile boolean wantsRestart;
-    private volatile boolean isLeaving;
+    /** Does the handover for the newest request to restart or leave. Changed under the monitor of this. */
+    private volatile @Nullable Thread departure;
+
     private volatile int exitCode;
     private volatile @Nullable String stopReason; // null unless the node has stopped by itself
 
@@ -150,9 +150,9 @@ final class StopSequence {
         new Thread(this::close, "stop").start();
     }
 
-    /** Whether the stop, or the handover of a node that leaves, has begun. */
+    /** Whether the stop, or the handover before a restart or leave, has begun. */
     boolean isStopping() {
-        return isLeaving || isClosing();
+        return departure != null || isClosing();
     }
 
     /** See {@link NodeLifecycle#allowRestart}. */
@@ -164,11 +164,14 @@ final class StopSequence {
         return restartRefusal.get();
     }
 
-    /** Like {@link #stop}, and asks the owner of the node to start it again. */
-    void restart() {
+    /**
+     * Like {@link #stop}, and asks the owner of the node to start it again.
+     *
+     * @param isForced see {@link #leave}
+     */
+    void restart(boolean isForced) {
         log.info("The node restarts, as an operator has asked");
-        wantsRestart = !isClosing();
-        stop();
+        depart(() -> isForced || raft != null || requireNonNull(gracefulLeave).handOverAll(), true);
     }
 
     boolean wantsRestart() {
@@ -181,24 +184,50 @@ final class StopSequence {
      * @param isForced whether the node stops after leave-timeout although slots still depend on it
      */
     void leave(boolean isForced) {
-        isLeaving = true;
-        new Thread(() -> retire(isForced), "leave").start();
+        depart(() -> retire(isForced), false);
     }
 
-    private void retire(boolean isForced) {
+    private boolean retire(boolean isForced) {
         GracefulLeave handover = requireNonNull(gracefulLeave);
-        Duration timeout = Duration.ofSeconds(config.get(Config.LEAVE_TIMEOUT));
-        while (!isClosing()) {
-            if (raft != null ? raft.retire(timeout) : handover.leave(timeout.toMillis())) {
-                close();
-            } else if (isForced) {
-                log.warn("The node is forced to leave while slots depend on it");
-                handover.hurry();
-                close();
-            } else {
-                LockSupport.parkNanos(LEAVE_RETRY_NS);
-            }
+        long timeoutMs = isForced ? config.get(Config.LEAVE_TIMEOUT) * MS_PER_S : Long.MAX_VALUE;
+        boolean isFree = raft != null ? raft.retire(timeoutMs) : handover.leave(timeoutMs);
+        if (!isFree && isForced) {
+            log.warn("The node is forced to leave while slots depend on it");
+            handover.hurry();
         }
+        return isFree || isForced;
+    }
+
+    /** Runs a handover on a new thread. The node stops if it returns true, and otherwise takes its places back. */
+    private synchronized void depart(BooleanSupplier handover, boolean restarts) {
+        Thread thread = new Thread(
+                () -> {
+                    if (endDeparture(handover.getAsBoolean(), restarts)) {
+                        close();
+                    }
+                },
+                "leave");
+        departure = thread;
+        thread.start();
+    }
+
+    /** Returns whether the caller must stop the node. A newer request, or a stop, overrules the caller's request. */
+    private synchronized boolean endDeparture(boolean mayStop, boolean restarts) {
+        if (isClosing() || !Thread.currentThread().equals(departure)) {
+            return false;
+        }
+        if (mayStop) {
+            wantsRestart = restarts;
+            return true;
+        }
+        log.warn("The node stays in the cluster, because slots still depend on it");
+        if (raft != null) {
+            raft.stay();
+        } else {
+            requireNonNull(gracefulLeave).stay();
+        }
+        departure = null;
+        return false;
     }
 
     /** Like {@link #stop}, but does not hand over the node's slots, and ends a handover that has already begun. */
@@ -223,8 +252,10 @@ final class StopSequence {
 
     /** See {@link NodeLifecycle#close}. */
     void close() {
-        if (!closing.compareAndSet(false, true)) {
-            return;
+        synchronized (this) { // so the handover below is never taken back
+            if (!closing.compareAndSet(false, true)) {
+                return;
+            }
         }
         if (cluster != null) {
             cluster.stopJoining();
@@ -255,6 +286,9 @@ final class StopSequence {
     }
 
     private void stopParts(long drainTimeoutMs, Consumer<ClusterService> leave) {
+        if (gracefulLeave != null) {
+            gracefulLeave.hurry(); // the thread of a departure may still wait
+        }
         if (console != null) {
             end(console::close);
         }

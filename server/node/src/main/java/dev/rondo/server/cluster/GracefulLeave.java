@@ -91,7 +91,7 @@ public final class GracefulLeave {
     }
 
     /**
-     * Like {@link #handOver}, but other nodes take this node's places for good. May be called again.
+     * Like {@link #handOver}, but other nodes take this node's places for good.
      *
      * @return whether nothing depends on this node any more
      */
@@ -101,6 +101,22 @@ public final class GracefulLeave {
             awaitHandover(timeoutMs);
         }
         return isFree();
+    }
+
+    /**
+     * Like {@link #handOver}, but goes on for as long as slots move.
+     *
+     * @return whether other nodes have all data of this one
+     */
+    public boolean handOverAll() {
+        handOver(Long.MAX_VALUE);
+        return cluster.table().primarySlots(cluster.self().id()).isEmpty() && served() == 0 && !cluster.isMerging();
+    }
+
+    /** Takes the announcement back, so that the node gets its slots again. */
+    public synchronized void stay() {
+        announced = MemberState.UP;
+        cluster.bus().stay();
     }
 
     private synchronized void announce(MemberState next) {

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 
 /**
  * Finds a member by its id, the beginning of its id, or its client address {@code host:port}. Knows the members of the
- * slot table, those that are reachable or away, and those with links that were broken on purpose. Thread-safe.
+ * slot table, those that are reachable, away or still voters, and those with links that were broken on purpose.
+ * Thread-safe.
  */
 public final class MemberLookup {
     private static final int MIN_PREFIX = 4;
@@ -40,6 +41,11 @@ public final class MemberLookup {
         cluster.bus().table().away().forEach(away -> known.put(away.member().id(), away.member()));
         cluster.table().members().forEach(member -> known.put(member.id(), member));
         cluster.reachable().forEach(member -> known.put(member.id(), member));
+        for (Member voter : cluster.authority().absentMembers()) {
+            if (known.values().stream().noneMatch(each -> each.address().equals(voter.address()))) {
+                known.putIfAbsent(voter.id(), voter); // unless an emptied node has taken its address
+            }
+        }
         return known;
     }
 

@@ -29,9 +29,12 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,8 +51,9 @@ import org.slf4j.LoggerFactory;
  * Serves a few pages over HTTP, for Prometheus and for probes. It has a thread of its own, so it never delays clients.
  *
  * <p>Its clients need no password, so it limits what they can do. A connection carries one request without a body.
- * The client has ten seconds to send it, and ten to read the answer. Of many connections, the oldest are closed: a
- * probe gets its answer although somebody else holds connections open.
+ * The client has ten seconds to send it, and ten to read the answer. If there are too many connections, the address
+ * with the most loses its oldest. So a host that holds connections open neither keeps probes out, nor ends the waiting
+ * request of another host.
  */
 public final class PageServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PageServer.class);
@@ -85,7 +89,7 @@ public final class PageServer implements AutoCloseable {
     private final Map<String, Page> pages;
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("monitoring", true), Listener.newIo());
-    private final Deque<Channel> connections = new ArrayDeque<>(); // oldest first; confined to the loop
+    private final Map<Channel, InetAddress> connections = new LinkedHashMap<>(); // oldest first; confined to the loop
     private final LongAdder refused = new LongAdder();
     private final RateLimitedWarning failures = new RateLimitedWarning(log, "Pages that could not be made");
 
@@ -113,16 +117,28 @@ public final class PageServer implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (connections.size() >= MAX_CONNECTIONS) {
-            connections.remove().close();
+        if (!(channel.remoteAddress() instanceof InetSocketAddress peer)) { // the client is gone already
+            channel.close();
+            return;
         }
-        connections.add(channel);
+        if (connections.size() >= MAX_CONNECTIONS) {
+            evict();
+        }
+        connections.put(channel, peer.getAddress());
         channel.closeFuture().addListener(closed -> connections.remove(channel));
         channel.pipeline()
                 .addLast(new HttpServerCodec(new HttpDecoderConfig()
                         .setMaxInitialLineLength(MAX_LINE_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES)))
                 .addLast(new Requests(closeLater(channel)));
+    }
+
+    private void evict() {
+        Channel oldest = Collections.max( // the first of equals
+                connections.keySet(),
+                Comparator.comparingInt(each -> Collections.frequency(connections.values(), connections.get(each))));
+        connections.remove(oldest);
+        oldest.close();
     }
 
     private static Future<?> closeLater(Channel channel) {

@@ -23,8 +23,10 @@ import org.junit.jupiter.api.Timeout;
 /** Careless and hostile clients of the port for monitoring. */
 @Timeout(60)
 class PageServerTest {
+    private final CompletableFuture<Answer> late = new CompletableFuture<>();
     private final PageServer server = new PageServer(Map.of(
             "/page", query -> CompletableFuture.completedFuture(Answer.text(200, "accepts " + query.accept())),
+            "/late", query -> late,
             "/broken",
                     query -> {
                         throw new IllegalStateException("on purpose");
@@ -84,6 +86,18 @@ class PageServerTest {
         assertAnswer("400 ", "GET /page HTTP/1.1\r\nA: " + "x".repeat(9000) + "\r\n\r\n");
         assertEquals(5, server.refused());
         assertAnswer("500 ", "GET /broken HTTP/1.1\r\n\r\n");
+    }
+
+    @Test
+    void aFloodDoesNotEndTheWaitingRequestOfAnotherHost() throws IOException {
+        Socket waiting = send("GET /late HTTP/1.1\r\n\r\n");
+        for (int i = 0; i < 40; i++) {
+            sockets.add(new Socket(
+                    InetAddress.getLoopbackAddress(), port, InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), 0));
+        }
+        await().until(() -> server.refused() > 0);
+        late.complete(Answer.text(200, "at last"));
+        assertTrue(read(waiting).endsWith("at last\n"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.rondo.compat.clients.operator;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -118,11 +119,24 @@ class HelmChartIT {
         parse(render("Install", "--set persistence.enabled=false,gateway.enabled=false,zoneFrom=machine"));
     }
 
+    @Test
+    void anotherNumberOfNodesRestartsNoPod() throws IOException {
+        assertEquals(podTemplate("nodes=1"), podTemplate("nodes=4"));
+        assertNotEquals(podTemplate("config.replicas=1"), podTemplate("config.replicas=2"));
+    }
+
+    private Object podTemplate(String value) throws IOException {
+        return find(parse(render("Install", "--set " + value)), StatefulSet.class)
+                .getSpec()
+                .getTemplate();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "node=3, node",
         "commitMode=sync, commitMode",
         "persistence.enabled=false, needs persistence",
+        "nodes=2, at least 3",
         "backup.claim=b, either"
     })
     void wrongValuesAreRefused(String value, String hint) {

@@ -8,7 +8,22 @@ import java.util.List;
 
 /** The reply to RONDO CHECK. A text is empty if there is nothing to say. */
 record CheckReply(boolean isSafe, List<String> reasons, String activity, List<Node> nodes) {
-    record Node(String id, String address, String incarnation, String outage, String stopRefusal) {
+    record Node(
+            String id,
+            String address,
+            String incarnation,
+            boolean isStopping,
+            String outage,
+            String stopRefusal,
+            String stopWarning) {
+        /** Whether this is the same run of the same node as before, and it reports that it does not stop. */
+        boolean hasStayed(Node before) {
+            return id.equals(before.id)
+                    && incarnation.equals(before.incarnation)
+                    && !incarnation.equals("0")
+                    && !isStopping;
+        }
+
         boolean hasName(String name) {
             return address.equals(name) || id.startsWith(name);
         }
@@ -23,8 +38,10 @@ record CheckReply(boolean isSafe, List<String> reasons, String activity, List<No
                     text(node, "id"),
                     text(node, "address"),
                     text(node, "incarnation"),
+                    text(node, "stopping").equals("1"),
                     text(node, "outage"),
-                    text(node, "stop-refusal")));
+                    text(node, "stop-refusal"),
+                    text(node, "stop-warning")));
         }
         return new CheckReply(
                 text(reply, "safe").equals("1"),

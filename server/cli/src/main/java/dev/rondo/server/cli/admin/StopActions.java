@@ -21,6 +21,16 @@ final class StopActions {
         String find() throws IOException;
     }
 
+    /** A node has taken its stop back, so waiting is useless. */
+    private static final class NodeStaysException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NodeStaysException(CheckReply.Node node) {
+            super(node.address()
+                    + " keeps running, because the other nodes could not take all of its slots. Its log says why.");
+        }
+    }
+
     private StopActions() {}
 
     static List<Action> all() {
@@ -63,9 +73,13 @@ final class StopActions {
         String name = Action.node(options);
         long deadlineNs = deadlineNs(options.matchedOptionValue("--wait", 0));
         if (!name.isEmpty()) {
-            await(deadlineNs, name + " must not be stopped now.", () -> CheckReply.ask(session)
-                    .node(name)
-                    .stopRefusal());
+            await(deadlineNs, name + " must not be stopped now.", () -> {
+                CheckReply.Node node = CheckReply.ask(session).node(name);
+                if (!node.stopWarning().isEmpty()) { // comes only with a yes
+                    session.out().println("Warning: " + node.stopWarning());
+                }
+                return node.stopRefusal();
+            });
             session.out().println(name + " may be stopped.");
             return;
         }
@@ -120,6 +134,9 @@ final class StopActions {
     private static String afterRestart(
             CheckReply now, CheckReply.Node restarted, CheckReply.Node next, boolean isForced) throws IOException {
         CheckReply.Node node = now.node(restarted.id());
+        if (node.hasStayed(restarted)) {
+            throw new NodeStaysException(node);
+        }
         if (node.incarnation().equals(restarted.incarnation())) {
             return "It has not stopped yet.";
         }
@@ -151,8 +168,15 @@ final class StopActions {
         await(
                 deadlineNs(waitS),
                 node.address() + " has not left after " + waitS + " s.",
-                () -> isMember(session, node, isOwn) ? "It goes on trying." : "");
+                () -> isMember(session, node, isOwn) ? whileLeaving(CheckReply.ask(session), node) : "");
         session.out().printf("%s has left after %.1f s.%n", node.address(), (System.nanoTime() - startNs) / 1e9);
+    }
+
+    private static String whileLeaving(CheckReply now, CheckReply.Node leaving) throws NodeStaysException {
+        if (now.nodes().stream().anyMatch(each -> each.hasStayed(leaving))) {
+            throw new NodeStaysException(leaving);
+        }
+        return "The handover goes on.";
     }
 
     /** @param isOwn whether the session talks to the node itself, which is gone when it refuses connections */
@@ -197,6 +221,8 @@ final class StopActions {
         do {
             try {
                 last = obstacle.find();
+            } catch (NodeStaysException e) {
+                throw e;
             } catch (IOException e) {
                 last = "The check has failed: " + e.getMessage();
             }

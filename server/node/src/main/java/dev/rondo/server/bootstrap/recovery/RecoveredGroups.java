@@ -18,6 +18,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ final class RecoveredGroups {
     private final BitSet withoutQuorum = new BitSet();
     private final List<Path> unreadable = new ArrayList<>();
     private long keys;
-    private long newestVersion;
+    private final long[] newestVersions = new long[SlotGroups.GROUPS];
 
     RecoveredGroups(List<StoredGroup> copies, long nowMs) throws IOException {
         this.nowMs = nowMs;
@@ -86,7 +87,8 @@ final class RecoveredGroups {
         }
         forEachSlot(group, slot -> {
             transactions.survey(slot);
-            newestVersion = Math.max(newestVersion, slot.position().lastVersion());
+            newestVersions[group] =
+                    Math.max(newestVersions[group], slot.position().lastVersion());
         });
         unload(group);
     }
@@ -138,9 +140,14 @@ final class RecoveredGroups {
 
     /** The numbers of keys and transactions cover the groups that were {@linkplain #recover recovered} so far. */
     RecoveryReport report() {
+        long completeUntil = withoutQuorum.stream()
+                .mapToLong(slot -> newestVersions[SlotGroups.of(slot)])
+                .min()
+                .orElse(0);
         return new RecoveryReport(
                 keys,
-                SlotPosition.timeOf(newestVersion),
+                SlotPosition.timeOf(Arrays.stream(newestVersions).max().orElse(0)),
+                SlotPosition.timeOf(completeUntil),
                 missing,
                 withoutQuorum,
                 List.copyOf(unreadable),

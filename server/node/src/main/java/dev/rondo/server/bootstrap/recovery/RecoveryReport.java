@@ -11,6 +11,7 @@ import java.util.StringJoiner;
  * What a recovery has found, and what may be missing.
  *
  * @param newestWriteMs Unix time of the newest write; 0 if there is none
+ * @param completeUntilMs Unix time up to which the slots without a quorum have all writes; 0 if unknown
  * @param missing the slots that no folder has
  * @param withoutQuorum the slots for which the lost nodes were a quorum by themselves
  * @param unreadable the checkpoints that were passed over
@@ -19,6 +20,7 @@ import java.util.StringJoiner;
 public record RecoveryReport(
         long keys,
         long newestWriteMs,
+        long completeUntilMs,
         BitSet missing,
         BitSet withoutQuorum,
         List<Path> unreadable,
@@ -44,6 +46,10 @@ public record RecoveryReport(
         }
         if (!withoutQuorum.isEmpty()) {
             lines.add("The last acknowledged writes may be missing in " + describe(withoutQuorum) + ".");
+            lines.add(
+                    completeUntilMs > 0
+                            ? "These slots have all writes from before " + Instant.ofEpochMilli(completeUntilMs) + "."
+                            : "The folders have no write for some of these slots, so missing writes can be of any age.");
         }
         if (!undecided.isEmpty()) {
             lines.add("A part of a transaction over several slots may be missing in " + describe(undecided) + ".");

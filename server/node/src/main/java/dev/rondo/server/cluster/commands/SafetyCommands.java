@@ -44,12 +44,15 @@ public final class SafetyCommands {
         reply.bulk("nodes");
         reply.array(safety.nodes().size());
         for (Safety.NodeVerdict node : safety.nodes()) {
-            reply.map(6);
+            reply.map(8);
             field(reply, "id", node.member().id().hex());
             field(reply, "address", node.member().address(usesTls));
             field(reply, "incarnation", Long.toString(node.incarnation()));
+            reply.bulk("stopping");
+            reply.integer(node.isStopping() ? 1 : 0);
             field(reply, "outage", node.outage());
             field(reply, "stop-refusal", node.stopRefusal());
+            field(reply, "stop-warning", node.stopWarning());
             field(reply, "leave-refusal", node.leaveRefusal());
         }
     }

@@ -47,7 +47,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -86,6 +85,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private static final long TICK_MS = 100;
     private static final long LAST_TICK_S = 2;
     private static final long REMINDER_NS = TimeUnit.SECONDS.toNanos(10);
+    /** If no group moves for this time, nobody can take the places of a node that retires. */
+    private static final long STANDSTILL_NS = TimeUnit.SECONDS.toNanos(20);
     /** Older heartbeats do not count. */
     private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
     /** Clients are not sent to a leader that was silent for longer. */
@@ -327,6 +328,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     @Override
     public List<String> absentVoters() {
         return health.absentVoters().stream().map(HexFormat.of()::toHexDigits).toList();
+    }
+
+    @Override
+    public List<Member> absentMembers() {
+        List<Long> absent = health.absentVoters();
+        return met.values().stream()
+                .filter(member -> absent.contains(PeerTable.number(member.id())))
+                .toList();
     }
 
     @Override
@@ -821,22 +830,35 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     /**
      * Takes this node out of its groups. Other nodes take its places, or the groups shrink. Meanwhile, clients are
-     * still served. May be called again.
+     * still served.
      *
-     * @return false if a group still counts on this node after the timeout
+     * @return false if a group still counts on this node after the timeout, or when no group moves any more
      */
-    public boolean retire(Duration timeout) {
+    public boolean retire(long timeoutMs) {
         isRetiring = true;
         service.bus().setState(MemberState.LEAVING); // otherwise the node would count as away afterwards
         NodeId self = service.self().id();
-        long endNs = System.nanoTime() + timeout.toNanos();
+        long startNs = System.nanoTime();
+        long movedNs = startNs;
         while (health.needs(PeerTable.number(self)) || service.bus().table().state(self) == MemberState.UP) {
-            if (System.nanoTime() - endNs > 0 || timer.isShutdown()) {
+            long nowNs = System.nanoTime();
+            movedNs = health.movingGroups() > 0 ? nowNs : movedNs;
+            if (nowNs - movedNs > STANDSTILL_NS) {
+                log.warn("The handover is incomplete, because Raft groups lack a quorum or room on other nodes");
+                return false;
+            }
+            if (nowNs - startNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs) || timer.isShutdown()) {
                 return false;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
         }
         return true;
+    }
+
+    /** Undoes {@link #retire}. The groups count on this node again after a few seconds. */
+    public void stay() {
+        isRetiring = false;
+        service.bus().stay();
     }
 
     /** Hands the leadership of all groups to other nodes, if there are any. Meanwhile, clients are still served. */

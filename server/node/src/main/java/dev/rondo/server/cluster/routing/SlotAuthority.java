@@ -70,6 +70,11 @@ public interface SlotAuthority {
         return List.of();
     }
 
+    /** Those of the {@link #absentVoters} that this node has met since its start. */
+    default List<Member> absentMembers() {
+        return List.of();
+    }
+
     /** Begins to take one of the {@link #absentVoters} out of its groups. */
     default void removeVoter(String voter) {
         throw new IllegalArgumentException(voter + " is no voter");

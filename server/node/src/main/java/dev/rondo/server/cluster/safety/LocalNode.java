@@ -13,9 +13,9 @@ public interface LocalNode {
     /** Why the node would not start again, as a sentence; null if it would. May read files. */
     @Nullable String restartRefusal();
 
-    /** Begins to stop the node, which then starts again. */
-    void restart();
+    /** Begins to stop the node, which then starts again. Unless forced, it stays if its handover gets stuck. */
+    void restart(boolean isForced);
 
-    /** Begins to leave for good. Unless forced, the node stops only when nothing depends on it. */
+    /** Begins to leave for good. Unless forced, the node stays if its handover gets stuck. */
     void leave(boolean isForced);
 }

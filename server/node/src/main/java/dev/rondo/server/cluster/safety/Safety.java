@@ -39,16 +39,25 @@ public record Safety(List<Finding> findings, List<NodeVerdict> nodes, @Nullable 
      * What may be done with one node. All texts are sentences.
      *
      * @param incarnation that of the node's report; 0 without one
+     * @param isStopping whether it stops, or asks for the permission
      * @param outage why the node does not serve; null if it does
      * @param stopRefusal why it must not be stopped for a restart; null if it may
+     * @param stopWarning what clients would suffer from a stop that is allowed; null if nothing
      * @param leaveRefusal why it must not leave for good; null if it may
      */
     public record NodeVerdict(
             Member member,
             long incarnation,
+            boolean isStopping,
             @Nullable String outage,
             @Nullable String stopRefusal,
-            @Nullable String leaveRefusal) {}
+            @Nullable String stopWarning,
+            @Nullable String leaveRefusal) {
+        static NodeVerdict withoutReport(
+                Member member, String outage, @Nullable String stopRefusal, @Nullable String leaveRefusal) {
+            return new NodeVerdict(member, 0, false, outage, stopRefusal, null, leaveRefusal);
+        }
+    }
 
     public boolean isSafe() {
         return findings.isEmpty();
@@ -71,7 +80,7 @@ public record Safety(List<Finding> findings, List<NodeVerdict> nodes, @Nullable 
         return nodes.stream()
                 .filter(node -> node.member().id().equals(member.id()))
                 .findAny()
-                .orElse(new NodeVerdict(member, 0, unknown, unknown, unknown));
+                .orElse(NodeVerdict.withoutReport(member, unknown, unknown, unknown));
     }
 
     /** Adds the metrics of the node {@code self}. */

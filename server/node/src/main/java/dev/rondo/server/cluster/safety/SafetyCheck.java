@@ -114,7 +114,7 @@ public final class SafetyCheck {
     private Safety unknown(String why) {
         return new Safety(
                 List.of(new Safety.Finding(Safety.Risk.UNSERVED, why)),
-                List.of(new Safety.NodeVerdict(self(), 0, why, why, why)),
+                List.of(Safety.NodeVerdict.withoutReport(self(), why, why, why)),
                 why);
     }
 
@@ -206,7 +206,8 @@ public final class SafetyCheck {
     }
 
     private NodeReport report(@Nullable SlotReport slotReport) {
-        Intent intent = local.isStopping() ? Intent.STOPS : asksToStop.get() ? Intent.ASKS_TO_STOP : Intent.STAYS;
+        boolean asks = asksToStop.get(); // read first, because it ends only after the stop has begun
+        Intent intent = local.isStopping() ? Intent.STOPS : asks ? Intent.ASKS_TO_STOP : Intent.STAYS;
         List<ReplicaSet> served = cluster.authority().replicaSets();
         return new NodeReport(
                 self().incarnation(), intent, Objects.requireNonNullElse(local.outage(), ""), served, slotReport);
@@ -261,9 +262,10 @@ public final class SafetyCheck {
     }
 
     private CompletableFuture<String> stopSelf(Request request) {
-        if (local.isStopping() && request.getKind() == Request.Kind.LEAVE) {
+        if (local.isStopping()) {
+            boolean overrules = request.getForced() && request.getKind() == Request.Kind.LEAVE;
             return CompletableFuture.completedFuture(
-                    request.getForced() ? beginStop(request) : self().address() + " is stopping already.");
+                    overrules ? beginStop(request) : self().address() + " is stopping already.");
         }
         if (!asksToStop.compareAndSet(false, true)) {
             return CompletableFuture.completedFuture(self().address() + " was asked to stop already.");
@@ -273,7 +275,11 @@ public final class SafetyCheck {
                 : permission(request.getKind(), System.nanoTime() + PATIENCE_NS);
         return permission
                 .thenApplyAsync(refusal -> refusal.isEmpty() ? beginStop(request) : refusal, thread)
-                .whenComplete((refusal, failure) -> asksToStop.set("".equals(refusal)));
+                .whenComplete((refusal, failure) -> {
+                    if (!"".equals(refusal)) {
+                        asksToStop.set(false);
+                    }
+                });
     }
 
     private CompletableFuture<String> permission(Request.Kind kind, long deadlineNs) {
@@ -297,14 +303,24 @@ public final class SafetyCheck {
 
     private String beginStop(Request request) {
         if (request.getKind() == Request.Kind.LEAVE) {
-            thread.schedule(() -> local.leave(request.getForced()), REPLY_MS, TimeUnit.MILLISECONDS);
+            afterReply(() -> local.leave(request.getForced()));
             return "";
         }
         String refusal = local.isStopping() ? "It is stopping already." : local.restartRefusal();
         if (refusal != null) {
             return self().address() + " would not start again. " + refusal;
         }
-        thread.schedule(local::restart, REPLY_MS, TimeUnit.MILLISECONDS);
+        afterReply(() -> local.restart(request.getForced()));
         return "";
+    }
+
+    private void afterReply(Runnable stop) {
+        thread.schedule(
+                () -> {
+                    stop.run();
+                    asksToStop.set(false); // the node may stay, and be asked again
+                },
+                REPLY_MS,
+                TimeUnit.MILLISECONDS);
     }
 }

@@ -2,7 +2,6 @@ package dev.rondo.server.cluster.safety;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.placement.WhatIf;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.safety.Safety.Finding;
@@ -114,18 +113,26 @@ final class SafetyRules {
             findings.add(new Finding(risk, harm));
             return;
         }
-        WhatIf forecast = survey.forecast().apply(lost);
-        if (forecast.unwritableSlots() > 0) {
-            findings.add(new Finding(
-                    Risk.NOREPLICAS,
-                    "Without " + name + ", writes to " + forecast.unwritableSlots() + " slots would get NOREPLICAS."));
+        String unwritable = unwritable(name, lost);
+        if (unwritable != null) {
+            findings.add(new Finding(Risk.NOREPLICAS, unwritable));
         }
-        if (forecast.shortSlots() > 0) {
-            findings.add(new Finding(
-                    Risk.MEMORY,
-                    "Without " + name + ", the replicas of " + forecast.shortSlots()
-                            + " slots would not fit into memory."));
+        String shortage = shortage(name, lost);
+        if (shortage != null) {
+            findings.add(new Finding(Risk.MEMORY, shortage));
         }
+    }
+
+    private @Nullable String unwritable(String name, Set<NodeId> lost) {
+        int slots = survey.forecast().apply(lost).unwritableSlots();
+        return slots == 0 ? null : "Without " + name + ", writes to " + slots + " slots would get NOREPLICAS.";
+    }
+
+    private @Nullable String shortage(String name, Set<NodeId> lost) {
+        int slots = survey.forecast().apply(lost).shortSlots();
+        return slots == 0
+                ? null
+                : "Without " + name + ", the replicas of " + slots + " slots would not fit into memory.";
     }
 
     /** Says how many slots would stop with these nodes; null if none would. */
@@ -160,28 +167,39 @@ final class SafetyRules {
 
     /** A change that ends by itself. Replicas on a node that is down are not among them. */
     private @Nullable String activity() {
-        int absent = needsQuorum ? survey.members().size() - dependable.size() : 0; // a slot table names none of them
-        int syncing = count(set -> set.inSync().size() + absent < set.members());
+        int syncing = count(set -> set.inSync().size() < set.members() && (!needsQuorum || hasLiveLaggard(set)));
         return first(
                 syncing == 0 ? null : "Replicas of " + syncing + " slots are catching up.",
                 survey.table().hasMoves() ? "Slots are moving." : null);
+    }
+
+    /** A Raft group keeps its dead voters, unlike the owners in a slot table. */
+    private boolean hasLiveLaggard(ReplicaSet group) {
+        return survey.table().owners(group.slots().nextSetBit(0)).stream()
+                .map(Member::id)
+                .anyMatch(node -> dependable.contains(node) && !group.inSync().contains(node));
     }
 
     // ---- one node ----
 
     private NodeVerdict verdict(Member node) {
         NodeReport report = survey.reports().get(node.id());
+        Set<NodeId> lost = Set.of(node.id());
         if (report == null) { // nothing counts on it, but it may have the data of slots that are not served
-            return new NodeVerdict(node, 0, "The node does not answer.", gap(), gap());
+            String shortage = needsQuorum ? shortage(node.address(), lost) : null; // a voter needs a successor
+            return NodeVerdict.withoutReport(node, "The node does not answer.", gap(), first(gap(), shortage));
         }
-        String stopHarm =
-                survey.redundancy() == Redundancy.NONE ? handoverHarm(node) : harm(node.address(), Set.of(node.id()));
+        String stopHarm = survey.redundancy() == Redundancy.NONE ? handoverHarm(node) : harm(node.address(), lost);
+        String stopRefusal = first(stopping(node.id()), gap(), stopHarm, report.isDependable() ? activity() : null);
+        String leaveRefusal = first(stopping(node.id()), gap(), handoverHarm(node));
         return new NodeVerdict(
                 node,
                 report.incarnation(),
+                report.intent() != Intent.STAYS,
                 report.outage().isEmpty() ? null : report.outage(),
-                first(stopping(node.id()), gap(), stopHarm, report.isDependable() ? activity() : null),
-                first(stopping(node.id()), gap(), handoverHarm(node)));
+                stopRefusal,
+                stopRefusal == null ? unwritable(node.address(), lost) : null,
+                leaveRefusal == null ? shortage(node.address(), lost) : leaveRefusal);
     }
 
     /** Nodes stop one at a time. */

@@ -13,11 +13,14 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.WhatIf;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.safety.Survey.Redundancy;
 import dev.rondo.server.proto.SafetyProtos.Status.Intent;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,7 @@ class SafetyRulesTest {
     private final Map<NodeId, NodeReport> reports = new HashMap<>();
     private Set<NodeId> outdated = Set.of();
     private WhatIf forecast = FITS;
+    private List<NodeId> voters = List.of();
     private int minNodes = 1;
 
     /** Makes a node for each letter, which is its zone. Node 0 serves all slots. */
@@ -41,6 +45,7 @@ class SafetyRulesTest {
             members.add(new Member(id(i), 1, "n" + i, 1, 0, 0, 2, zones.substring(i, i + 1), 1));
             report(i, Intent.STAYS, "");
         }
+        voters = IntStream.range(0, owners).mapToObj(SafetyRulesTest::id).toList();
         BitSet all = new BitSet();
         all.set(0, SlotTable.SLOTS);
         report(
@@ -64,7 +69,9 @@ class SafetyRulesTest {
                 members,
                 reports,
                 outdated,
-                SlotTable.ofOne(1, members.get(0)),
+                redundancy == QUORUM
+                        ? PeerTable.table(1, members, Collections.nCopies(SlotGroups.GROUPS, voters))
+                        : SlotTable.ofOne(1, members.get(0)),
                 redundancy,
                 minNodes,
                 lost -> lost.contains(id(0)) ? forecast : FITS));
@@ -123,6 +130,16 @@ class SafetyRulesTest {
                 "Replicas of 16384 slots are catching up.", verdict(QUORUM, 1).stopRefusal());
         reports.remove(id(4));
         assertNull(verdict(QUORUM, 1).stopRefusal());
+        members.remove(4);
+        assertNull(verdict(QUORUM, 1).stopRefusal(), "also when it is no member any more");
+    }
+
+    @Test
+    void aDeadNodeDoesNotHideALaggardOfAnotherGroup() {
+        cluster("aaaaaa", 5, 0, 1, 2, 3);
+        reports.remove(id(5));
+        assertEquals(
+                "Replicas of 16384 slots are catching up.", verdict(QUORUM, 1).stopRefusal());
     }
 
     @Test
@@ -135,7 +152,7 @@ class SafetyRulesTest {
     }
 
     @Test
-    void noreplicasAndLackOfMemoryAreWarnings() {
+    void noreplicasAndLackOfMemoryAllowAStopButNoLeave() {
         cluster("aaa", 2, 0, 1);
         forecast = new WhatIf(0, 0, 7, 9, 100);
         assertEquals(
@@ -144,6 +161,8 @@ class SafetyRulesTest {
                         "Without n0:1, the replicas of 9 slots would not fit into memory."),
                 judge(REPLICA).sentences());
         assertNull(verdict(REPLICA, 0).stopRefusal());
+        assertEquals(judge(REPLICA).sentences().get(0), verdict(REPLICA, 0).stopWarning());
+        assertEquals(judge(REPLICA).sentences().get(1), verdict(REPLICA, 0).leaveRefusal());
     }
 
     @Test

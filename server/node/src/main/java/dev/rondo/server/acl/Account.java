@@ -5,6 +5,8 @@ package dev.rondo.server.acl;
  * is logged in, so new rules apply from its next request on. Thread-safe.
  */
 public final class Account {
+    private static final Account NODE = new Account(User.initialDefault());
+
     private volatile User user;
     private volatile boolean deleted;
 
@@ -19,7 +21,12 @@ public final class Account {
 
     /** An account with all permissions, for the requests of a node itself. It belongs to no list of users. */
     public static Account ofNode() {
-        return new Account(User.initialDefault());
+        return NODE;
+    }
+
+    /** Whether this is the account {@linkplain #ofNode of a node}. No client can log in to it. */
+    public boolean isOfNode() {
+        return this == NODE;
     }
 
     public User user() {

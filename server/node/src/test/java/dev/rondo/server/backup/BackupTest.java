@@ -303,6 +303,38 @@ class BackupTest {
     }
 
     @Test
+    void retentionIgnoresWrongDatesAndLinks() throws Exception {
+        Instant now = Instant.parse("2020-01-01T00:00:00Z");
+        try (RondoServer node = plain()) {
+            take(node.port(), "manual");
+            take(node.port(), "scheduled-20191399T000000.000Z");
+            take(node.port(), Retention.scheduledName(now));
+            take(node.port(), Retention.scheduledName(now.plusSeconds(1)));
+        }
+        Files.createSymbolicLink(folder.resolve(Retention.scheduledName(Instant.EPOCH)), folder.resolve("manual"));
+
+        Retention.apply(store(), 1, now);
+
+        assertEquals(4, StoredBackup.list(store(), problem -> {}).size());
+        assertEquals(now, Retention.newest(store(), now).orElseThrow());
+        assertFails("is not a regular file", () -> store().read("manual"));
+    }
+
+    @Test
+    void aClientCannotHideAScheduleThatFails() throws Exception {
+        int port = FreePorts.takeOne();
+        try (RondoServer node = RondoServer.builder()
+                        .set("cluster-enabled", "no")
+                        .set("metrics-port", Integer.toString(port))
+                        .set("backup-target", Files.createFile(folder.resolve("file")).toString())
+                        .start();
+                SnapshotLink link = link(node.port())) {
+            link.call(SnapshotStep.DONE, "0");
+            assertEquals("+Inf", age(port));
+        }
+    }
+
+    @Test
     void theScheduleNeedsNoPasswordAndOutlivesItsNode() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                 1, "requirepass secret", "backup-target " + folder, "backup-interval 1", "backup-keep 2")) {
@@ -317,8 +349,11 @@ class BackupTest {
             }
             assertFails("NOAUTH", () -> take(coordinator.port(), "stranger"));
             cluster.add();
+            List<Jedis> readers = takeAllSessions(cluster.nodes().get(1).port());
+            Instant crowded = Instant.now();
             await().atMost(Backup.PATIENCE).until(() -> withKeys().stream()
-                    .anyMatch(each -> each.parts().size() == 2));
+                    .anyMatch(each -> each.parts().size() == 2 && each.time().isAfter(crowded)));
+            readers.forEach(Jedis::close);
             cluster.kill(coordinator);
             Instant killed = Instant.now();
             await().atMost(Backup.PATIENCE)
@@ -326,6 +361,17 @@ class BackupTest {
                             this::withKeys,
                             all -> all.size() == 2 && all.get(0).time().isAfter(killed));
         }
+    }
+
+    private static List<Jedis> takeAllSessions(int port) {
+        List<Jedis> readers = IntStream.range(0, 8).mapToObj(i -> client(port)).toList();
+        for (Jedis reader : readers) {
+            reader.auth("secret");
+            await().atMost(Backup.PATIENCE)
+                    .ignoreException(JedisDataException.class) // the schedule may have the last session for a moment
+                    .until(() -> reader.sendCommand(() -> Ascii.bytes("RONDO"), "SNAPSHOT", "STATUS") != null);
+        }
+        return readers;
     }
 
     private List<BackupManifest> withKeys() throws IOException {

@@ -70,18 +70,16 @@ public final class BackupSchedule implements AutoCloseable {
     /** Returns the milliseconds until the next look. */
     private long backUpIfDue() throws InterruptedException {
         try (BackupStore store = BackupStore.open(target, Path.of(config.get(Config.DIR)))) {
-            long waitMs = 0;
-            for (StoredBackup each : StoredBackup.list(store, log::debug)) {
-                long atMs = each.manifest().time().toEpochMilli();
-                sessions.stats.taken(atMs);
-                if (Retention.isScheduled(each.folder())) { // a wrong clock may have dated it far ahead
-                    waitMs = Math.max(waitMs, intervalMs - Math.abs(System.currentTimeMillis() - atMs));
-                }
+            Instant now = Instant.now();
+            Instant newest = Retention.newest(store, now).orElse(null);
+            if (newest != null) {
+                sessions.stats.taken(newest.toEpochMilli());
             }
-            if (waitMs == 0) {
-                backUp(store);
+            if (newest == null || !newest.plusMillis(intervalMs).isAfter(now)) {
+                backUp(store, now);
+                newest = now;
             }
-            return waitMs;
+            return intervalMs - Math.max(0, System.currentTimeMillis() - newest.toEpochMilli());
         } catch (IOException | RuntimeException e) {
             if (!isClosed) {
                 sessions.stats.failures.increment();
@@ -93,14 +91,14 @@ public final class BackupSchedule implements AutoCloseable {
         }
     }
 
-    private void backUp(BackupStore store) throws IOException, InterruptedException {
+    private void backUp(BackupStore store, Instant time) throws IOException, InterruptedException {
         try (ClusterLinks links = new ClusterLinks(THIS_NODE, this::open)) {
-            StoredBackup backup = new Backup(links, store, Retention.scheduledName(Instant.now()), Progress.NONE)
+            StoredBackup backup = new Backup(links, store, Retention.scheduledName(time), Progress.NONE)
                     .take(Backup.PATIENCE);
             log.info("Backed up {} keys to {}", backup.manifest().keys(), backup.location());
             Backup.announce(links, backup.manifest());
         }
-        Retention.apply(store, config.get(Config.BACKUP_KEEP), Instant.now());
+        Retention.apply(store, config.get(Config.BACKUP_KEEP), time);
     }
 
     private SnapshotLink open(String address) throws IOException {

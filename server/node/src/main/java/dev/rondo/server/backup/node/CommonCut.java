@@ -23,5 +23,6 @@ public interface CommonCut {
     /** Notes the moment of a snapshot. Its slots are locked, and none is reserved. */
     Mark mark(BitSet slots);
 
+    /** Must follow each {@link #hold} once, also one that has failed. The holds of other backups go on. */
     void release();
 }

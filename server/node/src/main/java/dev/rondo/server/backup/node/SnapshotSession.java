@@ -184,6 +184,7 @@ final class SnapshotSession implements SnapshotLink {
 
     private void hold() throws IOException, InterruptedException {
         if (cut != null) {
+            release();
             isHolding = true;
             cut.hold();
         }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** RONDO SNAPSHOT and SYNC: gives each connection that reads a snapshot its {@link SnapshotSession}. Thread-safe. */
 public final class SnapshotSessions {
-    /** Each has a thread, and may keep old values. */
+    /** Each has a thread, and may keep old values. The schedule gets one beyond this number. */
     private static final int MAX_SESSIONS = 8;
     /** Enough for any set of slots. */
     private static final int MAX_ARGUMENT_BYTES = 1 << 17;
@@ -70,6 +70,10 @@ public final class SnapshotSessions {
         if (call.count() > 4 || argument.length > MAX_ARGUMENT_BYTES) {
             throw CommandException.syntax();
         }
+        if (step == SnapshotStep.DONE && !config.get(Config.BACKUP_TARGET).isEmpty() && !isFromSchedule(call)) {
+            call.reply().bulk(new byte[0]); // other backups must not hide a schedule that fails
+            return;
+        }
         Connection connection = Client.of(call).connection();
         sessionOf(call)
                 .submit(step, Ascii.string(argument))
@@ -81,6 +85,10 @@ public final class SnapshotSessions {
                     }
                 }));
         connection.suspend();
+    }
+
+    private static boolean isFromSchedule(Call call) {
+        return Client.of(call).account().isOfNode();
     }
 
     static String errorOf(Throwable failure) {
@@ -108,7 +116,7 @@ public final class SnapshotSessions {
             throw new CommandException("NOPERM A snapshot needs the permission to read all keys");
         }
         Connection connection = Client.of(call).connection();
-        if (!sessions.containsKey(connection) && sessions.size() >= MAX_SESSIONS) {
+        if (!isFromSchedule(call) && !sessions.containsKey(connection) && sessions.size() >= MAX_SESSIONS) {
             throw new CommandException("TRYAGAIN Too many clients read snapshots from this node");
         }
         return sessions.computeIfAbsent(connection, any -> {

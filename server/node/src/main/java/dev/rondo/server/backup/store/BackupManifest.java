@@ -88,6 +88,9 @@ public record BackupManifest(Instant time, List<Part> parts) {
             if (!part.matches()) {
                 throw new IOException("a line does not describe a file");
             }
+            if (parts.size() == KeySlot.SLOTS) {
+                throw new IOException("it has more files than there are slots");
+            }
             parts.add(new Part(
                     part.group(1),
                     Long.parseLong(part.group(2)),

@@ -1,5 +1,7 @@
 package dev.rondo.server.backup.store;
 
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.LinkOption;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.config.Secrets;
@@ -17,7 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Backups in a folder. Only the owner of the files can read them. */
+/** Backups in a folder. Only the owner of the files can read them. A link is never listed as a folder. */
 record FolderStore(Path root) implements BackupStore {
     /** Otherwise, the last sync holds up all other writes to the disk. */
     private static final long FORCED_BYTES = 32 << 20;
@@ -25,7 +27,7 @@ record FolderStore(Path root) implements BackupStore {
     @Override
     public List<String> list(String folder) throws IOException {
         try (Stream<Path> files = Files.list(root.resolve(folder))) {
-            return files.map(file -> file.getFileName() + (Files.isDirectory(file) ? "/" : ""))
+            return files.map(file -> file.getFileName() + (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) ? "/" : ""))
                     .sorted()
                     .toList();
         } catch (NoSuchFileException e) {
@@ -38,6 +40,9 @@ record FolderStore(Path root) implements BackupStore {
     @Override
     public InputStream read(String path) throws IOException {
         try {
+            if (!Files.readAttributes(root.resolve(path), BasicFileAttributes.class).isRegularFile()) {
+                throw new IOException(locate(path) + " is not a regular file"); // a pipe would block for ever
+            }
             return Files.newInputStream(root.resolve(path));
         } catch (AccessDeniedException e) {
             throw failure(root.resolve(path), "read", e);

@@ -37,6 +37,7 @@ final class TransactionBarrier implements CommonCut {
     // Confined to the thread of the transactions.
     private @Nullable List<SlotTransactions.Work> held; // null while transactions may begin
     private long heldAtNs;
+    private int holders;
 
     TransactionBarrier(
             Groups groups,
@@ -79,6 +80,7 @@ final class TransactionBarrier implements CommonCut {
     @Override
     public void hold() throws UnavailableException, InterruptedException {
         thread.execute(() -> {
+            holders++;
             if (held == null) {
                 held = new ArrayList<>();
                 heldAtNs = nanoTime.getAsLong();
@@ -95,7 +97,11 @@ final class TransactionBarrier implements CommonCut {
 
     @Override
     public void release() {
-        thread.execute(this::open);
+        thread.execute(() -> {
+            if (--holders == 0) {
+                open();
+            }
+        });
     }
 
     @Override

@@ -19,14 +19,14 @@ final class KeySet {
     }
 
     /**
-     * Adds the key unless it is present. Its array must not change.
+     * Adds the key unless it is present, and returns whether it was added. Its array must not change.
      *
      * @param hash the {@link HashTable#hash} of the key
      */
-    void add(byte[] key, int hash) {
+    boolean add(byte[] key, int hash) {
         int place = placeOf(key, 0, key.length, hash);
         if (places[place] != null) {
-            return;
+            return false;
         }
         places[place] = key;
         hashes[place] = hash;
@@ -34,6 +34,7 @@ final class KeySet {
         if (size > places.length / 4 * 3) {
             grow();
         }
+        return true;
     }
 
     /** The place that has the key {@code bytes[from..to)}, or the free one for it. There is always a free place. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.snapshot;
 
+import java.util.function.Consumer;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -87,10 +88,11 @@ final class KeyspaceSnapshot {
         Queue<EncodedKeys.Copy> copies = new ConcurrentLinkedQueue<>();
         for (Slot slot : all) {
             if (slot.size() > 0) { // an empty slot had nothing, whatever it gets later
-                slots.add(new SlotSnapshot(slot, copy -> {
+                Consumer<EncodedKeys.Copy> queue = copy -> {
                     copiedBytes.addAndGet(copy.ownBytes());
                     copies.add(copy);
-                }));
+                };
+                slots.add(new SlotSnapshot(slot, queue, copiedBytes::addAndGet));
                 keys += slot.size();
                 expiring += slot.expiring();
             }
@@ -98,7 +100,7 @@ final class KeyspaceSnapshot {
         databases.add(new DatabaseSnapshot(database, keys, expiring, slots, copies));
     }
 
-    /** The memory of the old values that wait to be written. */
+    /** The memory of the old values and emptied slots that wait to be written, and of the keys that have changed. */
     long copiedBytes() {
         return copiedBytes.get();
     }

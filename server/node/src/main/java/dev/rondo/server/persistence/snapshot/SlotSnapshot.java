@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.snapshot;
 
+import java.util.function.LongConsumer;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.StringValue;
@@ -38,10 +39,15 @@ final class SlotSnapshot implements CopyOnWriteView {
     /** A longer string is compressed without the lock, since 100 MB take about a second. */
     private static final int MAX_LOCKED_STRING_BYTES = 1 << 16;
 
+    /** What a key takes in a {@link KeySet} besides its own bytes, roughly. */
+    private static final int SETTLED_KEY_BYTES = 40;
+
     private final int keys;
+    private final LongConsumer kept;
     private final Consumer<EncodedKeys.Copy> copies;
     private volatile Slot home;
     private @Nullable KeySet settled; // the keys that are copied, and those that were added later; null if none
+    private long keptBytes; // of settled and cleared
     private long cursor; // of the scan that writes a large slot
     private Entry @Nullable [] cleared; // the last entries of a slot that was emptied; null if it was not
     private int next; // index in cleared
@@ -53,8 +59,10 @@ final class SlotSnapshot implements CopyOnWriteView {
      * Keeps the present state of a locked slot.
      *
      * @param copies receives keys before they change. Called under the slot's lock, so it must not block
+     * @param kept receives each change of the memory that this snapshot keeps besides the copies. Must not block
      */
-    SlotSnapshot(Slot home, Consumer<EncodedKeys.Copy> copies) {
+    SlotSnapshot(Slot home, Consumer<EncodedKeys.Copy> copies, LongConsumer kept) {
+        this.kept = kept;
         this.copies = copies;
         this.keys = home.size();
         this.home = home;
@@ -98,12 +106,20 @@ final class SlotSnapshot implements CopyOnWriteView {
         if (settled == null) {
             settled = new KeySet();
         }
-        settled.add(key, hash);
+        if (settled.add(key, hash)) {
+            keep((long) key.length + SETTLED_KEY_BYTES);
+        }
+    }
+
+    private void keep(long bytes) {
+        keptBytes += bytes;
+        kept.accept(bytes);
     }
 
     @Override
     public void clearing(Entry[] all) {
         cleared = all;
+        keep(home.bytes());
         detach();
     }
 
@@ -137,6 +153,7 @@ final class SlotSnapshot implements CopyOnWriteView {
                 output.pass();
             }
         }
+        keep(-keptBytes);
         if (isOutOfMemory) {
             throw new IllegalStateException("there is not enough memory to keep the old value of a key");
         }

@@ -160,6 +160,20 @@ class BackupIT {
     }
 
     @Test
+    void aRestoreThatFitsOnlyInPlaceOfThePresentKeysMustBeForced() throws Exception {
+        try (LocalCluster server = plain("maxmemory 5mb");
+                UnifiedJedis client = connect(server)) {
+            fill(client, 30);
+            BackupTool.run("backup", folder, "--from", server.address()).succeeds();
+            client.del("key0");
+            BackupTool.run("restore", folder, "--to", server.address(), "--replace").failsWith("add --force");
+            assertEquals(29, client.dbSize());
+            BackupTool.run("restore", folder, "--to", server.address(), "--replace", "--force").succeeds();
+            assertEquals(30, client.dbSize());
+        }
+    }
+
+    @Test
     void aReaderThatStallsLosesItsSnapshotBeforeTheHeapIsFull() {
         try (ServerProcess node = RondoNodes.plainWithHeap("128m");
                 UnifiedJedis client = BusyBank.connect(node.port());

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param served the slots that it serves
  * @param held the slots that it serves or has a replica of
  * @param keys the number of keys in the served slots
- * @param roomBytes how much a restore may write. Present keys count as room, unless the node would evict them
+ * @param roomBytes what its data leaves of its memory limit
  */
 public record NodeStatus(
         String cluster,

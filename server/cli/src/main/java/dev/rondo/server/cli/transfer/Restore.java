@@ -27,12 +27,13 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * {@code rondo restore}: writes a backup to a running cluster or server, as a client. So size and commit mode do not
- * matter. It writes nothing before it knows that the backup is intact and fits.
+ * matter. It writes nothing before it knows that the backup is intact and, unless forced, that it fits.
  */
 public final class Restore {
     private static final Remote.Names TARGET = Remote.Names.of("--to");
     private static final String REPLACE = "--replace";
     private static final String KEEP = "--keep-existing";
+    private static final String FORCE = "--force";
 
     private static final int MAX_SURVEYS = 20;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -49,6 +50,10 @@ public final class Restore {
         spec.addOption(OptionSpec.builder(REPLACE)
                 .type(boolean.class)
                 .description("accept a cluster with keys, and overwrite those that the backup has")
+                .build());
+        spec.addOption(OptionSpec.builder(FORCE)
+                .type(boolean.class)
+                .description("begin even if the backup does not fit beside the present keys")
                 .build());
         return spec.addOption(OptionSpec.builder(KEEP)
                 .type(boolean.class)
@@ -67,8 +72,8 @@ public final class Restore {
                 throw new IOException(REPLACE + " and " + KEEP + " exclude one another");
             }
             StoredBackup backup = choose(store);
-            List<LinkedNode> before = check(backup, links, keeps || replaces, err);
-            outcome = "The restore is incomplete. Run it again with " + (keeps ? KEEP : REPLACE) + ".";
+            List<LinkedNode> before = check(backup, links, keeps || replaces, options.hasMatchedOption(FORCE), err);
+            outcome = "The restore is incomplete. Remove the cause, and run it again with " + (keeps ? KEEP : REPLACE) + " " + FORCE + ".";
             try (KeyCopier copier = new KeyCopier(TARGET.read(options), !keeps)) {
                 try (ProgressBar bar = new ProgressBar("Restoring", err)) {
                     backup.read(BuiltIns.TYPES, copier, bar);
@@ -97,7 +102,7 @@ public final class Restore {
         return all.get(0);
     }
 
-    private static List<LinkedNode> check(StoredBackup backup, ClusterLinks links, boolean mayHaveKeys, PrintStream err)
+    private static List<LinkedNode> check(StoredBackup backup, ClusterLinks links, boolean mayHaveKeys, boolean isForced, PrintStream err)
             throws IOException {
         long keys =
                 survey(links).stream().mapToLong(node -> node.status().keys()).sum();
@@ -110,7 +115,10 @@ public final class Restore {
         }
         List<LinkedNode> nodes = survey(links);
         for (LinkedNode node : nodes) {
-            demand.check(node.address(), node.status());
+            demand.checkDatabases(node.address(), node.status());
+            if (!isForced) {
+                demand.checkMemory(node.address(), node.status());
+            }
         }
         return nodes;
     }
@@ -174,16 +182,21 @@ public final class Restore {
             slotBytes[KeySlot.of(key)] += scale.bytes();
         }
 
-        void check(String address, NodeStatus status) throws IOException {
+        void checkDatabases(String address, NodeStatus status) throws IOException {
             if (lastDatabase >= status.databases()) {
                 throw new IOException(
                         "the backup has keys in database " + lastDatabase + ", which " + address + " does not have");
             }
+        }
+
+        /** Assumes the worst case, in which the backup has none of the present keys. */
+        void checkMemory(String address, NodeStatus status) throws IOException {
             long bytes =
                     status.held().stream().mapToLong(slot -> slotBytes[slot]).sum();
             if (bytes > status.roomBytes()) {
                 throw new IOException(address + " has too little memory: its share of the backup needs "
-                        + InfoText.human(bytes) + ", and it has room for " + InfoText.human(status.roomBytes()));
+                        + InfoText.human(bytes) + ", and it has room for " + InfoText.human(status.roomBytes())
+                        + ". Raise maxmemory or add nodes. If the cluster has many of these keys already, add " + FORCE);
             }
         }
     }

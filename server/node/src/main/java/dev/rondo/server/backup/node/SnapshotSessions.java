@@ -148,7 +148,7 @@ public final class SnapshotSessions {
             held.set(slot.index(), slot.role() != Slot.Role.ABSENT);
         }
         MemoryUse memory = databases.memory();
-        long roomBytes = memory.limitBytes() - (memory.rules().policy().evicts() ? memory.storedBytes() : 0);
+        long roomBytes = memory.limitBytes() - memory.storedBytes();
         return new NodeStatus(
                 cluster == null ? "" : cluster.id(),
                 run,

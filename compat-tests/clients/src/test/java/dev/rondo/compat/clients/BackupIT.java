@@ -166,9 +166,11 @@ class BackupIT {
             fill(client, 30);
             BackupTool.run("backup", folder, "--from", server.address()).succeeds();
             client.del("key0");
-            BackupTool.run("restore", folder, "--to", server.address(), "--replace").failsWith("add --force");
+            BackupTool.run("restore", folder, "--to", server.address(), "--replace")
+                    .failsWith("add --force");
             assertEquals(29, client.dbSize());
-            BackupTool.run("restore", folder, "--to", server.address(), "--replace", "--force").succeeds();
+            BackupTool.run("restore", folder, "--to", server.address(), "--replace", "--force")
+                    .succeeds();
             assertEquals(30, client.dbSize());
         }
     }

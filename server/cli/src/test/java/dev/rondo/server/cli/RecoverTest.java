@@ -36,7 +36,12 @@ class RecoverTest {
     @Test
     void oneFolderOfThreeBecomesANewClusterAndStaysAsItIs() throws Exception {
         Map<Path, String> before = contentOf("node1");
-        recover(0, "node1 node1 --to-dir new", "112 keys are in", "writes may be missing in 16384 slots: 0-16383.");
+        recover(
+                0,
+                "node1 node1 --to-dir new",
+                "112 keys are in",
+                "writes may be missing in 16384 slots: 0-16383.",
+                "can be of any age");
         assertEquals(before, contentOf("node1"));
         recover(1, "node0 new --to-dir other", "belong to different clusters");
 
@@ -63,7 +68,13 @@ class RecoverTest {
         recover(1, "node0 --to-dir new", "No folder has the keys of 256 slots: 15360-15615.", "nothing was written");
         assertFalse(Files.exists(folder.resolve("new")));
         recover(0, "node0 --to-file part.rdb --allow-missing-slots", "keys are in", "No folder has the keys of 256");
-        recover(0, "node0 node1 --to-file all.rdb", "112 keys", "is damaged or missing", "may be missing in 256 slots");
+        recover(
+                0,
+                "node0 node1 --to-file all.rdb",
+                "112 keys",
+                "is damaged or missing",
+                "may be missing in 256 slots",
+                "have all writes from before 20");
     }
 
     @Test

@@ -326,7 +326,9 @@ class BackupTest {
         try (RondoServer node = RondoServer.builder()
                         .set("cluster-enabled", "no")
                         .set("metrics-port", Integer.toString(port))
-                        .set("backup-target", Files.createFile(folder.resolve("file")).toString())
+                        .set(
+                                "backup-target",
+                                Files.createFile(folder.resolve("file")).toString())
                         .start();
                 SnapshotLink link = link(node.port())) {
             link.call(SnapshotStep.DONE, "0");

@@ -73,7 +73,8 @@ public final class Restore {
             }
             StoredBackup backup = choose(store);
             List<LinkedNode> before = check(backup, links, keeps || replaces, options.hasMatchedOption(FORCE), err);
-            outcome = "The restore is incomplete. Remove the cause, and run it again with " + (keeps ? KEEP : REPLACE) + " " + FORCE + ".";
+            outcome = "The restore is incomplete. Remove the cause, and run it again with " + (keeps ? KEEP : REPLACE)
+                    + " " + FORCE + ".";
             try (KeyCopier copier = new KeyCopier(TARGET.read(options), !keeps)) {
                 try (ProgressBar bar = new ProgressBar("Restoring", err)) {
                     backup.read(BuiltIns.TYPES, copier, bar);
@@ -102,7 +103,8 @@ public final class Restore {
         return all.get(0);
     }
 
-    private static List<LinkedNode> check(StoredBackup backup, ClusterLinks links, boolean mayHaveKeys, boolean isForced, PrintStream err)
+    private static List<LinkedNode> check(
+            StoredBackup backup, ClusterLinks links, boolean mayHaveKeys, boolean isForced, PrintStream err)
             throws IOException {
         long keys =
                 survey(links).stream().mapToLong(node -> node.status().keys()).sum();
@@ -196,7 +198,8 @@ public final class Restore {
             if (bytes > status.roomBytes()) {
                 throw new IOException(address + " has too little memory: its share of the backup needs "
                         + InfoText.human(bytes) + ", and it has room for " + InfoText.human(status.roomBytes())
-                        + ". Raise maxmemory or add nodes. If the cluster has many of these keys already, add " + FORCE);
+                        + ". Raise maxmemory or add nodes. If the cluster has many of these keys already, add "
+                        + FORCE);
             }
         }
     }

@@ -93,8 +93,8 @@ public final class BackupSchedule implements AutoCloseable {
 
     private void backUp(BackupStore store, Instant time) throws IOException, InterruptedException {
         try (ClusterLinks links = new ClusterLinks(THIS_NODE, this::open)) {
-            StoredBackup backup = new Backup(links, store, Retention.scheduledName(time), Progress.NONE)
-                    .take(Backup.PATIENCE);
+            StoredBackup backup =
+                    new Backup(links, store, Retention.scheduledName(time), Progress.NONE).take(Backup.PATIENCE);
             log.info("Backed up {} keys to {}", backup.manifest().keys(), backup.location());
             Backup.announce(links, backup.manifest());
         }

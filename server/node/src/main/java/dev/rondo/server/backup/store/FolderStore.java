@@ -1,7 +1,5 @@
 package dev.rondo.server.backup.store;
 
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.LinkOption;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.config.Secrets;
@@ -12,10 +10,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,7 +27,8 @@ record FolderStore(Path root) implements BackupStore {
     @Override
     public List<String> list(String folder) throws IOException {
         try (Stream<Path> files = Files.list(root.resolve(folder))) {
-            return files.map(file -> file.getFileName() + (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) ? "/" : ""))
+            return files.map(file ->
+                            file.getFileName() + (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) ? "/" : ""))
                     .sorted()
                     .toList();
         } catch (NoSuchFileException e) {
@@ -40,7 +41,8 @@ record FolderStore(Path root) implements BackupStore {
     @Override
     public InputStream read(String path) throws IOException {
         try {
-            if (!Files.readAttributes(root.resolve(path), BasicFileAttributes.class).isRegularFile()) {
+            if (!Files.readAttributes(root.resolve(path), BasicFileAttributes.class)
+                    .isRegularFile()) {
                 throw new IOException(locate(path) + " is not a regular file"); // a pipe would block for ever
             }
             return Files.newInputStream(root.resolve(path));

@@ -1,30 +1,31 @@
 package dev.rondo.server.backup.store;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.time.format.ResolverStyle;
-import java.time.DateTimeException;
-import java.util.Comparator;
-import java.util.ArrayList;
-import java.util.Optional;
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.ResolverStyle;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Names backups, and deletes the scheduled ones that are no longer needed. Touches nothing else in a store. */
 public final class Retention {
     private static final Logger log = LoggerFactory.getLogger(Retention.class);
     private static final String SCHEDULED = "scheduled-";
     private static final Pattern SCHEDULED_FOLDER = Pattern.compile(SCHEDULED + "\\d{8}T\\d{6}\\.\\d{3}Z/");
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withResolverStyle(ResolverStyle.STRICT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT)
+            .withZone(ZoneOffset.UTC);
     /** Until then, another node may still write to a folder without a manifest. */
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
@@ -54,7 +55,8 @@ public final class Retention {
     /** The oldest comes first. Later dates are from a wrong clock or forged, and must not displace any backup. */
     private static List<Scheduled> scheduledUntil(BackupStore store, Instant last) throws IOException {
         List<Scheduled> found = new ArrayList<>();
-        for (String folder : store.list("").stream().filter(Retention::isScheduled).toList()) {
+        for (String folder :
+                store.list("").stream().filter(Retention::isScheduled).toList()) {
             try {
                 Instant time = TIME.parse(folder.substring(SCHEDULED.length(), folder.length() - 1), Instant::from);
                 if (time.isAfter(last)) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.persistence.snapshot;
 
-import java.util.function.LongConsumer;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.StringValue;
@@ -10,6 +9,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

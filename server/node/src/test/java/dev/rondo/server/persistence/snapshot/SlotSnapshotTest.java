@@ -1,6 +1,5 @@
 package dev.rondo.server.persistence.snapshot;
 
-import java.util.concurrent.atomic.AtomicLong;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -27,6 +26,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -197,9 +197,12 @@ class SlotSnapshotTest {
     @Test
     void theSnapshotFailsIfThereIsNoMemoryToCopyAKey() {
         add(0, 3, 1);
-        SlotSnapshot snapshot = new SlotSnapshot(slot, copy -> {
-            throw new OutOfMemoryError();
-        }, kept -> {});
+        SlotSnapshot snapshot = new SlotSnapshot(
+                slot,
+                copy -> {
+                    throw new OutOfMemoryError();
+                },
+                kept -> {});
         remove(0, 1);
         assertThrows(IllegalStateException.class, () -> snapshot.write(encoded, () -> {}));
     }

@@ -17,6 +17,9 @@ public enum SnapshotStep {
     RELEASE,
     /** Returns eight bytes that count the keys so far, and the next piece of the RDB file. Empty after the end. */
     READ,
-    /** Tells the node that there is a backup. The argument is its age in milliseconds. With a schedule, only its backups count. */
+    /**
+     * Tells the node that there is a backup. The argument is its age in milliseconds. With a schedule, only its backups
+     * count.
+     */
     DONE
 }

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -163,6 +164,8 @@ class ClusterStateTest {
         }
         expect("UNCONFIRMED", there, "ACL SETUSER default -keys");
         expect("OK", there, "CONFIG SET hz 20");
+        expect("OK", there, "ACL SETUSER unknown on >p");
+        expect("UNCONFIRMED", here, "ACL DELUSER unknown");
         List<WireClient> intruders =
                 List.of(there, logIn(1, "deleted p"), logIn(1, "disabled p"), logIn(1, "rotated p"));
 
@@ -209,6 +212,28 @@ class ClusterStateTest {
         logIn(1, "three");
     }
 
+    @Test
+    void aNodeThatStartsWithAnEarlierEditUndoesNoLaterOne() throws Exception {
+        String first = "user alice on >one";
+        String second = "user alice on >two\nuser bob on >p";
+        Path users = Files.writeString(folder.resolve("users.acl"), first);
+        configure("aclfile " + users, "lost-slots reset");
+        start(0);
+        start(1);
+        for (String content : List.of(second, "user alice on >three")) {
+            Files.writeString(users, content);
+            expect("OK", connect(0), "ACL LOAD");
+        }
+        Files.writeString(users, second);
+        start(1);
+        expect("[alice, default]", connect(1), "ACL USERS");
+        logIn(1, "alice three");
+
+        start(0); // this node has seen the later edit, so the same file is a way back
+        logIn(0, "alice two");
+        logIn(0, "bob p");
+    }
+
     @ParameterizedTest
     @CsvSource({"ACL SAVE, aclfile ../users.acl", "CONFIG REWRITE, hz 20"})
     void aSavedFileBringsNoDeletedUserBack(String save, String line) throws Exception {
@@ -252,6 +277,12 @@ class ClusterStateTest {
         expect("OK", here, "ACL LOAD");
         expect("[bob, default]", there, "ACL USERS");
         assertTrue(alice.isClosedByServer());
+        WireClient thief = logIn(1, "bob p");
+        expect("OK", here, "ACL SETUSER bob <p >q");
+        expect("NOPERM", thief, "TIME");
+        Files.writeString(users, "user bob on >r");
+        expect("OK", here, "ACL LOAD");
+        assertTrue(thief.isClosedByServer());
 
         here.sendTogether("MULTI", "ACL DELUSER bob", "CONFIG SET hz 20", "EXEC", "PING");
         assertEquals(
@@ -264,7 +295,17 @@ class ClusterStateTest {
         expect("[0]", there, "SCRIPT EXISTS " + sha1);
         expect("ERR The loaded scripts of a cluster can take up to 4 MB", here, "SCRIPT LOAD " + "-".repeat(4 << 20));
         expect("ERR The users of a cluster", here, "ACL SETUSER " + "x".repeat(4 << 20));
+        String name = "x".repeat(1025);
+        expect("ERR The users of a cluster can have names", here, "ACL SETUSER " + name);
+        assertTrue(String.valueOf(here.call("FUNCTION", "LOAD", LIBRARY.replace("=l", "=" + name)))
+                .contains("can have names"));
         expect("[default]", here, "ACL USERS");
+
+        Object displaced = here.call("SCRIPT", "LOAD", "return 2");
+        for (int i = 0; i < 66; i++) { // more than 4 MB
+            assertInstanceOf(String.class, here.call("SCRIPT", "LOAD", "-".repeat(64_000) + i));
+        }
+        expect("2", here, "EVALSHA " + displaced + " 0");
     }
 
     @Test

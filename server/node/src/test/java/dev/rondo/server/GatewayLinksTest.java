@@ -8,6 +8,7 @@ import static dev.rondo.server.GatewayCluster.keyOf;
 import static dev.rondo.server.GatewayCluster.pipeline;
 import static dev.rondo.server.GatewayCluster.words;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -300,6 +301,15 @@ class GatewayLinksTest {
         client.call("GET", far);
         client.call("STRLEN", near);
         expectIn(monitor.read(), "STRLEN");
+    }
+
+    @Test
+    void onlySettingsOfOneNodeAreSentToEachNode() {
+        ask(cluster.far, "CONFIG RESETSTAT");
+        assertEquals("OK", client.call(words("CONFIG SET slowlog-max-len 78")));
+        assertFalse(String.valueOf(ask(cluster.far, "INFO commandstats")).contains("config|set"));
+        assertEquals("OK", client.call(words("CONFIG SET maxmemory 0")));
+        expectIn(ask(cluster.far, "INFO commandstats"), "config|set");
     }
 
     @Test

@@ -83,6 +83,7 @@ public final class CommandSpec {
     private ScriptArgument scriptArgument = ScriptArgument.NONE;
     private Redaction redaction = arguments -> arguments;
     private @Nullable Routing routing;
+    private Predicate<byte[][]> clusterWide = arguments -> false;
     private @Nullable BlockTimeout blockTimeout;
     private @Nullable Body aofReplay;
     private int id = -1;
@@ -202,6 +203,12 @@ public final class CommandSpec {
      */
     public CommandSpec routing(Routing newRouting) {
         routing = newRouting;
+        return this;
+    }
+
+    /** For a command that goes to all nodes: names the requests that change the whole cluster from any one node. */
+    public CommandSpec clusterWideIf(Predicate<byte[][]> condition) {
+        clusterWide = condition;
         return this;
     }
 
@@ -529,6 +536,11 @@ public final class CommandSpec {
 
     public Routing routing() {
         return Objects.requireNonNull(routing, "the declaration has not ended");
+    }
+
+    /** See {@link #clusterWideIf}. */
+    public boolean isClusterWide(byte[][] arguments) {
+        return clusterWide.test(arguments);
     }
 
     /** Null if the command never waits for keys. */

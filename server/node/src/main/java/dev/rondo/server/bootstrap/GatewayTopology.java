@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
@@ -24,6 +25,11 @@ record GatewayTopology(ClusterService cluster) implements Topology {
     @Override
     public List<Member> members() {
         return cluster.reachable();
+    }
+
+    @Override
+    public boolean sharesState() {
+        return cluster.version().allows(ClusterVersion.V2);
     }
 
     @Override

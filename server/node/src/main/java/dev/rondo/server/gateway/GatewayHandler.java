@@ -245,6 +245,9 @@ final class GatewayHandler implements RequestHandler {
         if (client.isInTransaction() && route != Route.EXEC && route != Route.WATCH && route != Route.UNWATCH) {
             return spec.isNotQueued() || Route.mayBeQueued(spec) ? Route.LOCAL : Route.UNSUPPORTED;
         }
+        if (route == Route.ALL_NODES && router.sharesState() && spec.isClusterWide(arguments)) {
+            return Route.LOCAL; // each part would be a change of its own, and a late one would undo newer changes
+        }
         return route;
     }
 

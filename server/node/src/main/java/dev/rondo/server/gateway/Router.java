@@ -83,6 +83,10 @@ final class Router {
         return topology.members();
     }
 
+    boolean sharesState() {
+        return topology.sharesState();
+    }
+
     // ---- who serves a slot ----
 
     /** The node that serves a slot; null if there is none. */

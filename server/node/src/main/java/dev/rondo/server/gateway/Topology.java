@@ -16,6 +16,9 @@ public interface Topology {
     /** The nodes that this one reaches, itself included. */
     List<Member> members();
 
+    /** Whether nodes pass changes of settings on to all others. Those of cluster version 1 do not. */
+    boolean sharesState();
+
     /** Opens authenticated channels to a node, which can be this one. */
     ChannelOpener transportTo(Member member);
 }

@@ -130,6 +130,15 @@ public final class ScriptCache {
         }
     }
 
+    /** Treats a script from SCRIPT LOAD like one from EVAL from now on. */
+    public synchronized void makeEvictable(String sha1) {
+        Cached cached = loaded.get(sha1);
+        if (cached != null) {
+            unload(sha1);
+            add(cached.script, false);
+        }
+    }
+
     /** Forgets every script. */
     public synchronized void flush() {
         loaded.clear();

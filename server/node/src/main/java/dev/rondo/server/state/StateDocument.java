@@ -98,9 +98,12 @@ public final class StateDocument {
 
     /** A time after all changes of a section, even if this node's clock is behind. */
     public long nextVersion(StateKind kind, long nowMs) {
-        long last =
-                entries(kind).values().stream().mapToLong(StateEntry::version).reduce(section(kind).horizon, Math::max);
-        return Math.max(nowMs, last + 1);
+        return Math.max(nowMs, lastVersion(kind) + 1);
+    }
+
+    /** The time of the last change of a section; 0 if there was none. */
+    public long lastVersion(StateKind kind) {
+        return entries(kind).values().stream().mapToLong(StateEntry::version).reduce(section(kind).horizon, Math::max);
     }
 
     public long sizeBytes(StateKind kind) {

@@ -14,7 +14,8 @@ import java.util.zip.CRC32C;
  * What a node keeps of the cluster's state. Only the owner can read the file, because it has hashes of passwords.
  * Immutable.
  *
- * @param configured digests of what this node's configuration said last; empty before the first start is complete
+ * @param configured digests of what this node's configuration said last, and since when; empty before the first start
+ *     is complete
  * @param members the client addresses of the other members, by node id
  */
 public record StateFile(StateDocument document, Map<String, String> configured, Map<String, String> members) {

@@ -7,7 +7,10 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.proto.StateProtos.StateStatus;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,6 +64,7 @@ public final class StateReplicator {
         long sentAtNs;
         boolean isAsked; // for its document, since it was last heard
         boolean wantsDocument;
+        long lastFetch; // its number among all fetches
 
         // Its revisions that are in effect here, and on this node's disk.
         long merged;
@@ -87,6 +91,7 @@ public final class StateReplicator {
     private long savedRevision;
     private @Nullable Peer fetchedFrom;
     private long fetchedAtNs;
+    private long fetchCount;
     private boolean isCurrent;
     private int otherMembers;
 
@@ -139,10 +144,11 @@ public final class StateReplicator {
         if (environment.save(members)) {
             savedRevision = own.number();
         }
-        peers.forEach((node, peer) -> {
-            compare(node, peer);
-            tell(node, peer, nowNs);
-        });
+        peers.forEach(this::compare);
+        // Peers take turns, so that constant changes on some can't keep out the revocation of another.
+        List<Map.Entry<Identity, Peer>> inTurn = new ArrayList<>(peers.entrySet());
+        inTurn.sort(Comparator.comparingLong(each -> each.getValue().lastFetch));
+        inTurn.forEach(each -> tell(each.getKey(), each.getValue(), nowNs));
         waiters.forEach(waiter -> decide(waiter, members, nowNs));
     }
 
@@ -194,6 +200,7 @@ public final class StateReplicator {
             return false;
         }
         peer.isAsked = true;
+        peer.lastFetch = ++fetchCount;
         fetchedFrom = peer;
         fetchedAtNs = nowNs;
         return true;

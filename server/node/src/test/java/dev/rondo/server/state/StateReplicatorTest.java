@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes on a simulated network, with simulated disks and time. */
+/** Nodes on a simulated network, with simulated disks and time. */
 class StateReplicatorTest {
     private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -29,7 +29,7 @@ class StateReplicatorTest {
     private final SimulatedNode a = new SimulatedNode("a");
     private final SimulatedNode b = new SimulatedNode("b");
     private final SimulatedNode c = new SimulatedNode("c");
-    private final List<SimulatedNode> nodes = List.of(a, b, c);
+    private final List<SimulatedNode> nodes = new ArrayList<>(List.of(a, b, c));
     private Predicate<Letter> isLost = letter -> false;
     private long nowNs;
 
@@ -138,6 +138,20 @@ class StateReplicatorTest {
         assertEquals("this node can't write it to disk", outcome(b.revoke("alice")));
         b.isDiskFull = false;
         assertEquals("", outcome(b.revoke("alice")));
+    }
+
+    @Test
+    void constantChangesKeepNoRevocationOut() throws IOException {
+        nodes.addAll(List.of(new SimulatedNode("d"), new SimulatedNode("e")));
+        List<CompletableFuture<String>> revocations =
+                nodes.stream().map(node -> node.revoke(node.name)).toList();
+        for (int step = 1; step <= 50; step++) {
+            for (SimulatedNode node : nodes) {
+                node.store.put(StateKind.SCRIPT, Map.of(node.name + step, StateEntry.ofText(step, "")));
+            }
+            run(1);
+        }
+        revocations.forEach(each -> assertEquals("", each.getNow("undecided")));
     }
 
     @Test

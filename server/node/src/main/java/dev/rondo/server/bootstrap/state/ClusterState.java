@@ -203,7 +203,11 @@ public final class ClusterState implements SharedState, AutoCloseable {
     public void checkLibraries(List<byte[]> codes) throws ScriptException {
         Map<String, Integer> sizes = new HashMap<>();
         for (byte[] each : codes) {
-            sizes.put(FunctionLibrary.nameOf(each), each.length);
+            String name = FunctionLibrary.nameOf(each);
+            if (name.length() > StateKind.MAX_NAME_BYTES) {
+                throw new CommandException(StateKind.LIBRARY.longNameError());
+            }
+            sizes.put(name, each.length);
         }
         checkRoom(StateKind.LIBRARY, sizes);
     }
@@ -236,7 +240,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void scriptsFlushed(Client client) {
-        store.update(document -> document.cleared(StateKind.SCRIPT, System.currentTimeMillis()));
+        code.publishFlush();
         holdReply(client, thread.confirm(new Requirement.OneDisk()));
     }
 
@@ -286,7 +290,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
             }
             unconfirmed.increment();
             warning.happened(reason);
-            return "UNCONFIRMED The change was applied, but " + reason + ". Repeat it until it succeeds.";
+            return "UNCONFIRMED The change was applied, but " + reason + ". It stays in effect and keeps spreading.";
         }));
     }
 

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,10 @@ final class ConfigEdits {
     /** Begins the item of a user. The item of a directive is its name. */
     private static final String USER = "user ";
 
-    /** An item that every complete start leaves, even with an empty configuration. */
+    /** Before an item, the key of the version of its last edit on this node. */
+    private static final String EDITED = "edited ";
+
+    /** The key of the version at the end of the first start. Even an empty configuration leaves it. */
     private static final String STARTED = "";
 
     private final StateStore store;
@@ -50,7 +54,7 @@ final class ConfigEdits {
     private final Map<String, String> configuredSettings = new HashMap<>();
     private final String password;
 
-    /** The digest of each item, as the configuration had it last. */
+    /** The digest of each item, as the configuration had it last, and the versions above. */
     private Map<String, String> known;
 
     /** Takes the users and directives that the node has now for those of its configuration. */
@@ -91,10 +95,22 @@ final class ConfigEdits {
     /** Whether an item differs from the last start, and no other node has brought the same edit. */
     private boolean isNewEdit(String item, @Nullable Object value) {
         String digest = digest(value);
-        StateEntry last = store.document().get(StateKind.EDIT, item);
-        return !known.isEmpty()
-                && !Objects.equals(digest, known.get(item))
-                && (last == null || !Objects.equals(digest, last.text()));
+        return isEdited(item, digest) && !isRepeated(item, digest);
+    }
+
+    private boolean isEdited(String item, @Nullable String digest) {
+        return !known.isEmpty() && !Objects.equals(digest, known.get(item));
+    }
+
+    /** Whether this is the cluster's last edit, or one that it has had after this node's last one. */
+    private boolean isRepeated(String item, @Nullable String digest) {
+        EditHistory history = history(item);
+        long ownVersion = Long.parseLong(known.getOrDefault(EDITED + item, requireNonNull(known.get(STARTED))));
+        return history.endsWith(digest) || history.versionOf(digest) > ownVersion;
+    }
+
+    private EditHistory history(String item) {
+        return EditHistory.of(store.document().get(StateKind.EDIT, item));
     }
 
     /** Applies the stored settings, so that the node loads its data and founds a cluster with them. */
@@ -115,8 +131,9 @@ final class ConfigEdits {
         }
         applyUsers(items);
         sharedUsers.showPassword(password);
-        remember(items);
+        remember(items, item -> !isRepeated(item, items.get(item)));
         warnOfDifferences();
+        warnOfMissingLines();
     }
 
     private void applySettings(Map<String, @Nullable String> items) {
@@ -202,6 +219,22 @@ final class ConfigEdits {
         });
     }
 
+    /** This node can't tell a line that was added and removed between two of its starts from one that it never got. */
+    private void warnOfMissingLines() {
+        List<String> names = users.all().stream()
+                .filter(user -> !user.isDefault())
+                .map(User::name)
+                .filter(name -> !configuredUsers.containsKey(name)
+                        && history(USER + name).endsWithLine())
+                .toList();
+        if (!names.isEmpty()) {
+            log.warn(
+                    "These users come from another node's configuration, and stay although this one lacks them: {}."
+                            + " ACL DELUSER or ACL LOAD deletes them",
+                    names);
+        }
+    }
+
     // ---- files that the node reads or writes while it runs ----
 
     void filesHaveUsers(List<User> all) {
@@ -226,18 +259,30 @@ final class ConfigEdits {
         remember(items);
     }
 
-    /** Notes the digests of items, and tells the cluster of the edited ones. Null stands for an absent item. */
+    /** A command has made the files and the cluster agree. So its edits are new, even if they have old values. */
     private void remember(Map<String, @Nullable String> items) {
+        remember(items, item -> true);
+    }
+
+    /** Notes the digests of items, and tells the cluster of the new edits. Null stands for an absent item. */
+    private void remember(Map<String, @Nullable String> items, Predicate<String> isNew) {
         Map<String, String> next = new HashMap<>(known);
+        next.keySet()
+                .removeIf(key -> key.startsWith(EDITED)
+                        && history(key.substring(EDITED.length())).edits().isEmpty());
         Map<String, StateEntry> edits = new HashMap<>();
         long version = store.nextVersion(StateKind.EDIT);
         items.forEach((item, digest) -> {
-            if (!known.isEmpty() && !Objects.equals(digest, known.get(item))) {
-                edits.put(item, StateEntry.ofText(version, digest));
+            if (isEdited(item, digest)) {
+                EditHistory history = history(item);
+                if (isNew.test(item)) {
+                    edits.put(item, history.with(version, digest));
+                }
+                next.put(EDITED + item, Long.toString(edits.containsKey(item) ? version : history.versionOf(digest)));
             }
             next.compute(item, (same, old) -> digest);
         });
-        next.put(STARTED, "");
+        next.putIfAbsent(STARTED, Long.toString(store.document().lastVersion(StateKind.EDIT)));
         known = next;
         store.put(StateKind.EDIT, edits);
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,9 @@ import org.slf4j.LoggerFactory;
 /** Keeps this node's function libraries and loaded scripts equal to those of the document. Thread-safe. */
 final class SharedCode {
     private static final Logger log = LoggerFactory.getLogger(SharedCode.class);
+
+    /** Among the scripts, the name of a deletion with the time of the last SCRIPT FLUSH. */
+    private static final String FLUSH = "flush";
 
     private final StateStore store;
     private final ScriptLanes lanes;
@@ -42,6 +46,15 @@ final class SharedCode {
     void publishLibraries() {
         put(unpublished);
         unpublished.clear();
+    }
+
+    /** Removes all scripts from the document. */
+    void publishFlush() {
+        store.update(document -> {
+            StateDocument empty = document.cleared(StateKind.SCRIPT, store.nextVersion(StateKind.SCRIPT));
+            return empty.with(
+                    StateKind.SCRIPT, Map.of(FLUSH, StateEntry.of(empty.lastVersion(StateKind.SCRIPT) + 1, null)));
+        });
     }
 
     StateChange put(List<LibraryAnnouncement> changes) {
@@ -77,7 +90,10 @@ final class SharedCode {
         }
         libraries.sort(Map.Entry.comparingByValue());
         libraries.forEach(each -> apply(each.getKey(), each.getValue()));
-        change.names(StateKind.SCRIPT).forEach(this::followScript);
+        Set<String> scripts = change.names(StateKind.SCRIPT);
+        scripts.stream()
+                .filter(name -> !name.equals(FLUSH))
+                .forEach(sha1 -> followScript(sha1, scripts.contains(FLUSH)));
     }
 
     private void apply(String name, StateEntry entry) {
@@ -86,10 +102,14 @@ final class SharedCode {
         aof.accept(change);
     }
 
-    private void followScript(String sha1) {
+    private void followScript(String sha1, boolean isFlush) {
         StateEntry entry = store.document().get(StateKind.SCRIPT, sha1);
         if (entry == null) {
-            lanes.cache().unload(sha1);
+            if (isFlush) {
+                lanes.cache().unload(sha1);
+            } else { // it has made room for newer ones, but clients may still use it
+                lanes.cache().makeEvictable(sha1);
+            }
             return;
         }
         try {

@@ -54,6 +54,9 @@ final class SharedUsers {
         if (!store.document().hasRoom(StateKind.USER, sizes, (allExist ? 2 : 1) * StateKind.USER.maxBytes())) {
             throw new CommandException(StateKind.USER.fullError());
         }
+        if (changed.stream().anyMatch(user -> user.name().length() > StateKind.MAX_NAME_BYTES)) {
+            throw new CommandException(StateKind.USER.longNameError());
+        }
         try {
             for (User user : changed) {
                 parse(user.toString());
@@ -73,7 +76,8 @@ final class SharedUsers {
         change.run();
         Map<String, User> after = byName();
         Set<String> concerned = new HashSet<>(names);
-        if (names.isEmpty()) {
+        boolean isReload = names.isEmpty();
+        if (isReload) {
             concerned.addAll(store.document().entries(StateKind.USER).keySet());
             concerned.addAll(after.keySet());
         }
@@ -81,8 +85,10 @@ final class SharedUsers {
         Map<String, StateEntry> entries = new HashMap<>();
         for (String name : concerned) {
             StateEntry last = store.document().get(StateKind.USER, name);
-            if (!String.valueOf(before.get(name)).equals(String.valueOf(after.get(name)))) {
-                entries.put(name, UserEntries.next(last, before.get(name), after.get(name), version));
+            // A node that is cut off may have a user that this one does not know.
+            boolean isDeleted = !isReload && !after.containsKey(name) && name.length() <= StateKind.MAX_NAME_BYTES;
+            if (isDeleted || !String.valueOf(before.get(name)).equals(String.valueOf(after.get(name)))) {
+                entries.put(name, UserEntries.next(last, before.get(name), after.get(name), version, isReload));
             } else if (last != null) {
                 entries.put(name, last); // the client may repeat a change that was not confirmed
             }
@@ -121,8 +127,8 @@ final class SharedUsers {
             }
             if (entry != null && !entry.isDeletion()) {
                 User user = read(name, entry);
-                if (isLate
-                        && account != null
+                if (account != null
+                        && (isLate || UserEntries.endsSessions(old, entry))
                         && !(UserEntries.keepsLogins(old, entry) && user.keepsPasswordsOf(account.user()))) {
                     expelled.add(account);
                 }

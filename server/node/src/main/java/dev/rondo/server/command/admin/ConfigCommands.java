@@ -65,12 +65,23 @@ public final class ConfigCommands {
                         admin("set", -4)
                                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                                 .redacts(Redaction.behindWords(ConfigCommands::secretsBehind))
+                                .clusterWideIf(ConfigCommands::setsOnlyClusterDirectives)
                                 .runs(this::set))
                 .container());
     }
 
     private static CommandSpec admin(String name, int arity) {
         return CommandSpec.subcommand(CONFIG, name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE);
+    }
+
+    private static boolean setsOnlyClusterDirectives(byte[][] arguments) {
+        for (int i = 2; i < arguments.length; i += 2) {
+            Directive<?> directive = Config.find(Ascii.string(arguments[i]));
+            if (directive == null || !(directive.isOfCluster() || directive == Config.REQUIRE_PASS)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static int secretsBehind(byte[] name) {

@@ -96,6 +96,11 @@ public record Member(
         return new Member(id, incarnation, host, port, tlsPort, replicaPort, busPort, zone, newWeight);
     }
 
+    /** The same member with another id. */
+    public Member withId(NodeId newId) {
+        return new Member(newId, incarnation, host, port, tlsPort, replicaPort, busPort, zone, weight);
+    }
+
     /** The same member in another zone. */
     public Member withZone(String newZone) {
         return new Member(id, incarnation, host, port, tlsPort, replicaPort, busPort, newZone, weight);

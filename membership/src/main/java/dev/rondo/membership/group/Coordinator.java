@@ -434,7 +434,8 @@ final class Coordinator {
         } else if (isAwaiting && !isPatient) {
             LOG.warn(
                     "These nodes have not returned in time: {}. Their slots are served from the newest copies that are"
-                            + " there; lost-slots decides about those without any",
+                            + " there; lost-slots decides about those without any. Copies of earlier owners are served"
+                            + " only after away-timeout",
                     away(newest.lost()));
         }
         isAwaiting = isPatient && !lost.isEmpty();

@@ -1,10 +1,14 @@
 package dev.rondo.membership.placement;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.placement.failover.FailoverPolicy;
 import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotSizes;
+import dev.rondo.membership.placement.table.Placement;
+import dev.rondo.membership.placement.table.SlotTable;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * How full each member will be when it has fetched all that it was told to. Memory that a move frees counts only when
@@ -14,13 +18,39 @@ import java.util.Arrays;
 final class MemoryLedger {
     private final FailoverPolicy live;
     private final SlotSizes sizes;
+    private final Placement placement;
     private final long[] expectedBytes;
 
-    MemoryLedger(FailoverPolicy live, SlotSizes sizes) {
+    /** The members that have returned, and have room for all their places. */
+    private final BitSet refilled = new BitSet();
+
+    MemoryLedger(FailoverPolicy live, Placement placement, SlotSizes sizes) {
+        this.placement = placement;
         this.live = live;
         this.sizes = sizes;
         this.expectedBytes = new long[live.members().size()];
         Arrays.setAll(expectedBytes, member -> live.memory(member).usedBytes());
+        for (int member = 0; member < expectedBytes.length; member++) {
+            boolean hasReturned =
+                    placement.hasReturned(Identity.of(live.members().get(member)));
+            refilled.set(
+                    member,
+                    hasReturned && placedBytes(member) <= live.memory(member).toleratedBytes());
+        }
+    }
+
+    private long placedBytes(int member) {
+        long bytes = 0;
+        for (int first = 0; first < SlotTable.SLOTS; first = placement.places().end(first)) {
+            bytes += hasPlace(member, first)
+                    ? sizes.bytes(first, placement.places().end(first))
+                    : 0;
+        }
+        return bytes;
+    }
+
+    private boolean hasPlace(int member, int slot) {
+        return placement.owners(slot).contains(live.members().get(member).id());
     }
 
     /** Notes that the member will fetch the slots. */
@@ -30,7 +60,7 @@ final class MemoryLedger {
 
     /**
      * Whether the slots keep the member below its watermark. A member that only catches up may go up to its limit, as
-     * the missed writes could have.
+     * the missed writes could have. So may a member that returns empty, if all its places fit.
      */
     boolean fits(int member, int first, int end) {
         MemoryReport memory = live.memory(member);
@@ -39,9 +69,11 @@ final class MemoryLedger {
         boolean catchesUp = held.isOutdated(first)
                 || held.restored().has(first)
                 || missing <= memory.slotSizes().bytes(first, end);
-        return !memory.isKnown()
-                || missing == 0
-                || expectedBytes[member] + missing <= (catchesUp ? memory.limitBytes() : memory.watermarkBytes());
+        long mostBytes = catchesUp ? memory.limitBytes() : memory.watermarkBytes();
+        if (refilled.get(member) && hasPlace(member, first)) {
+            mostBytes = memory.toleratedBytes();
+        }
+        return !memory.isKnown() || missing == 0 || expectedBytes[member] + missing <= mostBytes;
     }
 
     /** Whether each member could fetch all these slots. */

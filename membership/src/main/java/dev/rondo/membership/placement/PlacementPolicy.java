@@ -166,7 +166,7 @@ final class PlacementPolicy {
         for (Share share : placement.shares()) {
             Member former = share.member();
             Member heir = heirs.getOrDefault(former.id(), former);
-            inherited.add(new Share(heir.withZone(former.zone()).withWeight(former.weight()), share.limitBytes()));
+            inherited.add(new Share(former.withId(heir.id()), share.limitBytes()));
         }
         return new Placement(inherited, places.build());
     }

@@ -125,7 +125,13 @@ public final class TablePlanner {
         this.newest = newest;
         this.config = config;
         this.failoverPolicy = new FailoverPolicy(
-                newest, reports, config.lostSlots, config.isComplete, config.isPatient, config.withdrawn);
+                newest,
+                reports,
+                config.lostSlots,
+                config.isComplete,
+                config.isPatient,
+                config.withdrawn,
+                config.states);
         this.moves = new MoveRules(newest, failoverPolicy);
         this.members = failoverPolicy.members();
         this.realCount = new int[members.size()];

@@ -57,7 +57,7 @@ final class TargetPolicy {
         this.moves = moves;
         this.config = config;
         this.placement = placement;
-        this.ledger = new MemoryLedger(live, sizes);
+        this.ledger = new MemoryLedger(live, placement, sizes);
         this.all = IntStream.range(0, live.members().size()).boxed().toList();
         this.up = those(all, this::isUp);
     }

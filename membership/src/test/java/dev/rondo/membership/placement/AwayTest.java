@@ -127,11 +127,11 @@ class AwayTest extends PlannerFixture {
 
     @Test
     void aNewNodeAtTheSameAddressInheritsThePlaces() {
-        Node node = start(4, 1, 30);
+        Node node = start(4, 1, 95);
         crash(node);
         Member old = node.member;
         Node heir = sim.join(
-                new Member(Samples.member(9).id(), 1, old.host(), old.port(), old.busPort(), "", 1),
+                new Member(Samples.member(9).id(), old.incarnation() + 1, old.host(), old.port(), old.busPort(), "", 1),
                 LIMIT_BYTES,
                 false);
         sim.rest();

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the planner does about limits and sizes. The simulation checks the watermark of 85 % with each plan. */
 class MemoryPlanningTest extends PlannerFixture {
@@ -39,9 +41,21 @@ class MemoryPlanningTest extends PlannerFixture {
     }
 
     @Test
-    void aFullCacheThatReturnsEmptyIsRefilledWhole() {
-        Node node = start(3, 1, 99);
-        sim.live.forEach(each -> each.evicts = true);
+    void aRestartDoesNotFillANodeWithMorePlacesThanRoom() {
+        crash(start(4, 2, 80));
+        pass(AWAY_TIMEOUT_MS);
+        Node node = sim.live.get(0);
+        crash(node);
+        Node returned = sim.restart(node);
+        sim.rest();
+        assertEquals(85, percentUsed(returned), 0.1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFullNodeThatReturnsEmptyIsRefilledWhole(boolean evicts) {
+        Node node = start(3, 1, 101);
+        sim.live.forEach(each -> each.evicts = evicts);
         List<List<NodeId>> before = owners();
         stop(node);
         sim.restart(node);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * reports which may be old. Tables reach nodes late and copies progress in random portions.
  *
  * <p>These invariants are checked all the time: a slot has one primary at most, a primary has its data, and no plan
- * takes a node above its watermark unless it is a cache.
+ * takes a node above its watermark unless it is a cache or is refilled.
  */
 public final class SimulatedCluster {
 
@@ -294,7 +295,9 @@ public final class SimulatedCluster {
                 getsMore |= sizes.bytes(slot) > 0 && !newest.isOwner(id, slot) && reported.seq(slot) < 0;
             }
         }
-        assertFalse(getsMore && ownedBytes > node.watermarkBytes(), "above the watermark: " + ownedBytes);
+        boolean hasReturned = next.placement().hasReturned(Identity.of(node.member));
+        long mostBytes = hasReturned ? node.memory().toleratedBytes() : node.watermarkBytes();
+        assertFalse(getsMore && ownedBytes > mostBytes, "above the watermark: " + ownedBytes);
     }
 
     void steps(int count) {

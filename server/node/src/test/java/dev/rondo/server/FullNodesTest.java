@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.membership.placement.table.SlotTable;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,6 +116,26 @@ class FullNodesTest {
             return info("cluster_slots_replica", 0, 1, 2).sum() == (long) replicas * SlotTable.SLOTS;
         });
         awaitFullest(80, 100, 0, 1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"async", "raft"})
+    void aNodeThatReturnsEmptyIsRefilledBeyondItsWatermark(String mode) throws IOException {
+        int replicas = mode.equals("raft") ? 2 : 1;
+        start("commit-mode " + mode);
+        write(10);
+        long keyBytes = (Long) nodes.route(0, "MEMORY", "USAGE", "key0");
+        eventually(() -> info("stored_memory", 0, 1, 2).sum() >= (replicas + 1) * written * keyBytes);
+        long limitBytes = info("stored_memory", 0, 1, 2).max().orElseThrow() * 100 / 98;
+        IntStream.of(0, 1).forEach(number -> nodes.ask(number, "CONFIG", "SET", "maxmemory", "" + limitBytes));
+
+        nodes.node(2).close();
+        awaitServedWithoutNodeTwo();
+        Files.move(folder.resolve("node2"), folder.resolve("lost"));
+        nodes.configure("maxmemory " + limitBytes);
+        nodes.start(2);
+
+        eventually(() -> info("cluster_slots_replica", 0, 1, 2).sum() == (long) replicas * SlotTable.SLOTS);
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.StartException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -33,7 +34,12 @@ final class RestartingNodes implements AutoCloseable {
 
     RestartingNodes(Path folder, String... directives) {
         this.folder = folder;
-        this.directives = List.of(directives);
+        this.directives = new ArrayList<>(List.of(directives));
+    }
+
+    /** Adds a directive for the nodes that start from now on. */
+    void configure(String directive) {
+        directives.add(directive);
     }
 
     static void eventually(Callable<Boolean> condition) {

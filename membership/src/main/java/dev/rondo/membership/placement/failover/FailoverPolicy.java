@@ -6,6 +6,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.table.MemberStates;
 import dev.rondo.membership.placement.table.SlotRuns;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.Arrays;
@@ -64,7 +65,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Rules 5 to 8 wait until all members have reported, unless the replica is in sync. If members write an AOF, a slot
  * without a replica in sync also waits for its last owners, but not forever. One of them may have newer data on its
  * disk, so the best outdated replica is then compared with the replicas of rule 8. A slot without a replica in sync
- * always waits for a last owner that has withdrawn because it is stuck.
+ * always waits for a last owner that has withdrawn because it is stuck. Data from the disk of an earlier owner is not
+ * served until the last owners are back or gone.
  */
 public final class FailoverPolicy {
     /** The index that stands for no member. */
@@ -115,6 +117,7 @@ public final class FailoverPolicy {
     private final boolean isComplete;
     private final boolean isPatient;
     private final Set<NodeId> withdrawn;
+    private final MemberStates states;
     private final List<SlotReport> reports;
     private final List<Member> members;
     private final SlotInventory[] inventory;
@@ -143,17 +146,19 @@ public final class FailoverPolicy {
             LostSlotPolicy lostSlots,
             boolean isComplete,
             boolean isPatient) {
-        this(newest, reports, lostSlots, isComplete, isPatient, Set.of());
+        this(newest, reports, lostSlots, isComplete, isPatient, Set.of(), MemberStates.NONE);
     }
 
-    /** As the other constructor, while some nodes have withdrawn. */
+    /** As the other constructor, while some nodes have withdrawn or are away. */
     public FailoverPolicy(
             SlotTable newest,
             Collection<SlotReport> reports,
             LostSlotPolicy lostSlots,
             boolean isComplete,
             boolean isPatient,
-            Set<NodeId> withdrawn) {
+            Set<NodeId> withdrawn,
+            MemberStates states) {
+        this.states = states;
         this.withdrawn = withdrawn;
         this.newest = newest;
         this.lostSlots = lostSlots;
@@ -395,8 +400,19 @@ public final class FailoverPolicy {
 
     /** Whether the slot waits for a last owner that is away and may have newer data on its disk. */
     private boolean isAwaited(int slot) {
-        return isPatient
-                && !indexes.keySet().containsAll(newest.lastOwners(slot).ids());
+        List<NodeId> lastOwners = newest.lastOwners(slot).ids();
+        return lastOwners.stream()
+                .filter(id -> !indexes.containsKey(id))
+                .anyMatch(id -> isPatient || states.isExpectedBack(id) && hasOnlyEarlierData(slot, lastOwners));
+    }
+
+    /** Whether members have the slot on disk, but it went on without all of them. */
+    private boolean hasOnlyEarlierData(int slot, List<NodeId> lastOwners) {
+        List<NodeId> holders = IntStream.range(0, inventory.length)
+                .filter(i -> inventory[i].restored().has(slot))
+                .mapToObj(i -> members.get(i).id())
+                .toList();
+        return !holders.isEmpty() && Collections.disjoint(holders, lastOwners);
     }
 
     private Claim claim(int i, int slot) {

@@ -21,6 +21,8 @@ public record MemoryReport(
     /** For a member that is silent or runs an older release. The planner assumes that it has room. */
     public static final MemoryReport UNKNOWN = new MemoryReport(0, 0, 0, false, SlotSizes.EMPTY, new BitSet());
 
+    private static final int TOLERANCE_DIVISOR = 32;
+
     /** Copies the set. */
     public MemoryReport {
         refused = (BitSet) refused.clone();
@@ -28,6 +30,11 @@ public record MemoryReport(
 
     public boolean isKnown() {
         return limitBytes > 0;
+    }
+
+    /** What a full node may hold. Writes pass the limit a little, because other primaries learn of it late. */
+    public long toleratedBytes() {
+        return limitBytes + Math.min(limitBytes / TOLERANCE_DIVISOR, Long.MAX_VALUE - limitBytes);
     }
 
     PlacementProtos.Memory toProto() {

@@ -1,5 +1,6 @@
 package dev.rondo.membership.placement.table;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.proto.PlacementProtos;
@@ -35,6 +36,12 @@ public record Placement(List<Share> shares, SlotMap<List<NodeId>> places) {
     /** The nodes that the slot belongs on, primary first. They need not be alive. */
     public List<NodeId> owners(int slot) {
         return places.get(slot);
+    }
+
+    /** Whether a process has its places from an earlier one: the node has restarted, or has replaced another node. */
+    public boolean hasReturned(Identity node) {
+        return shares.stream()
+                .anyMatch(share -> share.id().equals(node.id()) && share.member.incarnation() != node.incarnation());
     }
 
     PlacementProtos.Placement toProto() {

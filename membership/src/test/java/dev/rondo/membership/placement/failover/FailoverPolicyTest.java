@@ -11,6 +11,7 @@ import dev.rondo.membership.placement.Samples;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.LastOwners;
+import dev.rondo.membership.placement.table.MemberStates;
 import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.ArrayList;
@@ -105,7 +106,8 @@ class FailoverPolicyTest {
         } else {
             table.owners(SLOT, present, target.stream().map(Member::id).toList());
         }
-        return new FailoverPolicy(table.build(), reports, LostSlotPolicy.WAIT, isComplete, false, withdrawn);
+        return new FailoverPolicy(
+                table.build(), reports, LostSlotPolicy.WAIT, isComplete, false, withdrawn, MemberStates.NONE);
     }
 
     private void assertPrimary(Member... expected) {

@@ -11,13 +11,16 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.Samples;
 import dev.rondo.membership.placement.TablePlanner;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
+import dev.rondo.membership.placement.table.AwayMember;
 import dev.rondo.membership.placement.table.LastOwners;
+import dev.rondo.membership.placement.table.MemberStates;
 import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,7 @@ class RestoredReplicasTest {
     private final Member b = Samples.member(1);
     private final Member c = Samples.member(2);
     private final List<SlotReport> reports = new ArrayList<>();
+    private MemberStates states = MemberStates.NONE;
     private SlotTable newest = SlotTable.builder(EPOCH, List.of(a, b, c))
             .owners(SLOT, List.of(a.id(), b.id()))
             .build();
@@ -63,7 +67,8 @@ class RestoredReplicasTest {
     }
 
     private @Nullable NodeId primary(LostSlotPolicy lostSlots, boolean isPatient) {
-        TablePlanner.Config config = new TablePlanner.Config(1, lostSlots, 100, true, isPatient);
+        TablePlanner.Config config =
+                new TablePlanner.Config(1, lostSlots, 100, true, isPatient, Set.of(), states, false, false);
         newest = TablePlanner.plan(newest.epoch() + 1, newest, reports, config);
         Member primary = newest.primary(SLOT);
         return primary == null ? null : primary.id();
@@ -140,8 +145,20 @@ class RestoredReplicasTest {
 
     @Test
     void theSlotDoesNotWaitForever() {
+        states = new MemberStates(Set.of(), Set.of(), List.of(new AwayMember(a, 0)));
         restored(b, 7, 90);
         assertEquals(b.id(), primary(LostSlotPolicy.WAIT, false));
+    }
+
+    @Test
+    void theDataOfAnEarlierOwnerWaitsUntilTheLastOwnersAreGone() {
+        states = new MemberStates(Set.of(), Set.of(), List.of(new AwayMember(a, 0)));
+        restored(c, 7, 90);
+        assertNull(primary(LostSlotPolicy.WAIT, false));
+        assertNull(primary(LostSlotPolicy.RESET, false));
+
+        states = MemberStates.NONE;
+        assertEquals(c.id(), primary(LostSlotPolicy.WAIT, false));
     }
 
     @Test

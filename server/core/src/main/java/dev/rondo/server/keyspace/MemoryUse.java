@@ -48,7 +48,7 @@ public final class MemoryUse implements MemoryBudget {
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
     private final EstimatedSum served = new EstimatedSum(STEP_BYTES);
     private final EstimatedSum copies = new EstimatedSum(STEP_BYTES);
-    private final LongAdder expiring = new LongAdder();
+    private final LongAdder expiringBytes = new LongAdder();
     private final AtomicLong reservedBytes = new AtomicLong();
     private final AtomicLong reservedGrowthBytes = new AtomicLong(); // a part of reservedBytes
     private final AtomicLong takenOverBytes = new AtomicLong(); // the part of served that has come by changes of roles
@@ -100,14 +100,14 @@ public final class MemoryUse implements MemoryBudget {
         }
     }
 
-    /** Adds {@code more} to the number of keys with an expiry in served slots. */
-    void countExpiring(int more) {
-        expiring.add(more);
+    /** Called when the keys with an expiry in served slots grow by {@code bytes}. */
+    void resizedExpiring(long bytes) {
+        expiringBytes.add(bytes);
     }
 
     /** Whether served slots have keys, or with {@code onlyExpiring}, keys with an expiry. */
     public boolean hasKeys(boolean onlyExpiring) {
-        return (onlyExpiring ? expiring.sum() : served.exact()) > 0;
+        return (onlyExpiring ? expiringBytes.sum() : served.exact()) > 0;
     }
 
     /** Sets the use mark of a new key. */
@@ -186,7 +186,11 @@ public final class MemoryUse implements MemoryBudget {
 
     /** The limit, plus what the writes of other primaries usually add before these primaries react. */
     public long toleratedBytes() {
-        long limitBytes = limitBytes();
+        return withTolerance(limitBytes());
+    }
+
+    /** The {@link #toleratedBytes} of a node with this limit. */
+    public static long withTolerance(long limitBytes) {
         return limitBytes + Math.min(limitBytes / TOLERANCE_DIVISOR, Long.MAX_VALUE - limitBytes);
     }
 
@@ -195,10 +199,10 @@ public final class MemoryUse implements MemoryBudget {
         return limitBytes() / 100 * WATERMARK_PERCENT;
     }
 
-    /** Whether evictions can make room: the policy evicts any key, or keys with an expiry and there are some. */
+    /** Whether evictions can make room for the replicas of a lost node: the policy evicts most of the data. */
     public boolean isCache() {
         EvictionPolicy policy = rules.policy();
-        return policy.evicts() && (!policy.isVolatileOnly() || hasKeys(true));
+        return policy.evicts() && (!policy.isVolatileOnly() || expiringBytes.sum() > served.exact() / 2);
     }
 
     /** The room for the data that other nodes send to make a replica complete. */
@@ -221,6 +225,11 @@ public final class MemoryUse implements MemoryBudget {
         heapBytes = bytes;
     }
 
+    /** How many more bytes can be stored before the heap is full, regardless of the configured limit. */
+    public long heapRoomBytes() {
+        return heapBytes - storedBytes();
+    }
+
     /** Whether the heap is full, regardless of the configured limit. */
     public boolean isHeapFull() {
         return isAbove(heapBytes);
@@ -228,7 +237,7 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Whether the heap is full, and not merely until the next evictions of a cache. */
     public boolean lacksHeap() {
-        return isHeapFull() && (evictsAlone() || !isCache() || isOverfull());
+        return isHeapFull() && (evictsAlone() || !(isCache() || mayEvict()) || isOverfull());
     }
 
     /** Whether this node stores more than it {@linkplain #toleratedBytes tolerates}. */

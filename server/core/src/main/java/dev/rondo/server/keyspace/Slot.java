@@ -66,6 +66,7 @@ public final class Slot {
     private final MemoryUse memory;
     private final SlotIndexes contents;
     private long bytes; // of the entries
+    private long expiringBytes; // of the entries with an expiry
     private Map<String, byte[]> metadata = Map.of(); // the map never changes
 
     public Slot(int database, int index, TrackingTable tracking, MemoryUse memory, SlotIndexes contents) {
@@ -206,7 +207,7 @@ public final class Slot {
         if (isServed() != wasServed) {
             listeners.tellWatchers(key -> true); // only the primary sees every change in time
             memory.roleChanged(!wasServed, bytes);
-            memory.countExpiring(wasServed ? -expiry.expiring() : expiry.expiring());
+            memory.resizedExpiring(wasServed ? -expiringBytes : expiringBytes);
         }
         inSync = complete;
         whole = complete || whole && newRole != Role.ABSENT;
@@ -490,7 +491,7 @@ public final class Slot {
         if (entry.isPackedCollection()) {
             long before = Footprint.accounted(entry);
             entry.unpack();
-            resized(Footprint.account(entry) - before);
+            resized(entry, Footprint.account(entry) - before);
             packLater(entry);
         }
     }
@@ -509,7 +510,7 @@ public final class Slot {
 
     /** Takes note of a new or changed value. The account had {@code bytesBefore} for its entry. */
     private void noteValue(Entry entry, long bytesBefore) {
-        resized(Footprint.account(entry) - bytesBefore);
+        resized(entry, Footprint.account(entry) - bytesBefore);
         if (expiry.noteParts(entry)) {
             contents.noteExpiry(this);
         }
@@ -526,7 +527,21 @@ public final class Slot {
     }
 
     /** Accounts for a change of the size of the entries. */
-    void resized(long byBytes) {
+    void resized(Entry entry, long byBytes) {
+        resized(byBytes);
+        if (entry.hasExpiry()) {
+            resizedExpiring(byBytes);
+        }
+    }
+
+    private void resizedExpiring(long byBytes) {
+        expiringBytes += byBytes;
+        if (byBytes != 0 && isServed()) {
+            memory.resizedExpiring(byBytes);
+        }
+    }
+
+    private void resized(long byBytes) {
         if (byBytes != 0) {
             bytes += byBytes;
             memory.resized(isServed(), byBytes);
@@ -537,9 +552,6 @@ public final class Slot {
         if (more != 0) {
             expiry.count(more);
             contents.tally.noteExpiring(this);
-            if (isServed()) {
-                memory.countExpiring(more);
-            }
         }
     }
 
@@ -561,7 +573,11 @@ public final class Slot {
     /** Sets the expiry of the key: a Unix time in milliseconds, or {@link Entry#NO_EXPIRY}. */
     public void setExpiry(Entry entry, long atMs) {
         keepInViews(entry);
-        countExpiring((atMs == Entry.NO_EXPIRY ? 0 : 1) - (entry.hasExpiry() ? 1 : 0));
+        int more = (atMs == Entry.NO_EXPIRY ? 0 : 1) - (entry.hasExpiry() ? 1 : 0);
+        if (more != 0) {
+            countExpiring(more);
+            resizedExpiring(more * Footprint.accounted(entry));
+        }
         if (atMs != Entry.NO_EXPIRY) {
             expiry.noteKey(entry, atMs);
             contents.noteExpiry(this);
@@ -590,7 +606,7 @@ public final class Slot {
         if (removed != null) {
             noteSize();
             keepInViews(removed);
-            resized(-Footprint.accounted(removed));
+            resized(removed, -Footprint.accounted(removed));
             if (removed.hasExpiry()) {
                 countExpiring(-1);
             }
@@ -635,6 +651,9 @@ public final class Slot {
         long growth = other.bytes - bytes;
         resized(growth);
         other.resized(-growth);
+        long expiringGrowth = other.expiringBytes - expiringBytes;
+        resizedExpiring(expiringGrowth);
+        other.resizedExpiring(-expiringGrowth);
         expiry.swap(other.expiry);
         noteContents();
         other.noteContents();
@@ -681,6 +700,7 @@ public final class Slot {
         entries.clear();
         noteSize();
         resized(-bytes);
+        resizedExpiring(-expiringBytes);
         countExpiring(-expiry.expiring());
         expiry.clear();
     }

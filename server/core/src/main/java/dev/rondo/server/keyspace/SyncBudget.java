@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A new replica must fit below the {@linkplain MemoryUse#watermarkBytes watermark}. The rest is for writes.
  *   <li>A replica that catches up may use that rest, up to the {@linkplain MemoryUse#toleratedBytes tolerance} of the
  *       limit. Writes could have taken the node as far, and a short interruption must not cost replicas.
+ *   <li>A node that has returned empty may do so for the replicas that it had.
  *   <li>A cache may do so for each replica, because its writes make room for themselves.
  * </ul>
  */

@@ -32,7 +32,7 @@ final class UnpackedEntries {
                 } catch (OutOfMemoryError e) { // the change is committed, and the entry is valid as it is
                     return;
                 }
-                slot.resized(Footprint.accounted(entry) - before);
+                slot.resized(entry, Footprint.accounted(entry) - before);
             }
         }
     }

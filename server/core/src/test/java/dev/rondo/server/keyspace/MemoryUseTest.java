@@ -40,6 +40,26 @@ class MemoryUseTest {
     }
 
     @Test
+    void aVolatilePolicyMakesACacheOnlyIfMostBytesExpire() {
+        memory.rules(new EvictionRules(0, EvictionPolicy.VOLATILE_LRU, 5, 10, 10, 1));
+        add("permanent", 1000);
+        Entry session = add("session", 10);
+        slot.setExpiry(session, 5);
+        assertTrue(memory.mayEvict());
+        assertFalse(memory.isCache());
+
+        slot.setValue(session, new byte[2000]);
+        assertTrue(memory.isCache());
+
+        Slot other = Locked.lock(databases.get(1).slot(3));
+        slot.swap(other);
+        slot.clear();
+        assertTrue(memory.isCache());
+        other.remove(Ascii.bytes("session"), 1);
+        assertFalse(memory.mayEvict());
+    }
+
+    @Test
     void aLargeLimitIsExactToTheByte() {
         add("a", 1000);
         memory.other(1L << 30);

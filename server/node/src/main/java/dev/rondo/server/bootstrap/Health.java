@@ -5,6 +5,7 @@ import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.status.Readiness;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
 import java.util.List;
@@ -80,6 +81,15 @@ final class Health {
 
     /** Why the node does not serve, as a sentence; null if it does. */
     @Nullable String outage() {
+        return outage(true);
+    }
+
+    /** Like {@link #outage}, but a node with a failing disk needs traffic while clients read its slots. */
+    @Nullable String unreadiness() {
+        return outage(databases.get(0).tally().slots(KeyCounts.Holding.SERVED) == 0);
+    }
+
+    private @Nullable String outage(boolean countsDisk) {
         if (isClosing()) {
             return "The node is stopping.";
         }
@@ -91,7 +101,7 @@ final class Health {
             return "The node is stuck. These threads make no progress: " + String.join(", ", stuck) + ".";
         }
         String ofDisk = cluster == null ? null : cluster.diskWatch().obstacle();
-        if (ofDisk != null) {
+        if (countsDisk && ofDisk != null) {
             return ofDisk;
         }
         if (raft != null) {

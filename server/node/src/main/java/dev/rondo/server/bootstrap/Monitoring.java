@@ -131,7 +131,7 @@ final class Monitoring implements AutoCloseable {
     }
 
     private Answer ready() {
-        String reason = health.outage();
+        String reason = health.unreadiness();
         return reason == null ? Answer.text(OK, "Ready.") : Answer.text(UNAVAILABLE, reason);
     }
 

@@ -7,6 +7,7 @@ import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.DiskWatch;
 import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.ClientEvictor;
@@ -19,6 +20,7 @@ import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Expirer;
 import dev.rondo.server.metrics.node.NodeInfo;
 import dev.rondo.server.persistence.Storage;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class PeriodicTasks {
     private static final int TICK_MS = 100;
     private static final int IDLE_CHECK_MS = 1000;
+    private static final int DISK_CHECK_MS = 5000;
     /** Maximum duration of one round of background eviction. */
     private static final long EVICTION_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -89,6 +92,10 @@ final class PeriodicTasks {
             cluster.renewAllowances(housekeeping::every);
             DiskWatch diskWatch = cluster.diskWatch();
             housekeeping.every(TICK_MS, () -> diskWatch.tick(storage.aof().failure(), System.nanoTime()));
+            DiskCapacity disk = cluster.diskCapacity();
+            housekeeping.every(
+                    DISK_CHECK_MS,
+                    () -> disk.measure(aofFolder(), node.databases().memory()));
         }
         if (cluster != null && raft != null) {
             housekeeping.every(IDLE_CHECK_MS, () -> {
@@ -101,6 +108,10 @@ final class PeriodicTasks {
                 node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));
         housekeeping.every(this::expiryPeriodMs, () -> expire(expirer));
         housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
+    }
+
+    private @Nullable Path aofFolder() {
+        return config.get(Config.APPEND_ONLY) ? Path.of(config.get(Config.DIR)) : null;
     }
 
     private long expiryPeriodMs() {

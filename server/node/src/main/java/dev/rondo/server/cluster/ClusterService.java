@@ -19,6 +19,7 @@ import dev.rondo.server.cluster.routing.ClusterOwnership;
 import dev.rondo.server.cluster.routing.MaintenanceNotifications;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.cluster.table.AwayMembers;
+import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.cluster.table.MemoryReporter;
 import dev.rondo.server.cluster.table.PlannerAuthority;
 import dev.rondo.server.cluster.table.SlotDisk;
@@ -87,6 +88,7 @@ public final class ClusterService implements AutoCloseable {
     private final Replication replication;
     private final SlotTableApplier roles;
     private final SlotInventoryCollector heldSlots;
+    private final DiskCapacity diskCapacity = new DiskCapacity();
     private final MemoryReporter memoryReporter;
     private final CompletableFuture<Cluster> cluster = new CompletableFuture<>();
     private final Transport transport;
@@ -161,7 +163,7 @@ public final class ClusterService implements AutoCloseable {
                 messages);
         this.roles = new SlotTableApplier(self.id(), replication, this::table, System::nanoTime, slotLeft);
         this.heldSlots = new SlotInventoryCollector(replication);
-        this.memoryReporter = new MemoryReporter(keyspace, replication.refusedSyncs());
+        this.memoryReporter = new MemoryReporter(keyspace, replication.refusedSyncs(), diskCapacity::bytes);
         this.clientRouting = new ClientRouting(
                 self,
                 this::table,
@@ -322,6 +324,10 @@ public final class ClusterService implements AutoCloseable {
     /** Decides whether the disk lets this node have slots. */
     public DiskWatch diskWatch() {
         return diskWatch;
+    }
+
+    public DiskCapacity diskCapacity() {
+        return diskCapacity;
     }
 
     /** How often this node has given up its slots because it was stuck. */

@@ -157,7 +157,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 listener,
                 table,
                 this::requiresConfirmation);
-        this.refusedSyncs = new RefusedSyncs(keyspace.memory(), settings.nanoTime());
+        this.refusedSyncs = new RefusedSyncs(keyspace.memory(), this::isRefill, settings.nanoTime());
         this.replicaApplier = new ReplicaApplier(
                 states.keyspace().types(),
                 settings.nanoTime(),
@@ -182,6 +182,11 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 messages);
         this.replicasOfAll = new MinReplicas(keyspace, inSyncReplicas, settings.nanoTime());
         sync.start();
+    }
+
+    private boolean isRefill(int slot) {
+        SlotTable now = table.get();
+        return now.hasPlace(self.id(), slot) && now.placement().hasReturned(self);
     }
 
     /** The commit path of mode {@code async}. */

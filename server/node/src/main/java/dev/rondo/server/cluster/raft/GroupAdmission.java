@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Reserves memory for the groups that the plan gives this node. A leader adds the node only after that. The planner
@@ -27,6 +28,11 @@ final class GroupAdmission {
 
     /** Returns the groups that this node has room for, a bit for each. */
     long admit(GroupPlan plan, List<GroupStatus> statuses) {
+        long plannedBytes = IntStream.range(0, SlotGroups.GROUPS)
+                .filter(group -> plan.voters(group).contains(self))
+                .mapToLong(group -> statuses.get(group).bytes())
+                .sum();
+        boolean holdsAll = plannedBytes <= keyspace.memory().toleratedBytes();
         long admitted = 0;
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             GroupStatus status = statuses.get(group);
@@ -34,14 +40,16 @@ final class GroupAdmission {
             if (isVoter || !plan.voters(group).contains(self)) {
                 Optional.ofNullable(reservations.remove(group)).ifPresent(SyncBudget.Reservation::close);
             } else if (status.isKnown()) {
-                reserve(group, status.bytes() - SlotGroups.bytes(keyspace, group));
+                boolean isRefill =
+                        holdsAll && status.inSync().size() < plan.voters(group).size();
+                reserve(group, status.bytes() - SlotGroups.bytes(keyspace, group), isRefill);
             }
             admitted |= isVoter || reservations.containsKey(group) ? 1L << group : 0;
         }
         return admitted;
     }
 
-    private void reserve(int group, long missingBytes) {
+    private void reserve(int group, long missingBytes, boolean isRefill) {
         MemoryUse memory = keyspace.memory();
         // A refusal makes a cache evict only down to its watermark. It evicts the rest once it is a member.
         // Until then, the heap must hold the group.
@@ -51,7 +59,7 @@ final class GroupAdmission {
                 : missingBytes;
         SyncBudget.Reservation reservation = reservations.get(group);
         if (reservation == null) {
-            reservation = memory.syncBudget().tryReserve(firstBytes, true);
+            reservation = memory.syncBudget().tryReserve(firstBytes, !isRefill);
         }
         if (reservation != null) {
             reservation.expect(missingBytes);

@@ -6,6 +6,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.replication.replica.RefusedSyncs;
 import java.util.BitSet;
+import java.util.function.LongSupplier;
 
 /** Tells the planner how much memory this node has, and what each slot takes. Thread-safe. It takes no slot lock. */
 public final class MemoryReporter {
@@ -15,9 +16,12 @@ public final class MemoryReporter {
     private final Keyspace keyspace;
     private final MemoryUse memory;
     private final RefusedSyncs refusedSyncs;
+    private final LongSupplier diskBytes;
     private volatile MemoryReport last = MemoryReport.UNKNOWN;
 
-    public MemoryReporter(Keyspace keyspace, RefusedSyncs refusedSyncs) {
+    /** @param diskBytes the {@link DiskCapacity} */
+    public MemoryReporter(Keyspace keyspace, RefusedSyncs refusedSyncs, LongSupplier diskBytes) {
+        this.diskBytes = diskBytes;
         this.keyspace = keyspace;
         this.memory = keyspace.memory();
         this.refusedSyncs = refusedSyncs;
@@ -27,9 +31,9 @@ public final class MemoryReporter {
         long limitBytes = memory.nominalLimitBytes();
         MemoryReport report = new MemoryReport(
                 limitBytes,
-                Math.min(limitBytes, memory.watermarkBytes()),
+                watermarkBytes(),
                 memory.storedBytes(),
-                memory.isCache(),
+                evicts(),
                 SlotSizes.of(slot -> keyspace.slot(slot).bytes()),
                 refusedSlots());
         last = report;
@@ -41,10 +45,19 @@ public final class MemoryReporter {
         MemoryReport known = last;
         long stepBytes = known.limitBytes() / NEWS_DIVISOR;
         return memory.nominalLimitBytes() != known.limitBytes()
-                || memory.isCache() != known.evicts()
+                || evicts() != known.evicts()
                 || Math.abs(memory.storedBytes() - known.usedBytes()) > stepBytes
-                || Math.abs(memory.watermarkBytes() - known.watermarkBytes()) > stepBytes
+                || Math.abs(watermarkBytes() - known.watermarkBytes()) > stepBytes
                 || !refusedSlots().equals(known.refused());
+    }
+
+    private long watermarkBytes() {
+        return Math.min(Math.min(memory.nominalLimitBytes(), memory.watermarkBytes()), diskBytes.getAsLong());
+    }
+
+    /** Evictions don't help if the disk is full before the memory. */
+    private boolean evicts() {
+        return memory.isCache() && diskBytes.getAsLong() >= memory.watermarkBytes();
     }
 
     /** A failover may have made this node the primary of a slot that it has refused. */

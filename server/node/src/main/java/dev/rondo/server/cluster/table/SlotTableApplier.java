@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.table;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.MemoryUse;
@@ -447,19 +448,36 @@ public final class SlotTableApplier {
     /** Old entries only save traffic in a later sync. They must not take the room of replicas or writes. */
     private void clearRemainsAboveWatermark() {
         MemoryUse memory = states.keyspace().memory();
-        if (memory.storedBytes() <= memory.watermarkBytes() || isSettled(table.get())) {
+        if (memory.storedBytes() <= memory.watermarkBytes()) {
             return;
         }
-        states.forEachLocked(state -> {
-            Slot slot = state.slot();
-            if (state.phase() == Phase.ABSENT && slot.size() > 0 && isForeign(table.get(), slot.index())) {
-                replication.clear(slot);
+        for (int index = 0; index < SlotTable.SLOTS; index++) {
+            SlotState state = states.of(index);
+            if (hasUselessEntries(state)) { // first without the lock, because a cache is always this full
+                state.slot().lock();
+                try {
+                    if (hasUselessEntries(state)) {
+                        replication.clear(state.slot());
+                    }
+                } finally {
+                    state.slot().unlock();
+                }
             }
-        });
+        }
     }
 
-    private boolean isForeign(SlotTable now, int slot) {
-        return now.member(self) != null && !now.isOwner(self, slot) && !now.hasPlace(self, slot);
+    /** Whether a slot has old entries, and has moved away or is too large for its place on this node. */
+    private boolean hasUselessEntries(SlotState state) {
+        if (state.phase() != Phase.ABSENT || state.slot().bytes() == 0) {
+            return false;
+        }
+        SlotTable now = table.get();
+        int slot = state.slot().index();
+        if (now.member(self) == null || now.isOwner(self, slot)) {
+            return false;
+        }
+        return !now.hasPlace(self, slot)
+                || now.state(self) == MemberState.UP && now.primary(slot) != null && isSettled(now);
     }
 
     private void requestMissing(SlotState state, @Nullable Member primary, PendingWork pendingWork) {

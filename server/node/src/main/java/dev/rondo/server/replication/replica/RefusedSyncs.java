@@ -31,11 +31,14 @@ public final class RefusedSyncs {
 
     private final MemoryUse memory;
     private final SyncBudget budget;
+    private final IntPredicate isRefill;
     private final LongSupplier nanoTime;
     private final Map<Integer, Refusal> bySlot = new TreeMap<>(); // guarded by this, like the field below
     private long warnedAtNs;
 
-    public RefusedSyncs(MemoryUse memory, LongSupplier nanoTime) {
+    /** @param isRefill whether a slot belonged on this node before its start */
+    public RefusedSyncs(MemoryUse memory, IntPredicate isRefill, LongSupplier nanoTime) {
+        this.isRefill = isRefill;
         this.memory = memory;
         this.budget = memory.syncBudget();
         this.nanoTime = nanoTime;
@@ -44,7 +47,7 @@ public final class RefusedSyncs {
 
     /** Reserves room for a sync that adds to a locked slot. Returns null, and notes the refusal, if there is none. */
     SyncBudget.@Nullable Reservation reserve(Slot slot, long moreBytes) {
-        boolean isNew = slot.size() == 0 && !slot.wasComplete();
+        boolean isNew = slot.size() == 0 && !slot.wasComplete() && !isRefill.test(slot.index());
         SyncBudget.Reservation room = budget.tryReserve(moreBytes, isNew);
         if (room == null && add(slot.index(), new Refusal(moreBytes, isNew, nanoTime.getAsLong()))) {
             log.warn(

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.Placement;
+import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
@@ -34,6 +36,7 @@ class WritesDuringFullSyncTest {
     private final Random random = new Random(1);
     private final SimulatedBus bus = new SimulatedBus(random);
     private long nowNs = 1;
+    private Placement placement = Placement.NONE;
     private final SimulatedNode primary = node(0);
     private final SimulatedNode replica = node(1);
     private final List<SimulatedNode> both = List.of(primary, replica);
@@ -56,6 +59,7 @@ class WritesDuringFullSyncTest {
 
     private void publish(long epoch, List<NodeId> owners) {
         SlotTable table = SlotTable.builder(epoch, List.of(primary.member, replica.member))
+                .placement(placement)
                 .owners(SLOT, owners)
                 .born(SLOT)
                 .owners(OTHER_SLOT, List.of(primary.id(), replica.id()))
@@ -154,7 +158,8 @@ class WritesDuringFullSyncTest {
         write("SET large " + LARGE);
         long bytes = primary.keyspace.slot(SLOT).bytes();
         MemoryUse memory = replica.keyspace.memory();
-        MemoryReporter reporter = new MemoryReporter(replica.keyspace, replica.replication.refusedSyncs());
+        MemoryReporter reporter =
+                new MemoryReporter(replica.keyspace, replica.replication.refusedSyncs(), () -> Long.MAX_VALUE);
         memory.heapBytes(bytes + 100);
         beginFullSync();
         for (int i = 0; i < 200; i++) {
@@ -172,6 +177,29 @@ class WritesDuringFullSyncTest {
         assertEquals(
                 memory.watermarkBytes() - memory.storedBytes(),
                 memory.syncBudget().roomBytes(true));
+    }
+
+    @Test
+    void aSmallDiskLowersTheReportedWatermark() {
+        MemoryReporter reporter = new MemoryReporter(replica.keyspace, replica.replication.refusedSyncs(), () -> 100);
+        assertEquals(100, reporter.report().watermarkBytes());
+        assertFalse(reporter.hasNews());
+    }
+
+    @Test
+    void theEntriesOfAnUnusedPlaceStayOnlyBelowTheWatermark() {
+        placement = new Placement(List.of(new Placement.Share(replica.member, 0)), SlotMap.all(List.of(replica.id())));
+        write("SET large " + LARGE);
+        beginFullSync();
+        finishCopy(steps -> {});
+        publish(3, List.of(primary.id()));
+        MemoryUse memory = replica.keyspace.memory();
+        replica.roles.requestMissing();
+        assertTrue(memory.dataBytes() > 0);
+
+        memory.heapBytes(memory.dataBytes());
+        replica.roles.requestMissing();
+        assertEquals(0, memory.dataBytes());
     }
 
     @Test

@@ -98,11 +98,14 @@ public final class Checkpointer {
         long usedBytes =
                 IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
         databases.memory().logBytes(usedBytes);
+        boolean mayAwait = budget.mayAwaitVoters(databases.memory().heapRoomBytes());
         long[] maxBytes = new long[SlotGroups.GROUPS];
         Arrays.setAll(
                 maxBytes,
                 group -> budget.maxGroupBytes(
-                        usedBytes, transfers.isBeingSent(group) || awaitsVoter.test(group), fileBytes.get(group)));
+                        usedBytes,
+                        transfers.isBeingSent(group) || mayAwait && awaitsVoter.test(group),
+                        fileBytes.get(group)));
         BitSet shrunk = deleted.dueGroups();
         node.logBytes().thenAccept(sizes -> {
             for (int group = 0; group < sizes.length; group++) {

@@ -19,6 +19,11 @@ public record RaftLogBudget(long totalBytes) {
         return new RaftLogBudget(Runtime.getRuntime().maxMemory() / 8);
     }
 
+    /** Whether logs may grow for a voter that is away. They must not take the room of stored keys. */
+    boolean mayAwaitVoters(long heapRoomBytes) {
+        return heapRoomBytes > totalBytes / 4;
+    }
+
     private long shareBytes() {
         return Math.min(MAX_GROUP_BYTES, totalBytes / SlotGroups.GROUPS);
     }

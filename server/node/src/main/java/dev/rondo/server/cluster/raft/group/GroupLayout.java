@@ -34,6 +34,11 @@ final class GroupLayout {
         NodeProfile profile() {
             return node.profile();
         }
+
+        /** Whether its groups and further bytes fit into all of its memory, not only below the watermark. */
+        boolean canHold(long moreBytes) {
+            return peakBytes + moreBytes <= profile().fullBytes();
+        }
     }
 
     private final List<GroupStatus> statuses;

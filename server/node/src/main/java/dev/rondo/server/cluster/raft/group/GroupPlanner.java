@@ -18,7 +18,9 @@ import java.util.stream.Stream;
  *   <li>Unless a node is away, the groups are spread over zones and nodes ({@link GroupBalancer}).
  * </ol>
  *
- * <p>No step takes a node above its watermark. Only a cache gets a missing replica regardless, because it makes room.
+ * <p>No step takes a node above its watermark, with two exceptions. A cache gets a missing replica regardless, because
+ * it makes room. An empty node may go up to its limit if it can replace all missing voters, since writes may have taken
+ * its predecessor as far.
  */
 public final class GroupPlanner {
     private static final int FEW_VOTERS = 3;
@@ -79,13 +81,40 @@ public final class GroupPlanner {
             fill(group);
             trim(group);
         });
+        layout.takers().forEach(this::refill);
+    }
+
+    /** Gives a node that votes nowhere yet all groups that still lack a voter, or none of them. */
+    private void refill(Host host) {
+        List<Integer> groups = knownGroups()
+                .filter(group -> hasVacancy(group) && lacksVoter(group) && !layout.has(group, host))
+                .boxed()
+                .toList();
+        long bytes =
+                groups.stream().mapToLong(group -> layout.status(group).bytes()).sum();
+        if (knownGroups().noneMatch(group -> layout.votesIn(group, host)) && host.canHold(bytes)) {
+            for (int group : groups) {
+                layout.add(group, host);
+                trim(group);
+            }
+        }
+    }
+
+    /** Whether too few voters run now, whatever the plan says. */
+    private boolean lacksVoter(int group) {
+        long running = layout.status(group).voters().stream()
+                .map(number -> layout.host(number).node.state())
+                .filter(state -> state == PlannedNode.State.UP || state == PlannedNode.State.LEAVING)
+                .count();
+        return running < wantedVoters;
     }
 
     /** Whether a group has no plan, or waits for a new voter that can't come any more. */
     private boolean needsNewPlan(int group) {
         for (Host host : layout.voters(group)) {
             boolean isLearning = host.node.keepsPlaces() && layout.status(group).has(host.number());
-            boolean canCome = (isLearning || host.node.takesPlaces()) && canMakeRoom(group, host);
+            boolean hasRoom = canMakeRoom(group, host) || lacksVoter(group) && host.canHold(0);
+            boolean canCome = (isLearning || host.node.takesPlaces()) && hasRoom;
             if (!layout.votesIn(group, host) && !canCome) {
                 return true;
             }
@@ -153,8 +182,9 @@ public final class GroupPlanner {
         for (Host empty : layout.takers()) {
             Optional<Host> old = away().filter(host -> empty.groups == 0 && isAlike(host.profile(), empty.profile()))
                     .findFirst();
+            boolean holdsAll = old.isPresent() && empty.canHold(old.get().plannedBytes);
             for (int group = 0; old.isPresent() && group < SlotGroups.GROUPS; group++) {
-                if (layout.has(group, old.get()) && layout.fits(group, empty)) {
+                if (layout.has(group, old.get()) && (layout.fits(group, empty) || holdsAll && lacksVoter(group))) {
                     layout.move(group, old.get(), empty);
                 }
             }

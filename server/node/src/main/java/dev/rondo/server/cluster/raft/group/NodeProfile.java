@@ -1,5 +1,7 @@
 package dev.rondo.server.cluster.raft.group;
 
+import dev.rondo.server.keyspace.MemoryUse;
+
 /**
  * What the {@link GroupPlanner} must know of a node.
  *
@@ -10,4 +12,9 @@ package dev.rondo.server.cluster.raft.group;
 public record NodeProfile(String zone, int weight, long capacityBytes, boolean isCache) {
     /** Stands for a node that was never heard. */
     public static final NodeProfile UNKNOWN = new NodeProfile("", 1, 0, false);
+
+    /** The size of all groups when writes have filled the node. */
+    long fullBytes() {
+        return MemoryUse.withTolerance(capacityBytes / MemoryUse.WATERMARK_PERCENT * 100);
+    }
 }

@@ -25,6 +25,12 @@ class RaftLogBudgetTest {
     }
 
     @Test
+    void aNearlyFullHeapKeepsNoLogForAVoterThatIsAway() {
+        assertTrue(budget.mayAwaitVoters(17 * MB));
+        assertFalse(budget.mayAwaitVoters(16 * MB));
+    }
+
+    @Test
     void largeCheckpointsAreRarerWhileHalfOfTheBudgetIsFree() {
         assertEquals(8 * MB, budget.maxGroupBytes(32 * MB, false, 10 * MB));
         assertEquals(20 * MB, budget.maxGroupBytes(32 * MB, false, 40 * MB));

@@ -152,6 +152,28 @@ class GroupPlacementTest {
     }
 
     @Test
+    void anEmptyNodeReplacesAFullOneWhole() {
+        for (State state : List.of(State.AWAY, State.GONE)) {
+            cluster = new SimulatedGroups("aaa");
+            Arrays.fill(cluster.bytes, CAPACITY / 58);
+            cluster.set(3, state);
+            long empty = cluster.add("a");
+
+            assertEquals(64, cluster.settle());
+            assertEquals(List.of(0L, 64L), List.of(voting(3), voting(empty)));
+        }
+    }
+
+    @Test
+    void survivorsStayBelowTheWatermarkAlthoughAllGroupsWouldFitTheLimit() {
+        cluster = new SimulatedGroups("aaaa");
+        Arrays.fill(cluster.bytes, CAPACITY / 60);
+        cluster.set(4, State.GONE);
+        cluster.settle();
+        assertEquals(List.of(60L, 60L, 60L), List.of(voting(1), voting(2), voting(3)));
+    }
+
+    @Test
     void groupsShrinkWithTheClusterAndKeepTheirLastVoter() {
         cluster = new SimulatedGroups("aaaa");
         for (int node = 4; node > 0; node--) {

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Groups that follow the planner step by step, each at its own pace. Each step checks that the group keeps its quorum,
- * and that no copy takes a node above its watermark.
+ * and that no copy takes a node above its watermark, or above its limit if a voter is missing.
  */
 final class SimulatedGroups {
     static final long CAPACITY = 100_000;
@@ -76,7 +76,10 @@ final class SimulatedGroups {
                     learners.add(member);
                     copies++;
                     NodeProfile profile = nodes.get(member.node()).profile();
-                    assertTrue(profile.isCache() || bytesOn(member.node()) <= profile.capacityBytes(), "watermark");
+                    boolean lacksVoter =
+                            voters.stream().filter(running()::contains).count() < wantedVoters;
+                    long mostBytes = lacksVoter ? profile.fullBytes() : profile.capacityBytes();
+                    assertTrue(profile.isCache() || bytesOn(member.node()) <= mostBytes, "watermark");
                 }
                 case PROMOTE -> assertTrue(learners.remove(member) && voters.add(member));
                 case REMOVE -> assertTrue(learners.remove(member) || voters.remove(member));

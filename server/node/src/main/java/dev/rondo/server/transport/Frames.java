@@ -18,9 +18,11 @@ final class Frames {
     private Frames() {}
 
     static void addCodec(ChannelPipeline pipeline, int maxBytes) {
-        pipeline.addLast(
-                new LengthFieldBasedFrameDecoder(Integer.BYTES + maxBytes, 0, Integer.BYTES, 0, Integer.BYTES),
-                new LengthFieldPrepender(Integer.BYTES));
+        pipeline.addLast(decoder(maxBytes), new LengthFieldPrepender(Integer.BYTES));
+    }
+
+    static LengthFieldBasedFrameDecoder decoder(int maxBytes) {
+        return new LengthFieldBasedFrameDecoder(Integer.BYTES + maxBytes, 0, Integer.BYTES, 0, Integer.BYTES);
     }
 
     static void removeCodec(ChannelPipeline pipeline) {

@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
 final class MessageSender {
     private static final Logger log = LoggerFactory.getLogger(MessageSender.class);
 
+    /** Frames are added to a write until it has this size. */
+    private static final int BATCH_BYTES = 16 * 1024;
+
     private static final long CHECK_MS = 500;
 
     /** Silence is counted in checks, so a process that stood still does not blame the other node. */
@@ -105,7 +108,7 @@ final class MessageSender {
         queuedBytes.addAndGet(message.readableBytes());
         unwritten.add(message);
         if (connection != null) {
-            connection.write();
+            connection.writeSoon();
         } else if (state == State.IDLE) {
             connect();
         }
@@ -137,8 +140,7 @@ final class MessageSender {
         }
         state = State.OPEN;
         connection = new Connection(channel);
-        Frames.addCodec(channel.pipeline(), Frames.MAX_HANDSHAKE_BYTES);
-        channel.pipeline().addLast(connection);
+        channel.pipeline().addLast(Frames.decoder(Frames.MAX_HANDSHAKE_BYTES), connection);
         connection.write();
     }
 
@@ -170,10 +172,13 @@ final class MessageSender {
         }
     }
 
-    /** Drops the messages that are not written yet, and all later ones. */
+    /** Drops the messages that can't be written now, and all later ones. */
     void close() {
         Transport.execute(loop, () -> {
             Connection last = connection;
+            if (last != null) {
+                last.write();
+            }
             state = State.CLOSED;
             connection = null;
             discard(unwritten, unwritten.size());
@@ -188,6 +193,7 @@ final class MessageSender {
     private final class Connection extends SimpleChannelInboundHandler<ByteBuf> {
         private final Channel channel;
         private int offset; // in the first unwritten message
+        private boolean isWriteDue;
         private boolean isCheckDue;
         private int silentChecks;
 
@@ -195,22 +201,34 @@ final class MessageSender {
             this.channel = channel;
         }
 
+        /** Writes after the tasks that wait on the loop. So a busy loop makes fewer, larger writes, and catches up. */
+        void writeSoon() {
+            if (!isWriteDue) {
+                isWriteDue = Transport.execute(loop, this::write);
+            }
+        }
+
         void write() {
+            isWriteDue = false;
             if (peer.isCut(LinkCut.OUTGOING)) {
                 fail(Transport.LINK_IS_CUT);
                 return;
             }
             while (connection == this && channel.isWritable() && !unwritten.isEmpty()) {
-                channel.write(nextFrame()).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+                ByteBuf batch = channel.alloc().ioBuffer();
+                while (batch.readableBytes() < BATCH_BYTES && !unwritten.isEmpty()) {
+                    addFrame(batch);
+                }
+                channel.write(batch).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
             }
             channel.flush();
             scheduleCheck();
         }
 
-        private ByteBuf nextFrame() {
+        private void addFrame(ByteBuf batch) {
             ByteBuf message = unwritten.element();
             int length = Math.min(Frames.MAX_BYTES, message.readableBytes() - offset);
-            ByteBuf frame = message.retainedSlice(offset, length);
+            batch.writeInt(length).writeBytes(message, offset, length);
             offset += length;
             if (length < Frames.MAX_BYTES) {
                 peer.sentMessages.increment();
@@ -223,13 +241,12 @@ final class MessageSender {
                     discard(unwritten, 1);
                 }
             }
-            return frame;
         }
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
             if (channel.isWritable()) {
-                loop.execute(this::write); // not inside a flush, and after the other channels of the loop
+                writeSoon(); // not inside a flush, and after the other channels of the loop
             }
         }
 

@@ -241,7 +241,7 @@ public final class ClusterService implements AutoCloseable {
      * @param timer repeats a task on one thread, and asks for the period in milliseconds after each run
      */
     public void renewAllowances(BiConsumer<LongSupplier, Runnable> timer) {
-        timer.accept(allowances::periodMs, () -> allowances.tick(table, reachable()));
+        timer.accept(allowances::periodMs, () -> allowances.tick(table, this::reachable));
     }
 
     /** Sends the requests that wait for a slot through all gates again. */

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -73,9 +74,9 @@ final class WriteAllowances {
     }
 
     /** Measures and reports, if there is news. One thread must call it after each {@link #periodMs}. */
-    void tick(SlotTable table, List<Member> reachable) {
+    void tick(SlotTable table, Supplier<List<Member>> reachable) {
         if (isDue(table)) {
-            measure(table, reachable).forEach(bus);
+            measure(table, reachable.get()).forEach(bus);
         }
     }
 

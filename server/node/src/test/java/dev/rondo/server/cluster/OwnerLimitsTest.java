@@ -110,7 +110,7 @@ class OwnerLimitsTest {
 
     private void exchange() {
         nowNs += TimeUnit.MILLISECONDS.toNanos(100);
-        nodes.forEach(node -> node.allowances.tick(table(1).build(), members));
+        nodes.forEach(node -> node.allowances.tick(table(1).build(), () -> members));
     }
 
     private void assertKeysAfterEvictions(Integer... bySlot) {
@@ -171,7 +171,7 @@ class OwnerLimitsTest {
     void aSlotDoesNotCountForItsOldAndItsNewPrimary() {
         small.limit(200, ALLKEYS_LRU);
         small.hold(0, Slot.Role.PRIMARY, 100);
-        small.allowances.tick(table(2).owners(0, ids(1, 0)).owners(4, ids(0, 1)).build(), members);
+        small.allowances.tick(table(2).owners(0, ids(1, 0)).owners(4, ids(0, 1)).build(), () -> members);
         assertKeysAfterEvictions(100, 100, 100, 100);
     }
 

@@ -63,7 +63,7 @@ class WriteAllowancesTest {
     @BeforeEach
     void exchange() {
         nowNs += WriteAllowances.REPEAT_NS;
-        nodes.forEach(node -> node.allowances.tick(table, members));
+        nodes.forEach(node -> node.allowances.tick(table, () -> members));
     }
 
     private boolean mayWrite(int megabytes) {

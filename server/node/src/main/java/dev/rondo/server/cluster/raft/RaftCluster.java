@@ -144,7 +144,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Tells messages of different clusters apart; 0 while this node does not belong to one. */
     private volatile long clusterMark;
 
-    private final AtomicBoolean isTickDue = new AtomicBoolean();
+    private final AtomicBoolean isAnnouncementDue = new AtomicBoolean();
     private volatile boolean isKnown; // whether every group has a leader
     private volatile boolean isRetiring;
     /** The groups in which this node is silent because it is stuck, a bit for each. They elect other leaders. */
@@ -414,7 +414,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
-    private void tick() {
+    private void sendHeartbeat() {
         GroupHost running = host;
         Heartbeat own = running == null
                 ? NOTHING
@@ -426,6 +426,17 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 .build();
         plans.heard(service.self().id(), status);
         sendToAll(PeerSender.Kind.HEARTBEAT, status.toByteArray());
+    }
+
+    private void announceLeaders() {
+        isAnnouncementDue.set(false);
+        sendHeartbeat();
+        publishTable();
+    }
+
+    private void tick() {
+        GroupHost running = host;
+        sendHeartbeat();
         if (isRetiring) {
             peerTable.retires(PeerTable.number(service.self().id()));
             sendToAll(PeerSender.Kind.RETIRING, new byte[0]);
@@ -795,12 +806,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final class SlotEvents implements SlotStateMachine.Listener {
         @Override
         public void leaderChanged() {
-            if (!isTickDue.getAndSet(true)) {
+            if (!isAnnouncementDue.getAndSet(true)) {
                 try {
-                    timer.execute(() -> {
-                        isTickDue.set(false);
-                        Guard.run(log, "The new leader can't be announced", RaftCluster.this::tick);
-                    });
+                    timer.execute(() ->
+                            Guard.run(log, "The new leader can't be announced", RaftCluster.this::announceLeaders));
                 } catch (RejectedExecutionException e) {
                     log.debug("The node stops", e);
                 }

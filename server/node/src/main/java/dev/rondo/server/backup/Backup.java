@@ -46,10 +46,10 @@ public final class Backup {
     private static final int MAX_BROKEN_ROUNDS = 3;
 
     /** Slots of one node. {@code keys} is 0 until they are taken. */
-    private record Share(SnapshotLink link, BitSet slots, long keys) {}
+    private record NodeSlots(SnapshotLink link, BitSet slots, long keys) {}
 
     private interface Task<T> {
-        T run(Share share) throws IOException;
+        T run(NodeSlots source) throws IOException;
     }
 
     private final ClusterLinks links;
@@ -149,51 +149,51 @@ public final class Backup {
     private void round(List<LinkedNode> nodes) throws IOException, InterruptedException {
         isRoundLost = false;
         BitSet unserved = missing();
-        List<Share> shares = new ArrayList<>();
+        List<NodeSlots> sources = new ArrayList<>();
         for (LinkedNode node : nodes) {
             needsCommonCut |= node.status().needsCommonCut();
             BitSet slots = (BitSet) node.status().served().clone();
             slots.and(unserved);
             unserved.andNot(slots);
             if (!slots.isEmpty()) {
-                shares.add(new Share(node.link(), slots, 0));
+                sources.add(new NodeSlots(node.link(), slots, 0));
             }
         }
         if (needsCommonCut && !unserved.isEmpty()) {
             return;
         }
-        List<Share> taken = needsCommonCut ? takeAtCommonCut(shares) : onAll(shares, this::takeShare);
+        List<NodeSlots> taken = needsCommonCut ? takeAtCommonCut(sources) : onAll(sources, this::takeSnapshot);
         keysDone.set(parts.stream().mapToLong(Part::keys).sum());
-        long total = keysDone.get() + taken.stream().mapToLong(Share::keys).sum();
-        onAll(taken, share -> parts.add(stream(share, total)));
+        long total = keysDone.get() + taken.stream().mapToLong(NodeSlots::keys).sum();
+        onAll(taken, source -> parts.add(stream(source, total)));
     }
 
     /** Each step ends on all nodes before the next one begins. */
-    private List<Share> takeAtCommonCut(List<Share> shares) throws IOException, InterruptedException {
-        onAll(shares, share -> share.link.call(SnapshotStep.HOLD));
-        List<Share> taken = onAll(shares, this::takeShare);
-        onAll(shares, share -> share.link.call(SnapshotStep.CONFIRM));
-        onAll(shares, share -> share.link.call(SnapshotStep.RELEASE));
+    private List<NodeSlots> takeAtCommonCut(List<NodeSlots> sources) throws IOException, InterruptedException {
+        onAll(sources, source -> source.link.call(SnapshotStep.HOLD));
+        List<NodeSlots> taken = onAll(sources, this::takeSnapshot);
+        onAll(sources, source -> source.link.call(SnapshotStep.CONFIRM));
+        onAll(sources, source -> source.link.call(SnapshotStep.RELEASE));
         return taken;
     }
 
-    private Share takeShare(Share wanted) throws IOException {
+    private NodeSlots takeSnapshot(NodeSlots wanted) throws IOException {
         String[] reply = Ascii.string(wanted.link.call(SnapshotStep.TAKE, SlotRanges.format(wanted.slots)))
                 .split(" ", 2);
         BitSet slots = SlotRanges.parse(reply[1]);
         if (slots.isEmpty() || needsCommonCut && !slots.equals(wanted.slots)) {
-            throw new UnavailableException("slots have moved, or a script or transaction keeps them");
+            throw new UnavailableException("slots have moved");
         }
-        return new Share(wanted.link, slots, Long.parseLong(reply[0]));
+        return new NodeSlots(wanted.link, slots, Long.parseLong(reply[0]));
     }
 
-    private Part stream(Share share, long totalKeys) throws IOException {
+    private Part stream(NodeSlots source, long totalKeys) throws IOException {
         String file = "part-" + files.incrementAndGet() + ".rdb";
         MessageDigest digest = BackupManifest.newDigest();
         long bytes = 0;
         long keys = 0;
         try (BackupStore.Upload upload = store.create(folder + file)) {
-            for (byte[] piece = read(share); piece.length > 0; piece = read(share)) {
+            for (byte[] piece = read(source); piece.length > 0; piece = read(source)) {
                 int length = piece.length - Long.BYTES;
                 upload.write(piece, Long.BYTES, length);
                 digest.update(piece, Long.BYTES, length);
@@ -204,28 +204,28 @@ public final class Backup {
             }
             upload.commit();
         }
-        return new Part(file, bytes, share.keys, HexFormat.of().formatHex(digest.digest()), share.slots);
+        return new Part(file, bytes, source.keys, HexFormat.of().formatHex(digest.digest()), source.slots);
     }
 
-    private byte[] read(Share share) throws IOException {
+    private byte[] read(NodeSlots source) throws IOException {
         if (isRoundLost) {
             throw new UnavailableException("another file has failed");
         }
-        return share.link.call(SnapshotStep.READ);
+        return source.link.call(SnapshotStep.READ);
     }
 
     /**
-     * Runs a task for all shares side by side, unless the round is lost. Returns the results of the available nodes.
+     * Runs a task for all sources side by side, unless the round is lost. Returns the results of the available nodes.
      */
-    private <T> List<T> onAll(List<Share> shares, Task<T> task) throws IOException, InterruptedException {
+    private <T> List<T> onAll(List<NodeSlots> sources, Task<T> task) throws IOException, InterruptedException {
         List<T> results = new ArrayList<>();
         if (isRoundLost) {
             return results;
         }
         CompletionService<T> running = new ExecutorCompletionService<>(threads);
-        shares.forEach(share -> running.submit(() -> task.run(share)));
+        sources.forEach(source -> running.submit(() -> task.run(source)));
         IOException fatal = null;
-        for (int i = 0; i < shares.size(); i++) {
+        for (int i = 0; i < sources.size(); i++) {
             try {
                 results.add(running.take().get());
             } catch (ExecutionException e) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the nodes of one cluster and keeps links to them. Goes on if the first node dies. For one thread. */
 public final class ClusterLinks implements AutoCloseable {
     /** A node that has answered. */
-    public record LinkedNode(String address, SnapshotLink link, NodeStatus status) {}
+    public record LinkedNode(String address, SnapshotLink link, BackupSourceStatus status) {}
 
     private final SnapshotLink.Opener opener;
     private final Set<String> known = new LinkedHashSet<>();
@@ -62,7 +62,7 @@ public final class ClusterLinks implements AutoCloseable {
     private LinkedNode open(String address) throws IOException {
         SnapshotLink link = opener.open(address);
         try {
-            NodeStatus status = NodeStatus.decode(link.call(SnapshotStep.STATUS));
+            BackupSourceStatus status = BackupSourceStatus.decode(link.call(SnapshotStep.STATUS));
             if (cluster != null && !cluster.equals(status.cluster())) { // it may have restarted alone, with empty slots
                 throw new UnavailableException(address + " belongs to another cluster");
             }

@@ -2,7 +2,7 @@ package dev.rondo.server.backup;
 
 /** The steps of {@code RONDO SNAPSHOT}, in their order. Each reply is one bulk string. */
 public enum SnapshotStep {
-    /** Returns a {@link NodeStatus}. */
+    /** Returns a {@link BackupSourceStatus}. */
     STATUS,
     /** For a common cut: holds back new transactions over several slots, and waits for the running ones. */
     HOLD,

@@ -1,5 +1,6 @@
 package dev.rondo.server.backup;
 
+import java.util.ArrayList;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -177,14 +178,15 @@ class BackupTest {
 
     @Test
     void aSlotIsNeverTakenInTheMiddleOfAScript() throws Exception {
-        String script = "redis.call('SET', '{a}begun', 1) for i = 1, 2e7 do end redis.call('SET', '{a}ended', 1)";
+        String script = "redis.call('SET', '{a}begun', 1) for i = 1, 2e7 do end redis.call('SET', '{a}ended', 1)"
+                + " redis.call('SET', 'other slot', 1)";
         try (RondoServer node = RondoServer.builder().start();
                 Jedis client = client(node.port());
                 SnapshotLink link = link(node.port())) {
             CompletableFuture<Object> running = CompletableFuture.supplyAsync(() -> client.eval(script, 1, "a"));
             await().until(() ->
-                    NodeStatus.decode(link.call(SnapshotStep.STATUS)).keys() > 0);
-            assertEquals(Set.of("{a}begun", "{a}ended"), keysOf(take(node.port(), "whole")));
+                    BackupSourceStatus.decode(link.call(SnapshotStep.STATUS)).keys() > 0);
+            assertEquals(Set.of("{a}begun", "{a}ended", "other slot"), keysOf(take(node.port(), "whole")));
             running.get();
         }
     }
@@ -267,6 +269,18 @@ class BackupTest {
             Files.write(file, good);
         }
         assertDoesNotThrow(verify);
+    }
+
+    @Test
+    void onlyAFolderWithFilesOfABackupCountsAsAnIncompleteOne() throws IOException {
+        for (String file : List.of("lost+found/part-1.rdb", "notes/todo.txt", "killed/part-1.rdb.7.tmp")) {
+            Files.createDirectories(folder.resolve(file).getParent());
+            Files.createFile(folder.resolve(file));
+        }
+        List<String> problems = new ArrayList<>();
+
+        assertEquals(List.of(), StoredBackup.list(store(), problems::add));
+        assertEquals(List.of(folder.resolve("killed") + " is not a complete backup: it has no manifest"), problems);
     }
 
     @Test

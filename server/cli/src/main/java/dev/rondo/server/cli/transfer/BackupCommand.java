@@ -74,7 +74,7 @@ public final class BackupCommand {
         List<StoredBackup> found =
                 store.list("").contains(BackupManifest.FILE) ? List.of() : StoredBackup.list(store, problems::add);
         if (!problems.isEmpty()) { // the user may mean this one
-            throw new IOException(problems.get(0));
+            throw new IOException(problems.get(0) + ". To use another backup, name its folder");
         }
         return found.isEmpty() ? List.of(StoredBackup.open(store, "")) : found;
     }

@@ -2,7 +2,7 @@ package dev.rondo.server.cli.transfer;
 
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.ClusterLinks.LinkedNode;
-import dev.rondo.server.backup.NodeStatus;
+import dev.rondo.server.backup.BackupSourceStatus;
 import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.backup.store.StoredBackup;
@@ -144,10 +144,10 @@ public final class Restore {
 
     /** Evictions lose keys without an error. So can a failover, except with Raft. */
     private static void checkUndisturbed(List<LinkedNode> before, List<LinkedNode> after) throws IOException {
-        Map<String, NodeStatus> now = new HashMap<>();
+        Map<String, BackupSourceStatus> now = new HashMap<>();
         after.forEach(node -> now.put(node.status().run(), node.status()));
         for (LinkedNode node : before) {
-            NodeStatus status = now.get(node.status().run());
+            BackupSourceStatus status = now.get(node.status().run());
             if (status == null && !node.status().needsCommonCut()) {
                 throw new IOException(node.address() + " has stopped meanwhile, and may have lost keys");
             }
@@ -184,7 +184,7 @@ public final class Restore {
             slotBytes[KeySlot.of(key)] += scale.bytes();
         }
 
-        void checkDatabases(String address, NodeStatus status) throws IOException {
+        void checkDatabases(String address, BackupSourceStatus status) throws IOException {
             if (lastDatabase >= status.databases()) {
                 throw new IOException(
                         "the backup has keys in database " + lastDatabase + ", which " + address + " does not have");
@@ -192,7 +192,7 @@ public final class Restore {
         }
 
         /** Assumes the worst case, in which the backup has none of the present keys. */
-        void checkMemory(String address, NodeStatus status) throws IOException {
+        void checkMemory(String address, BackupSourceStatus status) throws IOException {
             long bytes =
                     status.held().stream().mapToLong(slot -> slotBytes[slot]).sum();
             if (bytes > status.roomBytes()) {

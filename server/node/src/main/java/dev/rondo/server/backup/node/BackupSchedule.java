@@ -1,5 +1,6 @@
 package dev.rondo.server.backup.node;
 
+import dev.rondo.server.jvm.Guard;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.backup.Backup;
@@ -80,12 +81,14 @@ public final class BackupSchedule implements AutoCloseable {
                 newest = now;
             }
             return intervalMs - Math.max(0, System.currentTimeMillis() - newest.toEpochMilli());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             if (!isClosed) {
                 sessions.stats.failures.increment();
-                log.error(
-                        "The scheduled backup has failed: {}",
-                        e instanceof IOException ? e.getMessage() : e.toString());
+                if (e instanceof IOException) {
+                    log.error("The scheduled backup has failed: {}", e.getMessage());
+                } else {
+                    Guard.tell(log, "The scheduled backup has failed", e);
+                }
             }
             return Math.min(intervalMs, RETRY_MS);
         }
@@ -98,7 +101,13 @@ public final class BackupSchedule implements AutoCloseable {
             log.info("Backed up {} keys to {}", backup.manifest().keys(), backup.location());
             Backup.announce(links, backup.manifest());
         }
-        Retention.apply(store, config.get(Config.BACKUP_KEEP), time);
+        try {
+            Retention.apply(store, config.get(Config.BACKUP_KEEP), time);
+        } catch (IOException e) {
+            if (!isClosed) {
+                log.warn("Old backups can't be deleted: {}", e.getMessage());
+            }
+        }
     }
 
     private SnapshotLink open(String address) throws IOException {

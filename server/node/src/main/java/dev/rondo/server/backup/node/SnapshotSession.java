@@ -195,6 +195,9 @@ final class SnapshotSession implements SnapshotLink {
         ServedSnapshot taken = slots.isEmpty()
                 ? ServedSnapshot.takeAll(databases, owner.source)
                 : ServedSnapshot.take(databases, owner.source, SlotRanges.parse(slots), this::markMoment);
+        if (taken == null) {
+            throw new UnavailableException("a script or transaction keeps a slot");
+        }
         snapshot = taken;
         if (owner.isInDoubt()) {
             throw new UnavailableException("other nodes may have replaced this one");

@@ -1,6 +1,6 @@
 package dev.rondo.server.backup.node;
 
-import dev.rondo.server.backup.NodeStatus;
+import dev.rondo.server.backup.BackupSourceStatus;
 import dev.rondo.server.backup.SnapshotStep;
 import dev.rondo.server.backup.UnavailableException;
 import dev.rondo.server.client.Client;
@@ -139,7 +139,7 @@ public final class SnapshotSessions {
                 .isOver(System.nanoTime(), node.get().clock().nowMs());
     }
 
-    NodeStatus status(boolean withTls) {
+    BackupSourceStatus status(boolean withTls) {
         Databases databases = node.get().databases();
         BitSet served = new BitSet();
         BitSet held = new BitSet();
@@ -149,7 +149,7 @@ public final class SnapshotSessions {
         }
         MemoryUse memory = databases.memory();
         long roomBytes = memory.limitBytes() - memory.storedBytes();
-        return new NodeStatus(
+        return new BackupSourceStatus(
                 cluster == null ? "" : cluster.id(),
                 run,
                 cluster == null ? List.of() : cluster.peers(withTls),

@@ -100,7 +100,7 @@ public final class Retention {
     private static void delete(BackupStore store, String folder) throws IOException {
         store.delete(folder + BackupManifest.FILE);
         for (String file : store.list(folder)) {
-            if (file.matches("(part-\\d+\\.rdb|manifest)(\\.\\d+\\.tmp)?")) {
+            if (StoredBackup.isBackupFile(file)) {
                 store.delete(folder + file);
             }
         }

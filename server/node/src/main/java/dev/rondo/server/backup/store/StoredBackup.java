@@ -22,6 +22,9 @@ import java.util.function.LongConsumer;
  * @param folder its folder in the store
  */
 public record StoredBackup(BackupStore store, String folder, BackupManifest manifest) {
+    /** Many volumes have this folder, and only root can read it. */
+    private static final String LOST_AND_FOUND = "lost+found/";
+
     /** Reads the manifest in a folder. */
     public static StoredBackup open(BackupStore store, String folder) throws IOException {
         String path = folder + BackupManifest.FILE;
@@ -35,13 +38,15 @@ public record StoredBackup(BackupStore store, String folder, BackupManifest mani
     /**
      * The backups in the folders of a store, the oldest first.
      *
-     * @param problems gets a sentence for each other folder
+     * @param problems gets a sentence for each incomplete, damaged or unreadable backup
      */
     public static List<StoredBackup> list(BackupStore store, Consumer<String> problems) throws IOException {
         List<StoredBackup> all = new ArrayList<>();
         for (String name : store.list("")) {
             try {
-                if (name.endsWith("/")) {
+                if (name.endsWith("/")
+                        && !name.equals(LOST_AND_FOUND)
+                        && store.list(name).stream().anyMatch(StoredBackup::isBackupFile)) {
                     all.add(open(store, name));
                 }
             } catch (IOException e) {
@@ -50,6 +55,11 @@ public record StoredBackup(BackupStore store, String folder, BackupManifest mani
         }
         all.sort(Comparator.comparing(each -> each.manifest.time()));
         return all;
+    }
+
+    /** Whether a backup has files with this name, finished or not. */
+    static boolean isBackupFile(String name) {
+        return name.matches("(part-\\d+\\.rdb|manifest)(\\.\\d+\\.tmp)?");
     }
 
     public String location() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.snapshot;
 
+import org.jspecify.annotations.Nullable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
@@ -81,11 +82,11 @@ public final class ServedSnapshot implements AutoCloseable {
 
     /**
      * Takes the wanted slots that this node serves. If scripts use some of them, new requests wait for up to 0.2 s.
-     * Slots that are still busy then are left out.
      *
      * @param moment gets the slots of each attempt while they are locked. The last call counts. Must not block
+     * @return null if a slot is still busy then. Its script may go on to write to any of the other slots
      */
-    public static ServedSnapshot take(
+    public static @Nullable ServedSnapshot take(
             Databases databases, SnapshotSource source, BitSet wanted, Consumer<BitSet> moment)
             throws InterruptedException {
         if (source.history() == null) {
@@ -102,12 +103,15 @@ public final class ServedSnapshot implements AutoCloseable {
                         .toList();
                 boolean isLast = System.nanoTime() - startNs > MAX_PAUSE_NS
                         || busy.stream().anyMatch(ServedSnapshot::isOverdue);
-                if (isLast || busy.isEmpty()) {
+                if (busy.isEmpty()) {
                     ServedSnapshot taken = new ServedSnapshot(databases, source, wanted, moment);
-                    if (isLast || !taken.lacksBusySlots) {
+                    if (!taken.lacksBusySlots) {
                         return taken;
                     }
                     taken.close();
+                }
+                if (isLast) {
+                    return null;
                 }
                 source.pauseRequests(true);
                 Thread.sleep(1);
@@ -129,10 +133,9 @@ public final class ServedSnapshot implements AutoCloseable {
         all.set(0, KeySlot.SLOTS);
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             ServedSnapshot taken = take(databases, source, all, slots -> {});
-            if (!taken.lacksBusySlots) {
+            if (taken != null) {
                 return taken;
             }
-            taken.close();
             Thread.sleep(RETRY_MS);
         }
         throw new IOException("a script or transaction keeps a slot for too long");

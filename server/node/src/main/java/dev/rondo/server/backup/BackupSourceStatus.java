@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param keys the number of keys in the served slots
  * @param roomBytes what its data leaves of its memory limit
  */
-public record NodeStatus(
+public record BackupSourceStatus(
         String cluster,
         String run,
         List<String> peers,
@@ -47,12 +47,12 @@ public record NodeStatus(
                 "evicted_keys:" + evictedKeys));
     }
 
-    static NodeStatus decode(byte[] reply) throws IOException {
+    static BackupSourceStatus decode(byte[] reply) throws IOException {
         Properties fields = new Properties();
         fields.load(new ByteArrayInputStream(reply));
         UnaryOperator<String> field = name -> fields.getProperty(name, "");
         try {
-            return new NodeStatus(
+            return new BackupSourceStatus(
                     field.apply("cluster"),
                     field.apply("run"),
                     Stream.of(field.apply("peers").split(" "))

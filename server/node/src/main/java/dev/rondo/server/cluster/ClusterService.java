@@ -140,7 +140,7 @@ public final class ClusterService implements AutoCloseable {
             Consumer<Slot> slotLeft) {
         this.watchdog = watchdog;
         this.self = self;
-        this.upgrade = new ClusterUpgrade(versionStore);
+        this.upgrade = new ClusterUpgrade(versionStore, task -> tasks.after(0, task));
         this.transport = new Transport(Identity.of(self), this::transportAddress);
         this.directMessages = new DirectMessages(transport, this::authority);
         this.keyspace = keyspace;
@@ -200,7 +200,7 @@ public final class ClusterService implements AutoCloseable {
         }
         acceptance.await(bus);
         keepFirstTable.run();
-        tasks.repeat(() -> upgrade.retry(bus::execute), RETRY_MS);
+        tasks.repeat(upgrade::catchUp, RETRY_MS);
         tasks.repeat(authority::retry, RETRY_MS);
         tasks.repeat(clientRouting::lookWhoIsGone, RETRY_MS);
         tasks.repeat(this::reportMemory, MEMORY_PERIOD_MS);
@@ -371,11 +371,6 @@ public final class ClusterService implements AutoCloseable {
     /** Says which formats this node may send and write. Before the join, it is the version of the data folder. */
     public ClusterVersion version() {
         return upgrade.version();
-    }
-
-    /** Adds an action that runs on the membership thread after {@link #version} has risen. It must not block. */
-    public void whenVersionRises(Runnable action) {
-        upgrade.whenRisen(action);
     }
 
     /** The newest slot table. */

@@ -33,23 +33,22 @@ public final class ClusterUpgrade {
     }
 
     private final Store store;
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final Executor background;
     private final RateLimitedWarning failures =
             new RateLimitedWarning(log, "failed attempts to keep the cluster version in the data folder");
     private volatile @Nullable ClusterVersion kept;
     private volatile ClusterVersion wanted = ClusterVersion.OLDEST;
+    private boolean hasJoined; // confined to the membership thread
 
-    ClusterUpgrade(Store store) {
+    /** @param background one thread that may wait for the disk */
+    ClusterUpgrade(Store store, Executor background) {
+        this.background = background;
         this.store = store;
         this.kept = store.versionAtStart();
     }
 
     ClusterVersion version() {
         return requireNonNullElse(kept, ClusterVersion.OLDEST);
-    }
-
-    void whenRisen(Runnable listener) {
-        listeners.add(listener);
     }
 
     /** Makes the bus report the version of the folder, and refuse older releases. */
@@ -63,10 +62,23 @@ public final class ClusterUpgrade {
 
     /** Takes the version of a table that names this node. Only for the membership thread. */
     void follow(ClusterVersion next) {
-        wanted = next;
+        if (next.allows(wanted)) {
+            wanted = next;
+        }
+        if (!hasJoined) { // the rest of the start depends on the version
+            hasJoined = true;
+            catchUp();
+        } else if (isBehind()) {
+            background.execute(this::catchUp);
+        }
+    }
+
+    /** Writes the version if the folder lacks it. The background thread repeats this, because the disk can fail. */
+    void catchUp() {
         if (!isBehind()) {
             return;
         }
+        ClusterVersion next = wanted;
         try {
             store.keep(next);
         } catch (IOException e) {
@@ -77,18 +89,7 @@ public final class ClusterUpgrade {
             log.info(
                     "The upgrade is finished: the cluster version is {}. Older releases are refused from now on", next);
         }
-        boolean hasRisen = !version().allows(next);
         kept = next;
-        if (hasRisen) {
-            listeners.forEach(Runnable::run);
-        }
-    }
-
-    /** Tries again if the disk has failed. */
-    void retry(Executor membershipThread) {
-        if (isBehind()) {
-            membershipThread.execute(() -> follow(wanted));
-        }
     }
 
     private boolean isBehind() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.LinkHeaders;
@@ -159,16 +160,16 @@ final class Admission {
         }
         boolean writes = spec.is(Flag.WRITE)
                 || execution.isExec(spec) && client.transaction().writes();
-        return writes && !isHandedOver(spec, arguments) || spec.is(Flag.HEALTH_CHECK) ? storage.refusal() : null;
+        return writes && !isHandedOver(client, spec, arguments) || spec.is(Flag.HEALTH_CHECK) ? storage.refusal() : null;
     }
 
     /** Whether other nodes serve all that a request can write. Then the client must learn of them, not of the disk. */
-    private boolean isHandedOver(CommandSpec spec, byte[][] arguments) {
+    private boolean isHandedOver(Client client, CommandSpec spec, byte[][] arguments) {
         Keyspace keyspace = node.databases().get(0);
-        byte[][] keys = spec.hasKeys() ? spec.keys(arguments) : null;
-        return keys == null || keys.length == 0
-                ? keyspace.slots().stream().noneMatch(Slot::isPrimary)
-                : !keyspace.slot(KeySlot.of(keys[0])).isPrimary();
+        List<byte[]> keys = execution.isExec(spec) ? client.transaction().keys() : spec.keysOrNone(arguments);
+        return keys.isEmpty()
+                ? keyspace.tally().slots(KeyCounts.Holding.SERVED) == 0
+                : !keyspace.slot(KeySlot.of(keys.get(0))).isPrimary();
     }
 
     /** The error for a write that is too large, alone or with those of its transaction; null if it may run. */

@@ -9,8 +9,8 @@ import java.util.Map;
 
 /**
  * Passes a client's changes of users, settings, functions and scripts on to the cluster. The client's reply then {@link
- * Client#awaitConfirmation waits} for the other nodes. No method blocks. The checks throw a {@code CommandException}.
- * Thread-safe.
+ * Client#awaitConfirmation waits} for the other nodes. No method waits for a disk or a node, but a change takes a lock
+ * and copies the index of its section of the state. The checks throw a {@code CommandException}. Thread-safe.
  */
 public interface SharedState {
     /** For a server without a cluster. */

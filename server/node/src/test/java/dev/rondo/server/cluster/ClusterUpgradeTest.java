@@ -1,5 +1,7 @@
 package dev.rondo.server.cluster;
 
+import java.util.ArrayList;
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.membership.ClusterVersion;
@@ -7,33 +9,50 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class ClusterUpgradeTest {
-    private boolean isDiskFull = true;
-    private int rises;
+    private final List<Runnable> background = new ArrayList<>();
+    private final ClusterUpgrade upgrade = new ClusterUpgrade(new Disk(), background::add);
+    private boolean isDiskFull;
+
+    private final class Disk implements ClusterUpgrade.Store {
+        @Override
+        public ClusterVersion versionAtStart() {
+            return ClusterVersion.V1;
+        }
+
+        @Override
+        public void keep(ClusterVersion version) throws IOException {
+            if (isDiskFull) {
+                throw new IOException("No space left on device");
+            }
+        }
+    }
 
     @Test
     void aNodeUsesANewVersionOnlyWhenItsFolderHasItAndNeverGoesBack() {
-        ClusterUpgrade upgrade = new ClusterUpgrade(new ClusterUpgrade.Store() {
-            @Override
-            public ClusterVersion versionAtStart() {
-                return ClusterVersion.V1;
-            }
-
-            @Override
-            public void keep(ClusterVersion version) throws IOException {
-                if (isDiskFull) {
-                    throw new IOException("No space left on device");
-                }
-            }
-        });
-        upgrade.whenRisen(() -> rises++);
-
+        isDiskFull = true;
         upgrade.follow(ClusterVersion.V2);
         assertEquals(ClusterVersion.V1, upgrade.version());
 
         isDiskFull = false;
-        upgrade.retry(Runnable::run);
+        upgrade.catchUp();
         upgrade.follow(ClusterVersion.V1);
+        upgrade.catchUp();
         assertEquals(ClusterVersion.V2, upgrade.version());
-        assertEquals(1, rises);
+    }
+
+    @Test
+    void aNodeHasTheVersionOfItsFirstTableAtOnce() {
+        upgrade.follow(ClusterVersion.V2);
+        assertEquals(ClusterVersion.V2, upgrade.version());
+    }
+
+    @Test
+    void laterTablesDoNotWaitForTheDisk() {
+        upgrade.follow(ClusterVersion.V1);
+        upgrade.follow(ClusterVersion.V2);
+        assertEquals(ClusterVersion.V1, upgrade.version());
+
+        background.forEach(Runnable::run);
+        assertEquals(ClusterVersion.V2, upgrade.version());
     }
 }

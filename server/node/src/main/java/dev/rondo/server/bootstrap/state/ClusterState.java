@@ -171,11 +171,11 @@ public final class ClusterState implements SharedState, AutoCloseable {
         Requirement requirement = new Requirement.Revocations(document -> entries.entrySet().stream()
                 .allMatch(each ->
                         UserEntries.hasRevocations(document.get(StateKind.USER, each.getKey()), each.getValue())));
-        holdReply(
-                client,
-                thread.confirm(requirement)
-                        .thenApply(reason ->
-                                users.isAnyOverruled(entries) ? "a change on another node has replaced it" : reason));
+        client.awaitConfirmation(thread.confirm(requirement)
+                .thenApply(reason -> users.isAnyOverruled(entries)
+                        ? unconfirmedError(
+                                "a change on another node has replaced it", "Check ACL GETUSER and repeat the command.")
+                        : errorFor(reason)));
     }
 
     @Override
@@ -230,10 +230,14 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void scriptLoaded(Client client, String sha1, byte[] body) {
-        if (store.document().get(StateKind.SCRIPT, sha1) == null) {
+        StateEntry known = store.document().get(StateKind.SCRIPT, sha1);
+        if (known == null) {
             ByteString text = ByteString.copyFrom(body);
             code.follow(store.update(document -> document.with(
                     StateKind.SCRIPT, Map.of(sha1, StateEntry.of(store.nextVersion(StateKind.SCRIPT), text)))));
+        }
+        // A script that another client has just loaded, on any node, may still be on its way.
+        if (known == null || System.currentTimeMillis() - known.version() < BRIEF_WAIT_MS) {
             client.awaitConfirmation(briefConfirmation());
         }
     }
@@ -284,14 +288,18 @@ public final class ClusterState implements SharedState, AutoCloseable {
     }
 
     private void holdReply(Client client, CompletableFuture<String> outcome) {
-        client.awaitConfirmation(outcome.thenApply(reason -> {
-            if (reason.isEmpty()) {
-                return "";
-            }
-            unconfirmed.increment();
-            warning.happened(reason);
-            return "UNCONFIRMED The change was applied, but " + reason + ". It stays in effect and keeps spreading.";
-        }));
+        client.awaitConfirmation(outcome.thenApply(this::errorFor));
+    }
+
+    /** Empty for a confirmed change, which has no reason. */
+    private String errorFor(String reason) {
+        return reason.isEmpty() ? "" : unconfirmedError(reason, "It stays in effect and keeps spreading.");
+    }
+
+    private String unconfirmedError(String reason, String consequence) {
+        unconfirmed.increment();
+        warning.happened(reason);
+        return "UNCONFIRMED The change was applied, but " + reason + ". " + consequence;
     }
 
     /** Adds the metrics. Never blocks. */

@@ -1,5 +1,7 @@
 package dev.rondo.server.bootstrap.state;
 
+import java.util.stream.Stream;
+import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.acl.Account;
@@ -72,9 +74,9 @@ final class SharedUsers {
 
     /** See {@code SharedState.changeUsers}. Returns the entries of the users that the change is about. */
     Map<String, StateEntry> change(List<String> names, Runnable change) {
-        Map<String, User> before = byName();
+        Map<String, User> before = byName(names);
         change.run();
-        Map<String, User> after = byName();
+        Map<String, User> after = byName(names);
         Set<String> concerned = new HashSet<>(names);
         boolean isReload = names.isEmpty();
         if (isReload) {
@@ -97,8 +99,12 @@ final class SharedUsers {
         return entries;
     }
 
-    private Map<String, User> byName() {
-        return users.all().stream().collect(Collectors.toMap(User::name, user -> user));
+    /** Those of the named users that exist; all users if there are no names. */
+    private Map<String, User> byName(List<String> names) {
+        Stream<User> found = names.isEmpty()
+                ? users.all().stream()
+                : names.stream().distinct().map(users::find).filter(Objects::nonNull).map(Account::user);
+        return found.collect(Collectors.toMap(User::name, user -> user));
     }
 
     /** Whether a concurrent change has won against one of these entries. */

@@ -151,12 +151,12 @@ public final class MoveRules {
      * tables restore the balance.
      */
     List<NodeId> withReadySuccessor(int slot, int primary, List<NodeId> wanted) {
-        if (!isLeaving(primary) || hasReplica(failoverPolicy.indexOf(wanted.get(0)), primary, slot)) {
+        if (!isDraining(primary) || hasReplica(failoverPolicy.indexOf(wanted.get(0)), primary, slot)) {
             return wanted;
         }
         int successor = NOBODY;
         for (int i = 0; i < failoverPolicy.members().size(); i++) {
-            if (!isLeaving(i) && hasReplica(i, primary, slot) && (successor == NOBODY || wanted.contains(id(i)))) {
+            if (!isDraining(i) && hasReplica(i, primary, slot) && (successor == NOBODY || wanted.contains(id(i)))) {
                 successor = i;
             }
         }
@@ -179,7 +179,7 @@ public final class MoveRules {
     }
 
     /** Whether the member gives up the slots that it serves: it is stopping, unfit or leaving. */
-    boolean isLeaving(int index) {
+    boolean isDraining(int index) {
         return failoverPolicy.members().get(index).weight() == 0;
     }
 

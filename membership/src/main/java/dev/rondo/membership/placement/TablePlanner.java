@@ -337,7 +337,7 @@ public final class TablePlanner {
             List<NodeId> target = target(first, ideal);
             if (isBorn(first, target) || isReached(first, target)) {
                 table.owners(first, end, target, target);
-            } else if (isRefill(first, target) || moves.isLeaving(real[first])) {
+            } else if (isRefill(first, target) || moves.isDraining(real[first])) {
                 table.owners(first, end, moving(first, target), target);
             } else if (newest.isMoving(first)) {
                 budget -= end - first;

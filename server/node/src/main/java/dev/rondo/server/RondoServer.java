@@ -72,7 +72,7 @@ public final class RondoServer implements AutoCloseable {
     }
 
     /**
-     * Stops the node, which keeps its places in the cluster for away-timeout:
+     * Stops the node. Its slots stay assigned to it for away-timeout:
      *
      * <ol>
      *   <li>It hands over its slots, for at most leave-timeout. Meanwhile, it continues to serve clients.

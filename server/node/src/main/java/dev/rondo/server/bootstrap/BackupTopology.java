@@ -34,7 +34,7 @@ record BackupTopology(ClusterService cluster, @Nullable CommonCut commonCut) imp
                 .filter(each ->
                         each.address(false).equals(peer) || each.address(true).equals(peer))
                 .findAny()
-                .orElseThrow(() -> new UnavailableException(peer + " has left the cluster"));
+                .orElseThrow(() -> new UnavailableException(peer + " can't be reached"));
         ChannelOpener transport = new GatewayTopology(cluster).transportTo(member);
         return new RespLink(
                 peer, () -> RespClient.connect(transport, RespLink.TIMEOUT_MS), List.of("RONDO", "LINK", "BACKUP"));

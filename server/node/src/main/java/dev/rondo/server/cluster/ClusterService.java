@@ -637,7 +637,7 @@ public final class ClusterService implements AutoCloseable {
             }
             for (Member each : before) {
                 if (now.stream().noneMatch(other -> other.id().equals(each.id()))) {
-                    log.info("Node {} is gone; number of nodes: {}", each.address(), now.size());
+                    log.info("Node {} can't be reached; number of nodes: {}", each.address(), now.size());
                 }
             }
         }

@@ -123,8 +123,8 @@ public final class GracefulLeave {
         if (announced != next && announced != MemberState.LEAVING) {
             announced = next;
             log.info(
-                    "Leaving the cluster {}: {} slots to hand over",
-                    next == MemberState.LEAVING ? "for good" : "for a restart",
+                    "{}: {} slots to hand over",
+                    next == MemberState.LEAVING ? "Leaving the cluster for good" : "Stopping",
                     served());
             cluster.bus().setState(next);
         }
@@ -168,7 +168,7 @@ public final class GracefulLeave {
             }
             if (nowNs - reportedNs > REPORT_NS) {
                 reportedNs = nowNs;
-                log.info("Leaving the cluster: {}", remainder());
+                log.info("Handing over: {}", remainder());
             }
             if (hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
                 return "it was told to leave now";

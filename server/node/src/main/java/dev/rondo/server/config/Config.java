@@ -323,7 +323,7 @@ public final class Config {
     public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", 60, integer(0, 86_400)));
     /** Maximum number of slots that move for balance at once. */
     public static final Directive<Integer> REBALANCE_SLOTS = add(inTable("rebalance-slots", 1024, integer(1, 16_384)));
-    /** Seconds that a stopped or failed node keeps its places before other nodes take them. */
+    /** Seconds that slots stay assigned to a stopped or failed node before other nodes replace it. */
     public static final Directive<Integer> AWAY_TIMEOUT = add(inTable("away-timeout", 300, integer(0, 604_800)));
     /** Bytes per second that a node sends in full syncs; 0 = as much as one thread sends in half of its time. */
     public static final Directive<Long> COPY_RATE = add(live("copy-rate", 0L, anyBytes()));

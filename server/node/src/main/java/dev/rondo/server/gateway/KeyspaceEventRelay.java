@@ -120,7 +120,7 @@ final class KeyspaceEventRelay {
             Source source = each.next();
             if (source.link.isClosed() || !present.contains(Identity.of(source.link.member))) {
                 each.remove();
-                source.link.close("it has left the cluster");
+                source.link.close("it is down or cut off");
             }
         }
         boolean isComplete = true;

@@ -272,7 +272,7 @@ final class Router {
         Set<Identity> reachable = topology.members().stream().map(Identity::of).collect(Collectors.toSet());
         for (Link link : new ArrayList<>(all)) {
             if (!reachable.contains(Identity.of(link.member))) {
-                link.close("it has left the cluster");
+                link.close("it is down or cut off");
             }
         }
         for (Deque<Link> links : idle.values()) {

@@ -7,10 +7,10 @@ import { ask } from './resp.js';
 
 const MAX_DIFFERENCES = 8;
 
-export async function sendAway(name) {
-  if (await confirmed(`Send ${name} away?`,
+export async function removeNode(name) {
+  if (await confirmed(`Remove ${name} from the cluster?`,
     'The node hands over its slots and ends. Clients notice nothing. Only its machine can start it again.',
-    'Send away')) {
+    'Remove')) {
     await ask(self, 'CLUSTER', 'LEAVE', name);
     notify(`${name} hands over its slots.`);
   }

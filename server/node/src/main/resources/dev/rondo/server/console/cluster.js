@@ -184,7 +184,7 @@ function primaries(ranges) {
 }
 
 function forget(name) {
-  if (nodes.delete(name)) tell(`${label(name)} has left.`);
+  if (nodes.delete(name)) tell(`${label(name)} can't be reached.`);
 }
 
 // ---- events ----

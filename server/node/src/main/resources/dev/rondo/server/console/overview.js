@@ -1,6 +1,6 @@
 // The view of the cluster: ring, tables and buttons.
 
-import { breakLink, healLink, sendAway } from './actions.js';
+import { breakLink, healLink, removeNode } from './actions.js';
 import { colour, isPlain, nodes, news, obstacle, safety, self, slots, sorted, label, SLOTS } from './cluster.js';
 import { count, duration, element, find, many, match, size, svg, write } from './dom.js';
 
@@ -124,8 +124,8 @@ function health() {
 const cell = (name, kind = '') => element('td', { 'data-label': name, class: kind });
 
 function nodeRow({ name }) {
-  const button = element('button', { class: 'quiet', title: `Send ${name} away` }, 'Send away');
-  button.addEventListener('click', () => sendAway(name));
+  const button = element('button', { class: 'quiet', title: `Remove ${name} from the cluster` }, 'Remove');
+  button.addEventListener('click', () => removeNode(name));
   return element('tr', {},
     element('th', { scope: 'row' }, element('span', { class: `dot ${colour(name)}` }), element('span'),
       element('small')),

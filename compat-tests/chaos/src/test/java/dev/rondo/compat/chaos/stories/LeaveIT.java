@@ -72,7 +72,7 @@ class LeaveIT {
             leaver.terminate();
             Awaitility.await()
                     .atMost(AT_ONCE)
-                    .until(() -> impatient.command("INFO", "cluster").asText().contains("cluster_leaving:1"));
+                    .until(() -> impatient.command("INFO", "cluster").asText().contains("cluster_stopping:1"));
             leaver.terminate(); // a second signal changes nothing
             assertEquals(Reply.status("PONG"), impatient.command("PING"));
             impatient.queue(List.of("SHUTDOWN", "NOW"));
@@ -113,7 +113,7 @@ class LeaveIT {
         try (RondoCluster cluster = RondoCluster.start(3, "--leave-timeout", "0")) {
             ServerProcess leaver = cluster.node(0);
             assertEquals(0, leaver.stop());
-            assertFalse(leaver.output().contains("Leaving the cluster"), leaver.tail());
+            assertFalse(leaver.output().contains("slots to hand over"), leaver.tail());
             cluster.awaitServed();
         }
     }

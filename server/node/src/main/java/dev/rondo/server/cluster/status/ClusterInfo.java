@@ -19,21 +19,21 @@ import java.util.function.Supplier;
 public final class ClusterInfo {
     private final ClusterService cluster;
     private final Keyspace keyspace;
-    private final BooleanSupplier isLeaving;
+    private final BooleanSupplier isStopping;
     private final Supplier<String> commitMode;
     private final CommitStats commits;
 
     public ClusterInfo(
             ClusterService cluster,
             Keyspace keyspace,
-            BooleanSupplier isLeaving,
+            BooleanSupplier isStopping,
             Supplier<String> commitMode,
             CommitStats commits) {
         this.commitMode = commitMode;
         this.commits = commits;
         this.cluster = cluster;
         this.keyspace = keyspace;
-        this.isLeaving = isLeaving;
+        this.isStopping = isStopping;
     }
 
     /** Adds the sections, which replace those of a plain server. */
@@ -106,7 +106,7 @@ public final class ClusterInfo {
         Replication replication = cluster.replication();
         text.field("cluster_enabled", true)
                 .field("cluster_version", cluster.version().number())
-                .field("cluster_leaving", isLeaving.getAsBoolean())
+                .field("cluster_stopping", isStopping.getAsBoolean())
                 .field("cluster_withdrawals", cluster.withdrawals())
                 .field("cluster_slots_primary", slots.primary())
                 .field("cluster_slots_replica", slots.replica())

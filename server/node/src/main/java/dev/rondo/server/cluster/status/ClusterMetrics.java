@@ -47,7 +47,7 @@ public final class ClusterMetrics {
                 .gauge("rondo_cluster_nodes_reachable", "Nodes that this node can reach, with itself", reachable.size())
                 .gauge(
                         "rondo_cluster_nodes_away",
-                        "Nodes that are down and keep their places",
+                        "Nodes that are down and not replaced yet",
                         cluster.bus().table().away().size())
                 .gauge("rondo_cluster_epoch", "Number of the slot table; it grows with each change", table.epoch())
                 .gauge(

@@ -113,6 +113,7 @@ class SnapshotTest {
             assertEquals("OK", client.call("SET", "a", "1"));
             await(() -> client.call("SET", "a", "2") instanceof WireClient.Err error
                     && error.text().startsWith("MISCONF Redis is configured to save RDB snapshots"));
+            assertTrue(client.call("FLUSHDB").toString().contains("MISCONF"));
             assertTrue(client.call("EVAL", "return redis.pcall('set', 'a', '3')", "0")
                     .toString()
                     .contains("MISCONF"));

@@ -1,5 +1,6 @@
 package dev.rondo.server.acl;
 
+import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.resp.Ascii;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -13,11 +14,7 @@ public final class Passwords {
     private Passwords() {}
 
     public static String hash(byte[] password) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(password));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(password));
     }
 
     /** Whether the text has the form of a hash. */

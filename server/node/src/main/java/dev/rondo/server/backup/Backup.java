@@ -1,5 +1,6 @@
 package dev.rondo.server.backup;
 
+import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.backup.ClusterLinks.LinkedNode;
 import dev.rondo.server.backup.store.BackupManifest;
 import dev.rondo.server.backup.store.BackupManifest.Part;
@@ -189,7 +190,7 @@ public final class Backup {
 
     private Part stream(NodeSlots source, long totalKeys) throws IOException {
         String file = "part-" + files.incrementAndGet() + ".rdb";
-        MessageDigest digest = BackupManifest.newDigest();
+        MessageDigest digest = Sha256.newDigest();
         long bytes = 0;
         long keys = 0;
         try (BackupStore.Upload upload = store.create(folder + file)) {

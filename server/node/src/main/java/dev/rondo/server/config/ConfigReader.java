@@ -1,5 +1,6 @@
 package dev.rondo.server.config;
 
+import dev.rondo.server.file.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -169,7 +170,7 @@ public final class ConfigReader {
         try {
             lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            problems.add(new Problem(null, "the configuration file " + file + " can't be read: " + Secrets.reason(e)));
+            problems.add(new Problem(null, "the configuration file " + file + " can't be read: " + FileErrors.reason(e)));
             return;
         }
         follow(file.toString(), lines, depth);

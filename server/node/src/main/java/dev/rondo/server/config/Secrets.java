@@ -1,5 +1,6 @@
 package dev.rondo.server.config;
 
+import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.acl.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -109,20 +110,12 @@ public final class Secrets {
         try {
             text = new String(SecretFile.read(path), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new ConfigException(directive.name() + ": " + path + " can't be read: " + reason(e));
+            throw new ConfigException(directive.name() + ": " + path + " can't be read: " + FileErrors.reason(e));
         }
         List<String> lines = text.lines().toList();
         if (lines.size() != 1 || lines.get(0).isEmpty()) {
             throw new ConfigException(directive.name() + ": " + path + " must hold one line, the secret alone");
         }
         return lines.get(0);
-    }
-
-    /** Why a file can't be read, for an error message. */
-    public static String reason(IOException e) {
-        if (e instanceof NoSuchFileException) {
-            return "there is no such file";
-        }
-        return e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
     }
 }

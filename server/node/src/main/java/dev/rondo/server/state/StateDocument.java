@@ -1,5 +1,6 @@
 package dev.rondo.server.state;
 
+import dev.rondo.server.jvm.Sha256;
 import com.google.protobuf.ByteString;
 import dev.rondo.server.proto.StateProtos;
 import java.io.IOException;
@@ -160,12 +161,7 @@ public final class StateDocument {
 
     /** The same for equal documents. */
     ByteString digest() {
-        try {
-            return ByteString.copyFrom(
-                    MessageDigest.getInstance("SHA-256").digest(toProto().toByteArray()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return ByteString.copyFrom(Sha256.of(toProto().toByteArray()));
     }
 
     StateProtos.StateDocument toProto() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.admin;
 
+import static dev.rondo.server.cli.admin.Replies.field;
 import static dev.rondo.server.cli.admin.Replies.list;
 
 import java.io.IOException;
@@ -48,10 +49,6 @@ record CheckReply(boolean isSafe, List<String> reasons, String activity, List<No
                 list(field(reply, "reasons")).stream().map(String::valueOf).toList(),
                 text(reply, "activity"),
                 nodes);
-    }
-
-    private static Object field(List<Object> map, String name) {
-        return map.get(map.indexOf(name) + 1);
     }
 
     private static String text(List<Object> map, String name) {

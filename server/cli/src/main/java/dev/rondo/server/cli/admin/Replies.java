@@ -31,6 +31,11 @@ final class Replies {
         throw new IOException("the node's reply is not understood: " + reply);
     }
 
+    /** The value after a name in a list of names and values. */
+    static Object field(List<Object> map, String name) {
+        return map.get(map.indexOf(name) + 1);
+    }
+
     static List<Map<String, String>> maps(@Nullable Object reply) throws IOException {
         List<Map<String, String>> maps = new ArrayList<>();
         for (Object each : list(reply)) {

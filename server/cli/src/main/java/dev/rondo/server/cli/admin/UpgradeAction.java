@@ -20,12 +20,11 @@ final class UpgradeAction {
     private record Status(long version, long supported, String obstacle, List<Map<String, String>> nodes) {
         static Status of(@Nullable Object reply) throws IOException {
             List<Object> words = Replies.list(reply);
-            Function<String, Object> field = name -> words.get(words.indexOf(name) + 1);
             return new Status(
-                    (Long) field.apply("cluster-version"),
-                    (Long) field.apply("supported-version"),
-                    (String) field.apply("obstacle"),
-                    Replies.maps(field.apply("nodes")));
+                    (Long) Replies.field(words, "cluster-version"),
+                    (Long) Replies.field(words, "supported-version"),
+                    (String) Replies.field(words, "obstacle"),
+                    Replies.maps(Replies.field(words, "nodes")));
         }
     }
 

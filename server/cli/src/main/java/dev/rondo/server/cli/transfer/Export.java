@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.backup.Backup;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.store.BackupStore;
@@ -68,7 +69,7 @@ public final class Export {
         } catch (NoSuchFileException e) {
             err.println("rondo: there is no folder for " + path);
         } catch (IOException e) {
-            err.println("rondo: " + path + " was not written: " + Secrets.reason(e));
+            err.println("rondo: " + path + " was not written: " + FileErrors.reason(e));
         }
         return 1;
     }

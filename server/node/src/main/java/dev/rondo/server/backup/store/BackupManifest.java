@@ -1,5 +1,6 @@
 package dev.rondo.server.backup.store;
 
+import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -102,15 +103,6 @@ public record BackupManifest(Instant time, List<Part> parts) {
     }
 
     private static String checksum(String text) {
-        return HexFormat.of().formatHex(newDigest().digest(Ascii.bytes(text)));
-    }
-
-    /** The digest for {@link Part#sha256}. */
-    public static MessageDigest newDigest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(Ascii.bytes(text)));
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.backup.store;
 
+import dev.rondo.server.file.FileErrors;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.config.Secrets;
@@ -74,8 +75,7 @@ record FolderStore(Path root) implements BackupStore {
     }
 
     private static IOException failure(Path file, String verb, IOException cause) {
-        String reason = cause instanceof NotDirectoryException ? "it is not a folder" : Secrets.reason(cause);
-        return new IOException(file + " can't be " + verb + ": " + reason, cause);
+        return new IOException(file + " can't be " + verb + ": " + FileErrors.reason(cause), cause);
     }
 
     private static final class FileUpload implements Upload {

@@ -1,5 +1,6 @@
 package dev.rondo.server.backup.store;
 
+import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -83,7 +84,7 @@ public record StoredBackup(BackupStore store, String folder, BackupManifest mani
 
     private void read(BackupManifest.Part part, RdbValue.Decoder types, PartVisitor visitor) throws IOException {
         String path = folder + part.file();
-        MessageDigest digest = BackupManifest.newDigest();
+        MessageDigest digest = Sha256.newDigest();
         try (InputStream in = new DigestInputStream(store.read(path), digest)) {
             RdbFileReader.read(in, part.bytes(), types, visitor);
             if (in.read() >= 0

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.directives;
 
+import dev.rondo.server.file.FileErrors;
 import dev.rondo.membership.Member;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -215,6 +216,6 @@ public final class ConfiguredTls {
     }
 
     private static ConfigException unreadable(Directive<String> directive, Path file, IOException e) {
-        return new ConfigException(directive.name() + ": " + file + " can't be read: " + Secrets.reason(e));
+        return new ConfigException(directive.name() + ": " + file + " can't be read: " + FileErrors.reason(e));
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.recovery;
 
+import dev.rondo.server.backup.store.SlotRanges;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,13 +59,6 @@ public record RecoveryReport(
     }
 
     private static String describe(BitSet slots) {
-        StringJoiner ranges = new StringJoiner(", ", slots.cardinality() + " slots: ", "");
-        int first = slots.nextSetBit(0);
-        while (first >= 0) {
-            int last = slots.nextClearBit(first) - 1;
-            ranges.add(first == last ? Integer.toString(first) : first + "-" + last);
-            first = slots.nextSetBit(last + 1);
-        }
-        return ranges.toString();
+        return slots.cardinality() + " slots: " + SlotRanges.format(slots);
     }
 }

@@ -1,0 +1,20 @@
+package dev.rondo.server.jvm;
+
+import java.security.NoSuchAlgorithmException;
+import java.security.MessageDigest;
+/** SHA-256 without a checked exception. */
+public final class Sha256 {
+    private Sha256() {}
+
+    public static byte[] of(byte[] bytes) {
+        return newDigest().digest(bytes);
+    }
+
+    public static MessageDigest newDigest() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+}

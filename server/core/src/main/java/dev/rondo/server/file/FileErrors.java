@@ -1,9 +1,10 @@
 package dev.rondo.server.file;
 
-import java.nio.file.NotDirectoryException;
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
-import java.io.IOException;
+import java.nio.file.NotDirectoryException;
+
 /** Words for failed file operations. */
 public final class FileErrors {
     private FileErrors() {}

@@ -1,7 +1,8 @@
 package dev.rondo.server.jvm;
 
-import java.security.NoSuchAlgorithmException;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
 /** SHA-256 without a checked exception. */
 public final class Sha256 {
     private Sha256() {}

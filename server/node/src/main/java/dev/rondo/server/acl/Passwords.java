@@ -3,7 +3,6 @@ package dev.rondo.server.acl;
 import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.resp.Ascii;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.backup;
 
-import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.backup.ClusterLinks.LinkedNode;
 import dev.rondo.server.backup.store.BackupManifest;
 import dev.rondo.server.backup.store.BackupManifest.Part;
@@ -8,6 +7,7 @@ import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.Progress;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.ByteBuffer;

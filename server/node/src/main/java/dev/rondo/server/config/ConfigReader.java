@@ -170,7 +170,8 @@ public final class ConfigReader {
         try {
             lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            problems.add(new Problem(null, "the configuration file " + file + " can't be read: " + FileErrors.reason(e)));
+            problems.add(
+                    new Problem(null, "the configuration file " + file + " can't be read: " + FileErrors.reason(e)));
             return;
         }
         follow(file.toString(), lines, depth);

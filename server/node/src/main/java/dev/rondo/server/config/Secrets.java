@@ -1,11 +1,9 @@
 package dev.rondo.server.config;
 
-import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.acl.SecretFile;
+import dev.rondo.server.file.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

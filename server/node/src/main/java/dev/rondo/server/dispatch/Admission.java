@@ -1,6 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.LinkHeaders;
@@ -12,6 +11,7 @@ import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotTransactions;
 import dev.rondo.server.eviction.Evictor;
+import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
@@ -160,7 +160,9 @@ final class Admission {
         }
         boolean writes = spec.is(Flag.WRITE)
                 || execution.isExec(spec) && client.transaction().writes();
-        return writes && !isHandedOver(client, spec, arguments) || spec.is(Flag.HEALTH_CHECK) ? storage.refusal() : null;
+        return writes && !isHandedOver(client, spec, arguments) || spec.is(Flag.HEALTH_CHECK)
+                ? storage.refusal()
+                : null;
     }
 
     /** Whether other nodes serve all that a request can write. Then the client must learn of them, not of the disk. */

@@ -1,11 +1,9 @@
 package dev.rondo.server.state;
 
-import dev.rondo.server.jvm.Sha256;
 import com.google.protobuf.ByteString;
+import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.proto.StateProtos;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

@@ -1,11 +1,11 @@
 package dev.rondo.server.cluster;
 
-import java.util.ArrayList;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.membership.ClusterVersion;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterUpgradeTest {

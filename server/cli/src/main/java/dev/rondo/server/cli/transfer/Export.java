@@ -1,11 +1,10 @@
 package dev.rondo.server.cli.transfer;
 
-import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.backup.Backup;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.StoredBackup;
-import dev.rondo.server.config.Secrets;
+import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.persistence.snapshot.SnapshotWriter;
 import dev.rondo.server.rdb.DumpPayload;

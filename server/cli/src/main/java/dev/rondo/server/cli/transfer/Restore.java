@@ -1,8 +1,8 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.backup.BackupSourceStatus;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.ClusterLinks.LinkedNode;
-import dev.rondo.server.backup.BackupSourceStatus;
 import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.backup.store.StoredBackup;

@@ -1,6 +1,5 @@
 package dev.rondo.server.backup.node;
 
-import dev.rondo.server.jvm.Guard;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.backup.Backup;
@@ -11,6 +10,7 @@ import dev.rondo.server.backup.store.Progress;
 import dev.rondo.server.backup.store.Retention;
 import dev.rondo.server.backup.store.StoredBackup;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.metrics.Metrics;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,8 +5,6 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,9 +1,8 @@
 package dev.rondo.server.backup.store;
 
-import dev.rondo.server.file.FileErrors;
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.server.config.Secrets;
+import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.file.Folders;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +12,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;

@@ -1,12 +1,11 @@
 package dev.rondo.server.bootstrap.directives;
 
-import dev.rondo.server.file.FileErrors;
 import dev.rondo.membership.Member;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
-import dev.rondo.server.config.Secrets;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.tls.ClientTls;

@@ -1,7 +1,5 @@
 package dev.rondo.server.bootstrap.state;
 
-import java.util.stream.Stream;
-import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.acl.Account;
@@ -25,8 +23,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,7 +103,11 @@ final class SharedUsers {
     private Map<String, User> byName(List<String> names) {
         Stream<User> found = names.isEmpty()
                 ? users.all().stream()
-                : names.stream().distinct().map(users::find).filter(Objects::nonNull).map(Account::user);
+                : names.stream()
+                        .distinct()
+                        .map(users::find)
+                        .filter(Objects::nonNull)
+                        .map(Account::user);
         return found.collect(Collectors.toMap(User::name, user -> user));
     }
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.persistence.snapshot;
 
-import org.jspecify.annotations.Nullable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
@@ -21,6 +20,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The function libraries and the slots that this node serves, at one moment, as a plain RDB file. It has no replicas,

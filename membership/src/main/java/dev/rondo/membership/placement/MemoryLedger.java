@@ -35,7 +35,7 @@ final class MemoryLedger {
                     placement.hasReturned(Identity.of(live.members().get(member)));
             refilled.set(
                     member,
-                    hasReturned && placedBytes(member) <= live.memory(member).toleratedBytes());
+                    hasReturned && placedBytes(member) <= live.memory(member).refillBytes());
         }
     }
 
@@ -60,7 +60,7 @@ final class MemoryLedger {
 
     /**
      * Whether the slots keep the member below its watermark. A member that only catches up may go up to its limit, as
-     * the missed writes could have. So may a member that returns empty, if all its places fit.
+     * the missed writes could have. So may a member that returns empty, if all its places fit, also on its disk.
      */
     boolean fits(int member, int first, int end) {
         MemoryReport memory = live.memory(member);
@@ -69,9 +69,11 @@ final class MemoryLedger {
         boolean catchesUp = held.isOutdated(first)
                 || held.restored().has(first)
                 || missing <= memory.slotSizes().bytes(first, end);
-        long mostBytes = catchesUp ? memory.limitBytes() : memory.watermarkBytes();
-        if (refilled.get(member) && hasPlace(member, first)) {
+        long mostBytes = memory.watermarkBytes();
+        if (catchesUp) {
             mostBytes = memory.toleratedBytes();
+        } else if (refilled.get(member) && hasPlace(member, first)) {
+            mostBytes = memory.refillBytes();
         }
         return !memory.isKnown() || missing == 0 || expectedBytes[member] + missing <= mostBytes;
     }

@@ -58,6 +58,7 @@ public final class SimulatedCluster {
         MemberState state = MemberState.UP;
         SlotSizes sizes = SlotSizes.EMPTY;
         long limitBytes;
+        long diskBytes = Long.MAX_VALUE;
         boolean evicts;
         /** While this is true, the node refuses each slot that it is told to fetch. */
         boolean refuses;
@@ -80,11 +81,13 @@ public final class SimulatedCluster {
 
         MemoryReport memory() {
             SlotSizes held = SlotSizes.of(slot -> primary.get(slot) || inSync.get(slot) ? sizes.bytes(slot) : 0);
-            return new MemoryReport(limitBytes, watermarkBytes(), held.bytes(0, SLOTS), evicts, held, refused);
+            long toleratedBytes = limitBytes + limitBytes / 32;
+long refillBytes = Math.min(toleratedBytes, diskBytes);
+return new MemoryReport(limitBytes, toleratedBytes, refillBytes, watermarkBytes(), held.bytes(0, SLOTS), evicts, held, refused);
         }
 
         long watermarkBytes() {
-            return limitBytes * 85 / 100;
+            return Math.min(limitBytes * 85 / 100, diskBytes);
         }
 
         private void fetch(int slot, Node from) {
@@ -208,7 +211,12 @@ public final class SimulatedCluster {
     }
 
     Node join(Member member, long limitBytes, boolean evicts) {
+        return join(member, limitBytes, evicts, Long.MAX_VALUE);
+    }
+
+    private Node join(Member member, long limitBytes, boolean evicts, long diskBytes) {
         Node node = new Node(member);
+        node.diskBytes = diskBytes;
         node.sizes = sizes;
         node.limitBytes = limitBytes;
         node.evicts = evicts;
@@ -240,7 +248,7 @@ public final class SimulatedCluster {
         Member old = dead.member;
         Member member = new Member(
                 old.id(), random.nextLong(), old.host(), old.port(), old.busPort(), old.zone(), old.weight());
-        return join(member, dead.limitBytes, dead.evicts);
+        return join(member, dead.limitBytes, dead.evicts, dead.diskBytes);
     }
 
     /** The node asks to be emptied. */
@@ -296,7 +304,7 @@ public final class SimulatedCluster {
             }
         }
         boolean hasReturned = next.placement().hasReturned(Identity.of(node.member));
-        long mostBytes = hasReturned ? node.memory().toleratedBytes() : node.watermarkBytes();
+        long mostBytes = hasReturned ? node.memory().refillBytes() : node.watermarkBytes();
         assertFalse(getsMore && ownedBytes > mostBytes, "above the watermark: " + ownedBytes);
     }
 

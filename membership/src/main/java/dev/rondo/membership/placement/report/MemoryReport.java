@@ -8,6 +8,8 @@ import java.util.BitSet;
  * How full a node is. Immutable; any thread.
  *
  * @param limitBytes the limit for all data of the node, replicas included; 0 if it is unknown
+ * @param toleratedBytes what a full node may hold. Writes pass the limit a little, because primaries learn of it late
+ * @param refillBytes how far the node may be filled when it returns empty: the same, unless its disk takes less
  * @param watermarkBytes how far new replicas may fill the node
  * @param usedBytes what counts against the limit now
  * @param evicts whether keys are evicted to make room
@@ -16,12 +18,11 @@ import java.util.BitSet;
  *     at least until the node follows a table in which it is not an owner of the slot
  */
 public record MemoryReport(
-        long limitBytes, long watermarkBytes, long usedBytes, boolean evicts, SlotSizes slotSizes, BitSet refused) {
+        long limitBytes, long toleratedBytes, long refillBytes, long watermarkBytes, long usedBytes, boolean evicts, SlotSizes slotSizes, BitSet refused) {
 
     /** For a member that is silent or runs an older release. The planner assumes that it has room. */
-    public static final MemoryReport UNKNOWN = new MemoryReport(0, 0, 0, false, SlotSizes.EMPTY, new BitSet());
+    public static final MemoryReport UNKNOWN = new MemoryReport(0, 0, 0, 0, 0, false, SlotSizes.EMPTY, new BitSet());
 
-    private static final int TOLERANCE_DIVISOR = 32;
 
     /** Copies the set. */
     public MemoryReport {
@@ -32,14 +33,9 @@ public record MemoryReport(
         return limitBytes > 0;
     }
 
-    /** What a full node may hold. Writes pass the limit a little, because other primaries learn of it late. */
-    public long toleratedBytes() {
-        return limitBytes + Math.min(limitBytes / TOLERANCE_DIVISOR, Long.MAX_VALUE - limitBytes);
-    }
-
     PlacementProtos.Memory toProto() {
         var proto = PlacementProtos.Memory.newBuilder()
-                .setLimitBytes(limitBytes)
+                .setLimitBytes(limitBytes).setToleratedBytes(toleratedBytes).setRefillBytes(refillBytes)
                 .setWatermarkBytes(watermarkBytes)
                 .setUsedBytes(usedBytes)
                 .setEvicts(evicts)
@@ -52,7 +48,7 @@ public record MemoryReport(
 
     static MemoryReport fromProto(PlacementProtos.Memory proto) {
         return new MemoryReport(
-                proto.getLimitBytes(),
+                proto.getLimitBytes(), proto.getToleratedBytes(), proto.getRefillBytes(),
                 proto.getWatermarkBytes(),
                 proto.getUsedBytes(),
                 proto.getEvicts(),

@@ -2,6 +2,8 @@ package dev.rondo.server.bootstrap;
 
 import static java.util.Objects.requireNonNullElse;
 
+import java.nio.file.Path;
+import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
@@ -77,6 +79,10 @@ final class StartSequence {
         users.load();
         if (join != null) {
             join.state().open(node, users);
+            if (config.get(Config.APPEND_ONLY)) { // the first report decides how far this node is filled
+                DiskCapacity disk = join.cluster().diskCapacity();
+                disk.measureNow(Path.of(config.get(Config.DIR)), node.databases().memory());
+            }
         }
         liveConfig.start();
         try {

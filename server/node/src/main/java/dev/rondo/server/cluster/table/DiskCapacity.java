@@ -34,13 +34,14 @@ public final class DiskCapacity {
         if (folder == null) {
             bytes = Long.MAX_VALUE;
         } else if (measuring == null || !measuring.isAlive()) {
-            measuring = new Thread(() -> read(folder, memory), "disk-capacity");
+            measuring = new Thread(() -> measureNow(folder, memory), "disk-capacity");
             measuring.setDaemon(true);
             measuring.start();
         }
     }
 
-    private void read(Path folder, MemoryUse memory) {
+    /** Like {@link #measure}, but waits for the disk. */
+    public void measureNow(Path folder, MemoryUse memory) {
         try {
             // Further data is appended once, and a rewrite writes all data again.
             bytes = Files.getFileStore(folder).getUsableSpace() / 2 + memory.storedBytes() / 2;

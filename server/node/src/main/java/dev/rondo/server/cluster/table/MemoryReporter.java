@@ -31,6 +31,8 @@ public final class MemoryReporter {
         long limitBytes = memory.nominalLimitBytes();
         MemoryReport report = new MemoryReport(
                 limitBytes,
+MemoryUse.withTolerance(limitBytes),
+refillBytes(),
                 watermarkBytes(),
                 memory.storedBytes(),
                 evicts(),
@@ -48,7 +50,12 @@ public final class MemoryReporter {
                 || evicts() != known.evicts()
                 || Math.abs(memory.storedBytes() - known.usedBytes()) > stepBytes
                 || Math.abs(watermarkBytes() - known.watermarkBytes()) > stepBytes
+                || Math.abs(refillBytes() - known.refillBytes()) > stepBytes
                 || !refusedSlots().equals(known.refused());
+    }
+
+    private long refillBytes() {
+        return Math.min(MemoryUse.withTolerance(memory.nominalLimitBytes()), diskBytes.getAsLong());
     }
 
     private long watermarkBytes() {

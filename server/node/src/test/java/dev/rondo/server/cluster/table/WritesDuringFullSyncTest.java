@@ -183,6 +183,7 @@ class WritesDuringFullSyncTest {
     void aSmallDiskLowersTheReportedWatermark() {
         MemoryReporter reporter = new MemoryReporter(replica.keyspace, replica.replication.refusedSyncs(), () -> 100);
         assertEquals(100, reporter.report().watermarkBytes());
+        assertEquals(100, reporter.report().refillBytes());
         assertFalse(reporter.hasNews());
     }
 

@@ -42,10 +42,15 @@ public final class Admin {
                 .defaultValue(DEFAULT_NODE)
                 .description("the node to talk to; default: " + DEFAULT_NODE)
                 .build());
+        spec.addOption(OptionSpec.builder("--user")
+                .type(String.class)
+                .paramLabel("NAME")
+                .description("the user to log in as; default: default")
+                .build());
         spec.addOption(OptionSpec.builder("--password")
                 .type(String.class)
                 .paramLabel("PASSWORD")
-                .description("the node's requirepass; default: the variable REDISCLI_AUTH, which other users can't see")
+                .description("default: the variable REDISCLI_AUTH, which other users can't see")
                 .build());
         TLS.addTo(spec);
         actions().forEach(action -> spec.addSubcommand(action.spec().name(), action.spec()));
@@ -59,13 +64,14 @@ public final class Admin {
             return 1;
         }
         String node = options.matchedOptionValue("--node", DEFAULT_NODE);
+        String user = options.matchedOptionValue("--user", "default");
         String password = options.matchedOptionValue("--password", System.getenv("REDISCLI_AUTH"));
         String name = options.subcommand().commandSpec().name();
         Action action = actions().stream()
                 .filter(each -> each.spec().name().equals(name))
                 .findAny()
                 .orElseThrow();
-        try (Session session = new Session(out, node, password, TLS.read(options))) {
+        try (Session session = new Session(out, node, user, password, TLS.read(options))) {
             action.body().run(session, options.subcommand());
             return 0;
         } catch (RespClient.ReplyException e) {

@@ -21,8 +21,12 @@ record CheckReply(boolean isSafe, List<String> reasons, String activity, List<No
         boolean hasStayed(Node before) {
             return id.equals(before.id)
                     && incarnation.equals(before.incarnation)
-                    && !incarnation.equals("0")
+                    && hasReported()
                     && !isStopping;
+        }
+
+        boolean hasReported() {
+            return !incarnation.equals("0");
         }
 
         boolean hasName(String name) {

@@ -12,13 +12,15 @@ final class Session implements AutoCloseable {
 
     private final PrintStream out;
     private final String address;
+    private final String user;
     private final @Nullable String password;
     private final @Nullable ClientTls tls;
     private @Nullable RespClient client;
 
-    Session(PrintStream out, String address, @Nullable String password, @Nullable ClientTls tls) {
+    Session(PrintStream out, String address, String user, @Nullable String password, @Nullable ClientTls tls) {
         this.out = out;
         this.address = address;
+        this.user = user;
         this.password = password;
         this.tls = tls;
     }
@@ -54,7 +56,7 @@ final class Session implements AutoCloseable {
         RespClient opened = RespClient.connect(node.substring(0, colon), port, TIMEOUT_MS, tls);
         if (password != null) {
             try {
-                opened.command("AUTH", password);
+                opened.command("AUTH", user, password);
             } catch (IOException e) {
                 opened.close();
                 throw e;

@@ -117,11 +117,17 @@ final class StopActions {
         }
         warn(session, before);
         List<CheckReply.Node> nodes = name.isEmpty() ? before.nodes() : List.of(before.node(name));
+        for (CheckReply.Node node : nodes) {
+            if (name.isEmpty() && !node.hasReported()) {
+                throw new IOException("no node was restarted, because " + node.address()
+                        + " does not answer. Start or remove it first, or name the node to restart.");
+            }
+        }
         for (int i = 0; i < nodes.size(); i++) {
             CheckReply.Node node = CheckReply.ask(session).node(nodes.get(i).id());
             CheckReply.Node next = nodes.get(Math.min(i + 1, nodes.size() - 1));
             long startNs = System.nanoTime();
-            stop(session, "RONDO", "RESTART", node, isForced);
+            stop(session, "RONDO", "RESTART", node.id(), isForced);
             session.out().println(node.address() + " restarts.");
             await(
                     deadlineNs(waitS),
@@ -152,7 +158,7 @@ final class StopActions {
         CheckReply before = CheckReply.ask(session);
         String name = Action.node(options);
         if (before.nodes().stream().noneMatch(each -> each.hasName(name))) { // only Raft groups may still know it
-            session.command("CLUSTER", "LEAVE", name);
+            stop(session, "CLUSTER", "LEAVE", name, options.hasMatchedOption("--force"));
             await(
                     deadlineNs(waitS),
                     name + " is still a voter after " + waitS + " s.",
@@ -163,7 +169,7 @@ final class StopActions {
         CheckReply.Node node = before.node(name);
         boolean isOwn = node.id().equals(session.command("CLUSTER", "MYID"));
         warn(session, before);
-        stop(session, "CLUSTER", "LEAVE", node, options.hasMatchedOption("--force"));
+        stop(session, "CLUSTER", "LEAVE", node.id(), options.hasMatchedOption("--force"));
         session.out().println(node.address() + " hands over what it has.");
         await(
                 deadlineNs(waitS),
@@ -205,12 +211,12 @@ final class StopActions {
         }
     }
 
-    private static void stop(Session session, String command, String subcommand, CheckReply.Node node, boolean isForced)
+    private static void stop(Session session, String command, String subcommand, String node, boolean isForced)
             throws IOException {
         if (isForced) {
-            session.command(command, subcommand, node.id(), "FORCE");
+            session.command(command, subcommand, node, "FORCE");
         } else {
-            session.command(command, subcommand, node.id());
+            session.command(command, subcommand, node);
         }
     }
 

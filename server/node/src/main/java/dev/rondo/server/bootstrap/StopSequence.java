@@ -61,14 +61,11 @@ final class StopSequence {
     private final HeapMeter heap;
     private final HeapWatch heapWatch;
     private final Watchdog watchdog;
+    private final Departure departure;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Runnable afterwards = () -> {};
     private volatile Supplier<@Nullable String> restartRefusal = () -> "It runs inside another program.";
-    private volatile boolean wantsRestart;
-    /** Does the handover for the newest request to restart or leave. Changed under the monitor of this. */
-    private volatile @Nullable Thread departure;
-
     private volatile int exitCode;
     private volatile @Nullable String stopReason; // null unless the node has stopped by itself
 
@@ -103,6 +100,11 @@ final class StopSequence {
         this.heap = heap;
         this.heapWatch = new HeapWatch(node.databases().memory(), this::stopOutOfHeap);
         this.watchdog = watchdog;
+        this.departure = new Departure(raft, gracefulLeave, this::leaveTimeoutMs, this::close);
+    }
+
+    private long leaveTimeoutMs() {
+        return config.get(Config.LEAVE_TIMEOUT) * MS_PER_S;
     }
 
     /** Whether the stop has begun. */
@@ -152,7 +154,7 @@ final class StopSequence {
 
     /** Whether the stop, or the handover before a restart or leave, has begun. */
     boolean isStopping() {
-        return departure != null || isClosing();
+        return departure.hasBegun() || isClosing();
     }
 
     /** See {@link NodeLifecycle#allowRestart}. */
@@ -171,11 +173,11 @@ final class StopSequence {
      */
     void restart(boolean isForced) {
         log.info("The node restarts, as an operator has asked");
-        depart(() -> isForced || raft != null || requireNonNull(gracefulLeave).handOverAll(), true);
+        departure.restart(isForced);
     }
 
     boolean wantsRestart() {
-        return wantsRestart;
+        return departure.wantsRestart();
     }
 
     /**
@@ -184,50 +186,7 @@ final class StopSequence {
      * @param isForced whether the node stops after leave-timeout although slots still depend on it
      */
     void leave(boolean isForced) {
-        depart(() -> retire(isForced), false);
-    }
-
-    private boolean retire(boolean isForced) {
-        GracefulLeave handover = requireNonNull(gracefulLeave);
-        long timeoutMs = isForced ? config.get(Config.LEAVE_TIMEOUT) * MS_PER_S : Long.MAX_VALUE;
-        boolean isFree = raft != null ? raft.retire(timeoutMs) : handover.leave(timeoutMs);
-        if (!isFree && isForced) {
-            log.warn("The node is forced to leave while slots depend on it");
-            handover.hurry();
-        }
-        return isFree || isForced;
-    }
-
-    /** Runs a handover on a new thread. The node stops if it returns true, and otherwise takes its places back. */
-    private synchronized void depart(BooleanSupplier handover, boolean restarts) {
-        Thread thread = new Thread(
-                () -> {
-                    if (endDeparture(handover.getAsBoolean(), restarts)) {
-                        close();
-                    }
-                },
-                "leave");
-        departure = thread;
-        thread.start();
-    }
-
-    /** Returns whether the caller must stop the node. A newer request, or a stop, overrules the caller's request. */
-    private synchronized boolean endDeparture(boolean mayStop, boolean restarts) {
-        if (isClosing() || !Thread.currentThread().equals(departure)) {
-            return false;
-        }
-        if (mayStop) {
-            wantsRestart = restarts;
-            return true;
-        }
-        log.warn("The node stays in the cluster, because slots still depend on it");
-        if (raft != null) {
-            raft.stay();
-        } else {
-            requireNonNull(gracefulLeave).stay();
-        }
-        departure = null;
-        return false;
+        departure.leave(isForced);
     }
 
     /** Like {@link #stop}, but does not hand over the node's slots, and ends a handover that has already begun. */
@@ -252,10 +211,9 @@ final class StopSequence {
 
     /** See {@link NodeLifecycle#close}. */
     void close() {
-        synchronized (this) { // so the handover below is never taken back
-            if (!closing.compareAndSet(false, true)) {
-                return;
-            }
+        departure.overrule(); // so the handover below is never taken back
+        if (!closing.compareAndSet(false, true)) {
+            return;
         }
         if (cluster != null) {
             cluster.stopJoining();
@@ -272,7 +230,7 @@ final class StopSequence {
             raft.handOver();
         }
         if (gracefulLeave != null && exitCode == 0) {
-            long timeoutMs = config.get(Config.LEAVE_TIMEOUT) * MS_PER_S;
+            long timeoutMs = leaveTimeoutMs();
             long leftMs = raft == null ? gracefulLeave.handOver(timeoutMs) : timeoutMs;
             gracefulLeave.redirectClients(leftMs, !listener.connections().isEmpty());
         }
@@ -280,6 +238,7 @@ final class StopSequence {
 
     /** See {@link NodeLifecycle#crash}. */
     void crash(long drainTimeoutMs) {
+        departure.overrule();
         if (closing.compareAndSet(false, true)) {
             stopParts(drainTimeoutMs, ClusterService::crash);
         }

@@ -75,7 +75,7 @@ groups:
           severity: warning
         annotations:
           summary: "After the loss of a node or a zone, new replicas would not fit"
-          description: "Add a node, or memory."
+          description: "Add a node, memory or disk space."
       - alert: RondoReplicationLag
         expr: rondo_replication_lag_seconds > 5
         for: 1m
@@ -87,7 +87,7 @@ groups:
 
       # ---- a limit is near ----
       - alert: RondoMemoryNearlyFull
-        expr: rondo_memory_stored_bytes / rondo_memory_limit_bytes > 0.9
+        expr: rondo_memory_stored_bytes / rondo_memory_limit_bytes > 0.9 unless rondo_memory_is_cache == 1
         for: 5m
         labels:
           severity: warning

@@ -42,6 +42,7 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     public static final String VERSION = "cluster-version";
 
     private static final String COMMIT_MODE = "commit-mode";
+    private static final String WITHOUT_REPLICAS = "commit-without-replicas";
     private static final String RAFT = "raft";
 
     /**
@@ -112,6 +113,11 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     /** Whether the commit mode is {@code replica}. */
     public boolean waitsForReplicas() {
         return text(COMMIT_MODE, "").equals("replica");
+    }
+
+    /** Whether a write is refused unless a replica confirms it. */
+    public boolean requiresConfirmation() {
+        return waitsForReplicas() && text(WITHOUT_REPLICAS, "refuse").equals("refuse");
     }
 
     /** A copy with changes made at {@code nowMs}. Values that stay the same keep their versions. */

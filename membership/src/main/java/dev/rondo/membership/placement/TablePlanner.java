@@ -56,7 +56,7 @@ public final class TablePlanner {
      *     newest data on disk
      * @param withdrawn nodes that are stuck and still have their data; only a replica in sync replaces it
      * @param states the nodes that are stopping, unfit or away, from {@link AwayPolicy}
-     * @param needsReplica whether a slot takes writes only while it has a replica
+     * @param needsReplica whether writes wait for a replica, so that a slot without one gets a stand-in at once
      * @param isCalm whether the members and their limits have been the same for a while, so that bytes may be balanced
      */
     public record Config(

@@ -15,18 +15,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the planner would make of a cluster without some of its nodes. Not for commit mode {@code raft}.
+ * What would become of a cluster without some of its nodes.
  *
- * @param lostSlots slots without complete data on any other node. A crash loses them
- * @param strandedSlots those of them that fit on no other node. Even a graceful stop can't hand them over
- * @param unwritableSlots slots that commit mode {@code replica} has no replica for while the nodes are away
+ * @param strandedSlots slots that these nodes can't hand over, because no other node has room
+ * @param unwritableSlots slots that would refuse writes for lack of a replica while the nodes are away
  * @param shortSlots slots with replicas that fit nowhere when these nodes, and all that are away, are gone
- * @param missingBytes the size of those replicas
+ * @param missingBytes the size of those replicas; 0 if it is unknown
  */
-public record WhatIf(int lostSlots, int strandedSlots, int unwritableSlots, int shortSlots, long missingBytes) {
+public record WhatIf(int strandedSlots, int unwritableSlots, int shortSlots, long missingBytes) {
 
     /**
-     * Plans twice, which is too slow for an event loop. A pure function; any thread.
+     * Runs the planner of slot tables twice, which is too slow for an event loop. A pure function; any thread.
      *
      * @param reports one for each live member
      * @param failed a node, the nodes of a zone, or none
@@ -45,7 +44,7 @@ public record WhatIf(int lostSlots, int strandedSlots, int unwritableSlots, int 
             kept.or(report.primary());
             kept.or(report.inSync());
         }
-        boolean needsReplica = table.settings().waitsForReplicas() && replicas(table) > 0;
+        boolean needsReplica = table.settings().requiresConfirmation() && replicas(table) > 0;
         SlotSizes sizes = SlotSizes.inCluster(reports);
         int stranded = 0;
         int unwritable = 0;
@@ -65,7 +64,7 @@ public record WhatIf(int lostSlots, int strandedSlots, int unwritableSlots, int 
                 missingBytes += missing * sizes.bytes(slot);
             }
         }
-        return new WhatIf(SlotTable.SLOTS - kept.cardinality(), stranded, unwritable, lacking, missingBytes);
+        return new WhatIf(stranded, unwritable, lacking, missingBytes);
     }
 
     private static SlotTable plan(SlotTable table, List<SlotReport> reports, long awayTimeoutMs) {

@@ -64,6 +64,16 @@ class MemoryPlanningTest extends PlannerFixture {
     }
 
     @Test
+    void aNodeThatReturnsEmptyGetsOnlyWhatItsDiskCanTake() {
+        Node node = start(3, 1, 80);
+        stop(node);
+        node.diskBytes = LIMIT_BYTES / 2;
+        Node returned = sim.restart(node);
+        sim.rest();
+        assertEquals(50, percentUsed(returned), 0.1);
+    }
+
+    @Test
     void refusedMovesAreTakenBackUntilTheNodeHasRoom() {
         start(3, 1, 30);
         Node joined = join(3);
@@ -130,7 +140,15 @@ class MemoryPlanningTest extends PlannerFixture {
 
     @Test
     void whatIfFindsNothingWrongWithEnoughRoom() {
-        assertEquals(new WhatIf(0, 0, 0, 0, 0), without(start(3, 1, 50), "replica", 1));
+        assertEquals(new WhatIf(0, 0, 0, 0), without(start(3, 1, 50), "replica", 1));
+    }
+
+    @Test
+    void whatIfForetellsNoRefusalsIfWritesMayGoOnWithoutReplicas() {
+        Node node = start(2, 1, 10);
+        assertEquals(SLOTS, without(node, "replica", 1).unwritableSlots());
+        Map<String, String> lenient = Map.of("commit-mode", "replica", "commit-without-replicas", "continue");
+        assertEquals(0, without(node, lenient).unwritableSlots());
     }
 
     @Test
@@ -150,15 +168,18 @@ class MemoryPlanningTest extends PlannerFixture {
     void whatIfForetellsTheSlotsThatAStoppingNodeCannotHandOver() {
         Node node = start(3, 0, 70);
         WhatIf foretold = without(node, "async", 0);
-        assertEquals(held(node), foretold.lostSlots());
         assertTrue(foretold.strandedSlots() > 0);
         announce(node, MemberState.STOPPING);
         assertEquals(foretold.strandedSlots(), node.primary.cardinality());
     }
 
     private WhatIf without(Node node, String mode, int replicas) {
-        ClusterSettings settings = ClusterSettings.configured(
-                Map.of("commit-mode", mode, "replicas", Integer.toString(replicas), "away-timeout", "300"));
+        return without(
+                node, Map.of("commit-mode", mode, "replicas", Integer.toString(replicas), "away-timeout", "300"));
+    }
+
+    private WhatIf without(Node node, Map<String, String> directives) {
+        ClusterSettings settings = ClusterSettings.configured(directives);
         return WhatIf.without(
                 sim.newest.with(settings), sim.live.stream().map(Node::report).toList(), Set.of(node.member.id()));
     }

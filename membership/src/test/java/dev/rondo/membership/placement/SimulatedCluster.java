@@ -82,8 +82,16 @@ public final class SimulatedCluster {
         MemoryReport memory() {
             SlotSizes held = SlotSizes.of(slot -> primary.get(slot) || inSync.get(slot) ? sizes.bytes(slot) : 0);
             long toleratedBytes = limitBytes + limitBytes / 32;
-long refillBytes = Math.min(toleratedBytes, diskBytes);
-return new MemoryReport(limitBytes, toleratedBytes, refillBytes, watermarkBytes(), held.bytes(0, SLOTS), evicts, held, refused);
+            long refillBytes = Math.min(toleratedBytes, diskBytes);
+            return new MemoryReport(
+                    limitBytes,
+                    toleratedBytes,
+                    refillBytes,
+                    watermarkBytes(),
+                    held.bytes(0, SLOTS),
+                    evicts,
+                    held,
+                    refused);
         }
 
         long watermarkBytes() {

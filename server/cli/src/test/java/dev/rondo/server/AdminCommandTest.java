@@ -4,14 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.cli.admin.Admin;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -19,7 +14,7 @@ import picocli.CommandLine;
 class AdminCommandTest {
     @Test
     void aNamedUserLearnsThatNoNodeRestartsWhileOneIsAway() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(2, "enable-admin-command local");
+        try (LocalCluster cluster = LocalCluster.start(2, "enable-admin-command local", "away-timeout 300");
                 WireClient client = WireClient.to(cluster.nodes().get(0).port())) {
             int port = cluster.nodes().get(0).port();
             RondoServer away = cluster.nodes().get(1);

@@ -108,6 +108,7 @@ class RaftMembersTest {
                 assertAllKeysAreServed(List.of(last, empty));
 
                 eventually(() -> !info(last, "raft_absent_voters").isEmpty());
+                eventually(() -> String.valueOf(ask(last, "RONDO", "CHECK")).contains("would lose their majority"));
                 assertEquals("OK", ask(last, "CLUSTER", "LEAVE", info(last, "raft_absent_voters")));
                 eventually(() -> info(last, "cluster_slots_incomplete").equals("0"));
                 assertEquals("", info(last, "raft_absent_voters"));

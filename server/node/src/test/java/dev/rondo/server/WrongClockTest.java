@@ -28,7 +28,7 @@ class WrongClockTest {
 
     @Test
     void nothingExpiresUntilMostClocksAgree(@TempDir Path folder) {
-        try (RestartingNodes nodes = new RestartingNodes(folder, "commit-mode raft")) {
+        try (RestartingNodes nodes = new RestartingNodes(folder, "commit-mode raft", "enable-admin-command yes")) {
             nodes.clockErrorMs = 3_600_000;
             nodes.start(0, 1, 2);
             nodes.awaitWhole(0, 1, 2);
@@ -43,7 +43,7 @@ class WrongClockTest {
             nodes.start(0, 1);
             eventually(() -> !nodes.ask(0, "INFO", "raft").toString().contains("raft_groups_led:0"));
             assertAllAreThere(nodes);
-            eventually(() -> String.valueOf(nodes.node(0).obstacle()).contains("clocks"));
+            eventually(() -> nodes.ask(0, "RONDO", "CHECK").toString().contains("clocks"));
             for (String command : NEED_THE_TIME) {
                 Object reply = nodes.route(0, command.split(" "));
                 assertTrue(String.valueOf(reply).contains("agree on the time"), command + ": " + reply);

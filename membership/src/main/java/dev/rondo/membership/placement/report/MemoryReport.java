@@ -18,11 +18,17 @@ import java.util.BitSet;
  *     at least until the node follows a table in which it is not an owner of the slot
  */
 public record MemoryReport(
-        long limitBytes, long toleratedBytes, long refillBytes, long watermarkBytes, long usedBytes, boolean evicts, SlotSizes slotSizes, BitSet refused) {
+        long limitBytes,
+        long toleratedBytes,
+        long refillBytes,
+        long watermarkBytes,
+        long usedBytes,
+        boolean evicts,
+        SlotSizes slotSizes,
+        BitSet refused) {
 
     /** For a member that is silent or runs an older release. The planner assumes that it has room. */
     public static final MemoryReport UNKNOWN = new MemoryReport(0, 0, 0, 0, 0, false, SlotSizes.EMPTY, new BitSet());
-
 
     /** Copies the set. */
     public MemoryReport {
@@ -35,7 +41,9 @@ public record MemoryReport(
 
     PlacementProtos.Memory toProto() {
         var proto = PlacementProtos.Memory.newBuilder()
-                .setLimitBytes(limitBytes).setToleratedBytes(toleratedBytes).setRefillBytes(refillBytes)
+                .setLimitBytes(limitBytes)
+                .setToleratedBytes(toleratedBytes)
+                .setRefillBytes(refillBytes)
                 .setWatermarkBytes(watermarkBytes)
                 .setUsedBytes(usedBytes)
                 .setEvicts(evicts)
@@ -48,7 +56,9 @@ public record MemoryReport(
 
     static MemoryReport fromProto(PlacementProtos.Memory proto) {
         return new MemoryReport(
-                proto.getLimitBytes(), proto.getToleratedBytes(), proto.getRefillBytes(),
+                proto.getLimitBytes(),
+                proto.getToleratedBytes(),
+                proto.getRefillBytes(),
                 proto.getWatermarkBytes(),
                 proto.getUsedBytes(),
                 proto.getEvicts(),

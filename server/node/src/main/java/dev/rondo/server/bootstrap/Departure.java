@@ -2,32 +2,10 @@ package dev.rondo.server.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.function.LongSupplier;
-import dev.rondo.server.backup.node.BackupSchedule;
-import dev.rondo.server.bootstrap.process.DataDirectory;
-import dev.rondo.server.bootstrap.process.HeapMeter;
-import dev.rondo.server.bootstrap.process.HeapWatch;
-import dev.rondo.server.bootstrap.process.Housekeeping;
-import dev.rondo.server.bootstrap.state.ClusterState;
-import dev.rondo.server.client.SlowReplyExecutor;
-import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.GracefulLeave;
 import dev.rondo.server.cluster.raft.RaftCluster;
-import dev.rondo.server.config.Config;
-import dev.rondo.server.console.Console;
-import dev.rondo.server.dispatch.Node;
-import dev.rondo.server.dispatch.ScriptLanes;
-import dev.rondo.server.jvm.Guard;
-import dev.rondo.server.metrics.Watchdog;
-import dev.rondo.server.net.Listener;
-import dev.rondo.server.persistence.Storage;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +27,11 @@ final class Departure {
     private volatile boolean wantsRestart;
     private boolean isOverruled; // guarded by this
 
-    Departure(@Nullable RaftCluster raft, @Nullable GracefulLeave gracefulLeave, LongSupplier leaveTimeoutMs, Runnable stop) {
+    Departure(
+            @Nullable RaftCluster raft,
+            @Nullable GracefulLeave gracefulLeave,
+            LongSupplier leaveTimeoutMs,
+            Runnable stop) {
         this.raft = raft;
         this.gracefulLeave = gracefulLeave;
         this.leaveTimeoutMs = leaveTimeoutMs;
@@ -119,5 +101,4 @@ final class Departure {
         newest = null;
         return false;
     }
-
 }

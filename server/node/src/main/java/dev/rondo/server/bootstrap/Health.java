@@ -85,7 +85,7 @@ final class Health {
     }
 
     /** Like {@link #outage}, but a node with a failing disk needs traffic while clients read its slots. */
-    @Nullable String unreadiness() {
+    @Nullable String whyNotReady() {
         return outage(databases.get(0).tally().slots(KeyCounts.Holding.SERVED) == 0);
     }
 
@@ -100,7 +100,7 @@ final class Health {
         if (!stuck.isEmpty()) {
             return "The node is stuck. These threads make no progress: " + String.join(", ", stuck) + ".";
         }
-        String ofDisk = cluster == null ? null : cluster.diskWatch().obstacle();
+        String ofDisk = cluster == null ? null : cluster.diskWatch().outage();
         if (countsDisk && ofDisk != null) {
             return ofDisk;
         }
@@ -110,12 +110,11 @@ final class Health {
         return cluster == null ? null : new Readiness(cluster, databases.get(0)).outage();
     }
 
-    /** Like {@link #outage}, but also says what the node's slots and replicas still wait for. */
-    @Nullable String obstacle() {
-        String outage = outage();
-        if (outage != null || cluster == null) {
-            return outage;
+    /** What the slots and replicas of a serving node still wait for, as a sentence; null if nothing. No probe asks. */
+    @Nullable String pendingWork() {
+        if (cluster == null) {
+            return null;
         }
-        return raft != null ? raft.obstacle() : new Readiness(cluster, databases.get(0)).obstacle();
+        return raft != null ? raft.pendingWork() : new Readiness(cluster, databases.get(0)).pendingWork();
     }
 }

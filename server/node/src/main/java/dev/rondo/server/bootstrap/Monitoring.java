@@ -40,6 +40,7 @@ final class Monitoring implements AutoCloseable {
     private static final int BAD_REQUEST = 400;
     private static final int UNAVAILABLE = 503;
     private static final long RECHECK_MS = 500;
+    private static final long SURVEY_WAIT_MS = 500;
     private static final long MAX_AGE_NS = 1_000_000_000;
     private static final Answer NO_CLUSTER = Answer.text(UNAVAILABLE, "A server without a cluster has no replicas.");
 
@@ -59,6 +60,8 @@ final class Monitoring implements AutoCloseable {
             query -> safe(),
             "/stoppable",
             this::stoppable));
+
+    private volatile @Nullable Safety lastSafety;
 
     // All three belong to the thread of the server.
     private final Map<String, Answer> latest = new HashMap<>(); // by type
@@ -82,13 +85,27 @@ final class Monitoring implements AutoCloseable {
     }
 
     private CompletableFuture<Answer> metrics(Query query) {
+        boolean isCached = System.nanoTime() - collectedAtNs < MAX_AGE_NS;
+        if (isCached) {
+            return completedFuture(page(query.accept()));
+        }
         if (check == null || !health.isRunning()) { // what a starting node sees would cause an alarm
             return completedFuture(metrics(query.accept(), metrics -> {}));
         }
         Member self = check.self();
-        return check.check()
+        return recentSafety(check)
                 .thenApplyAsync(
                         safety -> metrics(query.accept(), metrics -> safety.addTo(metrics, self)), server.executor());
+    }
+
+    /** A hung node delays each survey by seconds. A scrape then gets the result of the previous one. */
+    private CompletableFuture<Safety> recentSafety(SafetyCheck source) {
+        Safety previous = lastSafety;
+        CompletableFuture<Safety> fresh = source.check();
+        fresh.thenAccept(safety -> lastSafety = safety);
+        return previous == null
+                ? fresh
+                : fresh.copy().completeOnTimeout(previous, SURVEY_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
     private Answer metrics(@Nullable String accept, Consumer<Metrics> safety) {
@@ -98,6 +115,10 @@ final class Monitoring implements AutoCloseable {
             collectedAtNs = nowNs;
             latest.clear();
         }
+        return page(accept);
+    }
+
+    private Answer page(@Nullable String accept) {
         ExpositionFormatWriter writer = openMetrics.accepts(accept) ? openMetrics : plainText;
         return latest.computeIfAbsent(writer.getContentType(), type -> new Answer(OK, type, text(writer)));
     }
@@ -131,7 +152,7 @@ final class Monitoring implements AutoCloseable {
     }
 
     private Answer ready() {
-        String reason = health.unreadiness();
+        String reason = health.whyNotReady();
         return reason == null ? Answer.text(OK, "Ready.") : Answer.text(UNAVAILABLE, reason);
     }
 

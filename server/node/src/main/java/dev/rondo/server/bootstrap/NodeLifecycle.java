@@ -108,7 +108,8 @@ public final class NodeLifecycle implements AutoCloseable {
 
     /** Why the node does not serve, or what its slots still wait for, as a sentence; null if all is at rest. */
     public @Nullable String obstacle() {
-        return parts.health().obstacle();
+        String outage = parts.health().outage();
+        return outage != null ? outage : parts.health().pendingWork();
     }
 
     /** The slot table that this node follows; null without a cluster. */

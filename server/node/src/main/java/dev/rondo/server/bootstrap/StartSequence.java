@@ -2,12 +2,11 @@ package dev.rondo.server.bootstrap;
 
 import static java.util.Objects.requireNonNullElse;
 
-import java.nio.file.Path;
-import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
+import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.console.Console;
@@ -17,6 +16,7 @@ import dev.rondo.server.net.Listener;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -81,7 +81,8 @@ final class StartSequence {
             join.state().open(node, users);
             if (config.get(Config.APPEND_ONLY)) { // the first report decides how far this node is filled
                 DiskCapacity disk = join.cluster().diskCapacity();
-                disk.measureNow(Path.of(config.get(Config.DIR)), node.databases().memory());
+                disk.measureNow(
+                        Path.of(config.get(Config.DIR)), node.databases().memory());
             }
         }
         liveConfig.start();

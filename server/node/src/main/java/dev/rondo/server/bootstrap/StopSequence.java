@@ -1,7 +1,5 @@
 package dev.rondo.server.bootstrap;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
@@ -24,7 +22,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

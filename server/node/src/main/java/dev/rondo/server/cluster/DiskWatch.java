@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Makes a node hand over its slots while its disk fails, and take part again when the disk has worked for a while.
  * Each failure costs clients some writes. So the node waits twice as long after each relapse.
  *
- * <p>One thread calls {@link #tick}. Any thread may ask for the {@link #obstacle}.
+ * <p>One thread calls {@link #tick}. Any thread may ask for the {@link #outage}.
  */
 public final class DiskWatch {
     private static final Logger log = LoggerFactory.getLogger(DiskWatch.class);
@@ -22,7 +22,7 @@ public final class DiskWatch {
     private static final long RECOVERED_NS = TimeUnit.MINUTES.toNanos(15);
 
     private final Consumer<MemberState> announce;
-    private volatile @Nullable String obstacle;
+    private volatile @Nullable String outage;
     private long failedAtNs;
     private long probationNs; // 0 until the first failure
 
@@ -38,12 +38,12 @@ public final class DiskWatch {
      */
     public void tick(@Nullable AofFailure failure, long nowNs) {
         if (failure != null) {
-            if (obstacle == null) {
+            if (outage == null) {
                 begin(failure, nowNs);
             }
             failedAtNs = nowNs;
-        } else if (obstacle != null && nowNs - failedAtNs >= probationNs) {
-            obstacle = null;
+        } else if (outage != null && nowNs - failedAtNs >= probationNs) {
+            outage = null;
             announce.accept(MemberState.UP);
             log.info("The disk works again, so this node takes its slots back");
         }
@@ -52,7 +52,7 @@ public final class DiskWatch {
     private void begin(AofFailure failure, long nowNs) {
         boolean isRelapse = probationNs > 0 && nowNs - failedAtNs < RECOVERED_NS;
         probationNs = isRelapse ? Math.min(MAX_PROBATION_NS, 2 * probationNs) : FIRST_PROBATION_NS;
-        obstacle = "The disk of the node is full or failing: " + failure.reason() + ".";
+        outage = "The disk of the node is full or failing: " + failure.reason() + ".";
         announce.accept(MemberState.UNFIT);
         log.error(
                 "This node hands over its slots until its disk has worked for {} s, because {}",
@@ -61,7 +61,7 @@ public final class DiskWatch {
     }
 
     /** Why the node takes no slots, as a sentence; null if the disk is no reason. */
-    public @Nullable String obstacle() {
-        return obstacle;
+    public @Nullable String outage() {
+        return outage;
     }
 }

@@ -21,7 +21,7 @@ class DiskWatchTest {
         tick(null);
         tick(FULL);
         tick(FULL);
-        assertEquals("The disk of the node is full or failing: No space left on device.", watch.obstacle());
+        assertEquals("The disk of the node is full or failing: No space left on device.", watch.outage());
         secondsOfProbation();
         tick(null);
         assertEquals(List.of(MemberState.UNFIT, MemberState.UP), announced);
@@ -39,7 +39,7 @@ class DiskWatchTest {
     private long secondsOfProbation() {
         tick(FULL);
         long failedS = nowS;
-        while (watch.obstacle() != null) {
+        while (watch.outage() != null) {
             tick(null);
         }
         return nowS - failedS;

@@ -19,10 +19,7 @@ record CheckReply(boolean isSafe, List<String> reasons, String activity, List<No
             String stopWarning) {
         /** Whether this is the same run of the same node as before, and it reports that it does not stop. */
         boolean hasStayed(Node before) {
-            return id.equals(before.id)
-                    && incarnation.equals(before.incarnation)
-                    && hasReported()
-                    && !isStopping;
+            return id.equals(before.id) && incarnation.equals(before.incarnation) && hasReported() && !isStopping;
         }
 
         boolean hasReported() {

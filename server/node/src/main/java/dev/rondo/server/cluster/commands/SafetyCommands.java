@@ -13,7 +13,6 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,32 +63,46 @@ public final class SafetyCommands {
 
     /** CLUSTER LEAVE [node] [FORCE]. */
     void leave(Call call) {
-        String name = call.count() > 2 ? Ascii.string(call.argument(2)) : "";
-        if (cluster.authority().absentVoters().contains(name)) { // needs no check: each group's quorum must agree
-            cluster.authority().removeVoter(name);
-            cluster.known().stream()
-                    .map(Member::id)
-                    .filter(id -> id.hex().startsWith(name))
-                    .forEach(cluster.bus()::askToLeave);
-            call.reply().ok();
+        String name = nodeName(call);
+        if (name != null && isUnknownVoter(name)) {
+            stop(call, () -> check.removeVoter(name, isForced(call)));
         } else {
-            stop(call, check::leave);
+            Member node = find(name);
+            stop(call, () -> check.leave(node, isForced(call)));
         }
+    }
+
+    /** Whether only the Raft groups know this node. */
+    private boolean isUnknownVoter(String name) {
+        return cluster.authority().absentVoters().contains(name)
+                && cluster.known().stream().noneMatch(each -> each.id().hex().startsWith(name));
     }
 
     /** RONDO RESTART [node] [FORCE]. */
     void restart(Call call) {
-        stop(call, check::restart);
+        Member node = find(nodeName(call));
+        stop(call, () -> check.restart(node, isForced(call)));
     }
 
-    private void stop(Call call, BiFunction<Member, Boolean, CompletableFuture<String>> action) {
-        boolean isForced = Ascii.string(call.argument(call.count() - 1)).equalsIgnoreCase("force");
-        int names = call.count() - (isForced ? 3 : 2);
+    private static boolean isForced(Call call) {
+        return Ascii.string(call.argument(call.count() - 1)).equalsIgnoreCase("force");
+    }
+
+    /** Returns null if the command names no node. */
+    private static @Nullable String nodeName(Call call) {
+        int names = call.count() - (isForced(call) ? 3 : 2);
         if (names > 1) {
             throw CommandException.syntax();
         }
-        Member node = names == 0 ? cluster.self() : new MemberLookup(cluster).find(Ascii.string(call.argument(2)));
-        replyLater(call, () -> action.apply(node, isForced), (refusal, reply) -> {
+        return names == 0 ? null : Ascii.string(call.argument(2));
+    }
+
+    private Member find(@Nullable String name) {
+        return name == null ? cluster.self() : new MemberLookup(cluster).find(name);
+    }
+
+    private static void stop(Call call, Supplier<CompletableFuture<String>> action) {
+        replyLater(call, action, (refusal, reply) -> {
             if (refusal.isEmpty()) {
                 reply.ok();
             } else {

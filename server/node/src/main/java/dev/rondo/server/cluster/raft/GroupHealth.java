@@ -53,7 +53,7 @@ final class GroupHealth {
     }
 
     /** What the groups wait for, as a sentence; null if they are complete and in their places. */
-    @Nullable String obstacle() {
+    @Nullable String pendingWork() {
         List<List<NodeId>> groups = peerTable.groups(SILENT_NS);
         long withoutLeader = groups.stream().filter(List::isEmpty).count();
         if (withoutLeader > 0) {
@@ -117,7 +117,7 @@ final class GroupHealth {
         GroupPlan plan = plans.plan();
         List<Long> numbers = lost.stream().map(PeerTable::number).toList();
         List<PlannedNode> nodes = plans.nodes(plan, statuses).stream()
-                .map(each -> numbers.contains(each.number()) ? each.with(PlannedNode.State.GONE) : each)
+                .map(each -> numbers.contains(each.number()) ? each.with(PlannedNode.State.OVERDUE) : each)
                 .toList();
         return GroupPlanner.groupsWithoutRoom(plan, statuses, nodes, plans.wantedVoters());
     }

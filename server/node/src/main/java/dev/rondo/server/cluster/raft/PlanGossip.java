@@ -47,7 +47,7 @@ final class PlanGossip {
     private record Heard(PlacementStatus status, long atNs) {}
 
     private final long self;
-    private final String busAddress;
+    private final String clientAddress;
     private final PeerTable peerTable;
     private final MemoryUse memory;
     private final GroupAdmission admission;
@@ -71,7 +71,7 @@ final class PlanGossip {
             Supplier<PlacementSettings> settings,
             LongSupplier nanoTime) {
         this.self = PeerTable.number(self.id());
-        this.busAddress = self.host() + ":" + self.busPort();
+        this.clientAddress = self.address();
         this.peerTable = peerTable;
         this.memory = keyspace.memory();
         this.admission = new GroupAdmission(this.self, keyspace);
@@ -135,7 +135,7 @@ final class PlanGossip {
                 .setWeight(now.weight())
                 .setCapacityBytes(Math.max(1, memory.watermarkBytes() - scriptBytes))
                 .setCache(memory.isCache())
-                .setBusAddress(busAddress)
+                .setClientAddress(clientAddress)
                 .setAdmitted(admitted)
                 .addAllRemoved(removed)
                 .setPlanEpoch(plan.epoch());
@@ -254,7 +254,7 @@ final class PlanGossip {
             return PlannedNode.State.LEAVING;
         }
         if (peerTable.silenceNs(number) > awayNs() || last != null && hasSuccessor(number, last)) {
-            return PlannedNode.State.GONE;
+            return PlannedNode.State.OVERDUE;
         }
         return last != null && isFresh(last) ? PlannedNode.State.UP : PlannedNode.State.AWAY;
     }
@@ -264,7 +264,7 @@ final class PlanGossip {
         return heard.entrySet().stream()
                 .filter(each -> each.getKey() != number)
                 .map(Map.Entry::getValue)
-                .anyMatch(each ->
-                        each.atNs - last.atNs > 0 && each.status.getBusAddress().equals(last.status.getBusAddress()));
+                .anyMatch(each -> each.atNs - last.atNs > 0
+                        && each.status.getClientAddress().equals(last.status.getClientAddress()));
     }
 }

@@ -44,7 +44,6 @@ import dev.rondo.server.replication.protocol.EffectApplier;
 import dev.rondo.server.replication.protocol.SlotChangeCodec;
 import dev.rondo.server.transport.Purpose;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +65,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,7 +86,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** If no group moves for this time, nobody can take the places of a node that retires. */
     private static final long STANDSTILL_NS = TimeUnit.SECONDS.toNanos(20);
     /** Older heartbeats do not count. */
-    private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
+    static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
     /** Clients are not sent to a leader that was silent for longer. */
     static final long SILENT_NS = TimeUnit.SECONDS.toNanos(2);
     /** Clients must wait before further writes while more bytes than this wait for a majority. */
@@ -120,8 +118,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final CheckpointTransfers transfers;
     private final Databases databases;
     private final Consumer<String> stop;
-    private final Seeds seeds;
-    private volatile List<String> missingSeeds;
+    private final Founding founding;
     private final PlanGossip plans;
     private final GroupHealth health;
     private final ExecutorService loader = Executors.newFixedThreadPool(LOADERS, daemon("raft-loader"));
@@ -129,6 +126,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final ExecutorService files = Executors.newSingleThreadExecutor(daemon("raft-copies"));
     private final ExecutorService libraryThread = Executors.newSingleThreadExecutor(daemon("raft-libraries"));
     private final ExecutorService transactionThread = Executors.newSingleThreadExecutor(daemon("slot-transactions"));
+    private final ExecutorService lookups = Executors.newSingleThreadExecutor(daemon("raft-seeds"));
     private final Transactions transactions;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon("raft-members"));
     private final Consumer<Boolean> holdBack;
@@ -181,8 +179,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             Consumer<String> stop)
             throws IOException {
         this.holdBack = holdBack;
-        this.seeds = new Seeds(seeds);
-        this.missingSeeds = seeds;
         this.service = service;
         this.peerTable = new PeerTable(service.self().id(), System::nanoTime);
         this.plans = new PlanGossip(service.self(), peerTable, databases.get(0), settings, System::nanoTime);
@@ -193,6 +189,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         RaftFolder raft = new RaftFolder(folder.resolve(FOLDER));
         this.checkpoints = new CheckpointFolder(raft.checkpoints());
         this.file = new ClusterFile(raft.path());
+        this.founding = new Founding(service, peerTable, plans, file, new Seeds(seeds, lookups));
         this.libraries = new LegacyLibraries(raft.libraryFile(), this::send, libraryThread);
         this.clock = clock;
         databases.expireOnlyAt(clock::isAgreed);
@@ -278,32 +275,33 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         GroupHost running = host;
         if (running != null) {
             running.addTo(metrics);
+            SyncProgress progress = syncProgress();
+            metrics.gauge(
+                            "rondo_raft_slots_incomplete",
+                            "Slots of the cluster that lack an in-sync voter",
+                            progress.incompleteSlots())
+                    .gauge(
+                            "rondo_raft_slots_moving",
+                            "Slots of the cluster that get other voters",
+                            progress.movingSlots());
         }
     }
 
     /** What the groups of all nodes still wait for, as a sentence; null if each could lose a member now. */
-    public @Nullable String obstacle() {
-        if (host == null) {
-            return "The node does not belong to a cluster yet.";
-        }
-        String obstacle = diskFault() == null ? health.obstacle() : diskFault();
-        return obstacle != null || clock.isAgreed(clock.nowMs())
-                ? obstacle
-                : "The clocks of the nodes do not agree on the time.";
+    public @Nullable String pendingWork() {
+        return host == null ? "The node does not belong to a cluster yet." : health.pendingWork();
     }
 
-    /** Why this node has given all its leaderships away, as a sentence; null if its disk is not the cause. */
-    public @Nullable String diskFault() {
-        GroupHost running = host;
-        return running != null && running.isDiskFailing() && served.any() < 0
-                ? "The disk is full or failing: the checkpoints of the Raft groups can't be written."
-                : null;
-    }
-
-    /** Why this node can neither serve nor redirect clients, as a sentence; null if it can. */
+    /** Why this node does not serve all commands, as a sentence; null if it does. */
     public @Nullable String outage() {
-        boolean isCutOff = peerTable.groups(SILENT_NS).stream().allMatch(List::isEmpty);
-        return isCutOff ? "The node knows no leader of any Raft group." : diskFault();
+        if (peerTable.groups(SILENT_NS).stream().allMatch(List::isEmpty)) {
+            return "The node knows no leader of any Raft group.";
+        }
+        GroupHost running = host;
+        if (running != null && running.isDiskFailing() && served.any() < 0) { // it has given its leaderships away
+            return "The disk is full or failing: the checkpoints of the Raft groups can't be written.";
+        }
+        return clock.isAgreed(clock.nowMs()) ? null : "The clocks of the nodes do not agree on the time.";
     }
 
     @Override
@@ -385,6 +383,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                             + " If their folders are lost, see rondo recover");
                     return; // this node may be able to serve the others
                 }
+                List<String> missingSeeds = founding.missingSeeds();
                 log.warn(
                         "This node does not belong to a cluster yet. A new one begins only when all nodes of --join are"
                                 + " there, because any of them may have data. Missing here: {}",
@@ -418,11 +417,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         GroupHost running = host;
         Heartbeat own = running == null
                 ? NOTHING
-                : running.heartbeat(founders(), peerTable.heardOf(SILENT_NS), peerTable.seen(plans.rememberNs()));
+                : running.heartbeat(
+                        founding.chosen(), peerTable.heardOf(SILENT_NS), peerTable.seen(plans.rememberNs()));
         peerTable.heard(service.self().id(), own);
         clock.tick();
         NodeStatus status = own.toMessage(clock.reading()).toBuilder()
-                .setPlacement(plans.status().setAwaitsSeeds(running == null && !missingSeeds.isEmpty()))
+                .setPlacement(plans.status()
+                        .setAwaitsSeeds(
+                                running == null && !founding.missingSeeds().isEmpty()))
                 .build();
         plans.heard(service.self().id(), status);
         sendToAll(PeerSender.Kind.HEARTBEAT, status.toByteArray());
@@ -442,10 +444,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             sendToAll(PeerSender.Kind.RETIRING, new byte[0]);
         }
         if (running == null) {
-            join(reachableOthers());
+            join();
         } else {
             if (!hasFounded) {
-                found(running, reachableOthers());
+                found(running);
             }
             plans.tick();
             running.tick(peerTable, plans);
@@ -456,13 +458,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         limitWaitingBytes();
     }
 
-    private List<NodeId> reachableOthers() {
-        return service.reachable().stream()
-                .map(Member::id)
-                .filter(id -> !id.equals(service.self().id()))
-                .toList();
-    }
-
     private void limitWaitingBytes() {
         long bytes = served.waitingBytes();
         if (bytes > MAX_WAITING_BYTES && !holdsBack || bytes < MAX_WAITING_BYTES / 2 && holdsBack) {
@@ -471,47 +466,16 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
-    /** Takes the id of the others' cluster. If nobody has one, the coordinator begins a new cluster. */
-    private void join(List<NodeId> others) {
-        List<@Nullable Heartbeat> heard =
-                others.stream().map(id -> peerTable.heartbeatOf(id, FRESH_NS)).toList();
-        String theirs = heard.stream()
-                .filter(heartbeat -> heartbeat != null && !heartbeat.cluster().isEmpty())
-                .map(Heartbeat::cluster)
-                .findFirst()
-                .orElse(null);
-        if (theirs == null
-                && !(areAllSeedsHere(others)
-                        && !heard.contains(null)
-                        && service.bus().isCoordinator())) {
-            return;
-        }
+    private void join() {
         try {
-            if (theirs == null) {
-                file.found();
-            } else {
-                file.join(theirs);
+            if (founding.enterCluster()) {
+                GroupHost opened = open(requireNonNull(file.cluster()));
+                opened.start();
+                host = opened;
             }
-            GroupHost opened = open(requireNonNull(file.cluster()));
-            opened.start();
-            host = opened;
         } catch (IOException e) {
             fail(e);
         }
-    }
-
-    /** Whether neither this node nor one of the others misses a node that it was told to join. */
-    private boolean areAllSeedsHere(List<NodeId> others) {
-        if (!seeds.addresses().isEmpty()) {
-            missingSeeds = seeds.missing(service.reachable().stream()
-                    .filter(each -> others.contains(each.id())
-                            || each.id().equals(service.self().id()))
-                    .flatMap(each -> Stream.concat(
-                            Stream.of(new InetSocketAddress(each.host(), each.busPort())),
-                            Stream.ofNullable(service.bus().busAddress(each.id()))))
-                    .toList());
-        }
-        return missingSeeds.isEmpty() && others.stream().noneMatch(plans::awaitsSeeds);
     }
 
     private void fail(IOException e) {
@@ -532,34 +496,16 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         return false;
     }
 
-    private List<MemberId> founders() {
-        List<MemberId> founders = file.founders();
-        return founders == null ? List.of() : founders;
-    }
-
-    /**
-     * Starts the groups of a new cluster. The node that has founded the cluster chooses their first members, as soon as
-     * every reachable node has an identity.
-     */
-    private void found(GroupHost running, List<NodeId> others) {
-        List<@Nullable Heartbeat> heard =
-                others.stream().map(id -> peerTable.heartbeatOf(id, FRESH_NS)).toList();
-        boolean areAllReady = heard.stream().allMatch(heartbeat -> heartbeat != null && heartbeat.member() != null);
-        if (file.founders() != null && founders().isEmpty() && areAllReady && areAllSeedsHere(others)) {
-            try {
-                file.choose(peerTable.present(FRESH_NS));
-            } catch (IOException e) {
-                fail(e);
+    /** Starts the groups of a new cluster, if their first members are chosen. */
+    private void found(GroupHost running) {
+        try {
+            List<MemberId> founders = founding.findFounders();
+            if (!founders.isEmpty()) {
+                hasFounded = true;
+                running.found(founders);
             }
-        }
-        List<MemberId> founders = heard.stream()
-                .filter(heartbeat -> heartbeat != null && !heartbeat.founders().isEmpty())
-                .map(Heartbeat::founders)
-                .findFirst()
-                .orElse(founders());
-        if (!founders.isEmpty()) {
-            hasFounded = true;
-            running.found(founders);
+        } catch (IOException e) {
+            fail(e);
         }
     }
 
@@ -894,6 +840,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
         transactionThread.shutdown();
         files.shutdown();
+        lookups.shutdown();
         libraryThread.shutdown();
         loader.shutdown();
         replayer.shutdown();

@@ -22,16 +22,27 @@ final class Forecasts {
 
     /** What counts of a report. Memory counts in whole percents of the limit. */
     private record Summary(
-            NodeId node, BitSet primary, BitSet inSync, long limitBytes, long usedPercent, long watermarkPercent, long refillPercent, BitSet refused, boolean evicts) {
+            NodeId node,
+            BitSet primary,
+            BitSet inSync,
+            long limitBytes,
+            long usedPercent,
+            long watermarkPercent,
+            long refillPercent,
+            BitSet refused,
+            boolean evicts) {
         static Summary of(SlotReport report) {
             MemoryReport memory = report.memory();
-long percentBytes = Math.max(1, memory.limitBytes() / PERCENT);
+            long percentBytes = Math.max(1, memory.limitBytes() / PERCENT);
             return new Summary(
                     report.member().id(),
                     report.primary(),
                     report.inSync(),
                     memory.limitBytes(),
-                    memory.usedBytes() / percentBytes, memory.watermarkBytes() / percentBytes, memory.refillBytes() / percentBytes, memory.refused(),
+                    memory.usedBytes() / percentBytes,
+                    memory.watermarkBytes() / percentBytes,
+                    memory.refillBytes() / percentBytes,
+                    memory.refused(),
                     memory.evicts());
         }
     }

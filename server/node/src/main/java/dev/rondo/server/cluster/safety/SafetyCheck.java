@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
@@ -33,11 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all nodes for their reports, judges them, and stops nodes if that is safe. Works only when asked. Thread-safe;
- * no method blocks.
- *
- * <p>Two nodes never both get the permission to stop. Each shows its intent in its own report before it reads the
- * reports of the others. So at least one of them sees the other's intent.
+ * Asks all nodes for their reports, and judges them. A request to stop goes to the {@link StopPermission} of its node.
+ * Works only when asked. Thread-safe; no method blocks.
  */
 public final class SafetyCheck {
     private static final Logger log = LoggerFactory.getLogger(SafetyCheck.class);
@@ -46,18 +42,11 @@ public final class SafetyCheck {
     private static final long SURVEY_DELAY_MS = 200;
 
     private static final long SURVEY_TIMEOUT_MS = 8000;
-    /**
-     * For this time, a refusal is checked again. Its reason may be a handover, or a node that asks at the same time.
-     */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
-
     private static final long STOP_TIMEOUT_MS = 15_000;
-    /** A node without slots stops at once, so its reply gets a head start. */
-    private static final long REPLY_MS = 200;
     /** Raft groups of the first cluster version never shrink below this. */
     private static final int MIN_VOTERS_OF_V1 = 3;
 
-    private record Result(Survey survey, Safety safety) {}
+    record Result(Survey survey, Safety safety) {}
 
     private final ClusterService cluster;
     private final IntSupplier replicas;
@@ -66,7 +55,7 @@ public final class SafetyCheck {
     private final PeerRequests peers;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, SafetyCheck::newThread);
     private final Forecasts forecasts = new Forecasts(); // confined to the thread
-    private final AtomicBoolean asksToStop = new AtomicBoolean();
+    private final StopPermission permission;
     private final AtomicReference<@Nullable CompletableFuture<Result>> nextSurvey = new AtomicReference<>();
 
     /**
@@ -86,6 +75,7 @@ public final class SafetyCheck {
         this.local = local;
         thread.setKeepAliveTime(1, TimeUnit.SECONDS); // so the thread ends by itself
         thread.allowCoreThreadTimeOut(true);
+        this.permission = new StopPermission(cluster::self, local, this::survey, thread);
         this.peers = new PeerRequests(cluster, this::answer);
         cluster.directMessages().whenToldBySafetyCheck(peers::received);
     }
@@ -107,8 +97,11 @@ public final class SafetyCheck {
         if (cluster.table().epoch() == 0) {
             return CompletableFuture.completedFuture(unknown("The node has not joined its cluster yet."));
         }
-        return survey().thenApply(Result::safety)
-                .exceptionally(failure -> unknown("The check has failed: " + failure.getCause() + "."));
+        return survey().thenApply(Result::safety).exceptionally(failure -> unknown(failed(failure)));
+    }
+
+    private static String failed(Throwable failure) {
+        return "The check has failed: " + failure.getCause() + ".";
     }
 
     private Safety unknown(String why) {
@@ -167,7 +160,7 @@ public final class SafetyCheck {
             int minNodes = cluster.version().allows(ClusterVersion.V2) ? 1 : MIN_VOTERS_OF_V1;
             return new Survey(members, reports, outdated, table, Redundancy.QUORUM, minNodes, lost -> {
                 int slots = raftForecast.applyAsInt(lost); // a voter leaves only for a successor
-                return new WhatIf(0, slots, 0, slots, 0);
+                return new WhatIf(slots, 0, slots, 0);
             });
         }
         List<SlotReport> slotReports = reports.values().stream()
@@ -189,7 +182,7 @@ public final class SafetyCheck {
             case REPORT ->
                 report().thenApply(report ->
                         Reply.newBuilder().setStatus(report.toProto()).build());
-            case LEAVE, RESTART -> stopSelf(request).thenApply(SafetyCheck::refusal);
+            case LEAVE, RESTART -> permission.stop(request).thenApply(SafetyCheck::refusal);
             case UNRECOGNIZED -> CompletableFuture.completedFuture(refusal("The node does not know this request."));
         };
     }
@@ -206,8 +199,7 @@ public final class SafetyCheck {
     }
 
     private NodeReport report(@Nullable SlotReport slotReport) {
-        boolean asks = asksToStop.get(); // read first, because it ends only after the stop has begun
-        Intent intent = local.isStopping() ? Intent.STOPS : asks ? Intent.ASKS_TO_STOP : Intent.STAYS;
+        Intent intent = permission.intent();
         List<ReplicaSet> served = cluster.authority().replicaSets();
         return new NodeReport(
                 self().incarnation(), intent, Objects.requireNonNullElse(local.outage(), ""), served, slotReport);
@@ -218,7 +210,7 @@ public final class SafetyCheck {
     /** Has a node stop and start again. The result is the refusal, or empty if the node has begun. It never fails. */
     public CompletableFuture<String> restart(Member node, boolean isForced) {
         if (!isReachable(node)) {
-            return CompletableFuture.completedFuture(unreachable(node));
+            return CompletableFuture.completedFuture(unreachable(node.address()));
         }
         if (peers.isOutdated(node.id())) {
             return CompletableFuture.completedFuture(
@@ -232,10 +224,24 @@ public final class SafetyCheck {
         if (isReachable(node) && !peers.isOutdated(node.id())) {
             return askToStop(node, request(Request.Kind.LEAVE, isForced));
         }
-        return check().thenApply(safety -> {
-            String refusal = isForced ? null : safety.of(node).leaveRefusal();
-            return refusal != null ? refusal : dismiss(node.id()) ? "" : unreachable(node);
-        });
+        return remove(node.address(), node.id(), isForced);
+    }
+
+    /** Like {@link #leave}, for an absent voter that only the Raft groups know, by the first digits of its id. */
+    public CompletableFuture<String> removeVoter(String voter, boolean isForced) {
+        String unknownDigits = "0".repeat(self().id().hex().length() - voter.length());
+        return remove(voter, new NodeId(voter + unknownDigits), isForced);
+    }
+
+    private CompletableFuture<String> remove(String name, NodeId node, boolean isForced) {
+        return survey().thenApplyAsync(
+                        result -> {
+                            String refusal =
+                                    isForced ? null : new SafetyRules(result.survey()).removalRefusal(name, node);
+                            return refusal != null ? refusal : dismiss(node) ? "" : unreachable(name);
+                        },
+                        thread)
+                .exceptionally(SafetyCheck::failed);
     }
 
     /** Returns false if neither the membership nor a Raft group can act on it. */
@@ -251,76 +257,13 @@ public final class SafetyCheck {
         return cluster.reachable().stream().anyMatch(each -> each.id().equals(node.id()));
     }
 
-    private static String unreachable(Member node) {
-        return "Node " + node.address() + " can't be reached from here.";
+    private static String unreachable(String name) {
+        return "Node " + name + " can't be reached from here.";
     }
 
     private CompletableFuture<String> askToStop(Member node, Request request) {
         return peers.ask(node.id(), request, STOP_TIMEOUT_MS)
                 .thenApply(Reply::getRefusal)
                 .exceptionally(failure -> node.address() + " has not answered. It may stop nevertheless.");
-    }
-
-    private CompletableFuture<String> stopSelf(Request request) {
-        if (local.isStopping()) {
-            boolean overrules = request.getForced() && request.getKind() == Request.Kind.LEAVE;
-            return CompletableFuture.completedFuture(
-                    overrules ? beginStop(request) : self().address() + " is stopping already.");
-        }
-        if (!asksToStop.compareAndSet(false, true)) {
-            return CompletableFuture.completedFuture(self().address() + " was asked to stop already.");
-        }
-        CompletableFuture<String> permission = request.getForced()
-                ? CompletableFuture.completedFuture("")
-                : permission(request.getKind(), System.nanoTime() + PATIENCE_NS);
-        return permission
-                .thenApplyAsync(refusal -> refusal.isEmpty() ? beginStop(request) : refusal, thread)
-                .whenComplete((refusal, failure) -> {
-                    if (!"".equals(refusal)) {
-                        asksToStop.set(false);
-                    }
-                });
-    }
-
-    private CompletableFuture<String> permission(Request.Kind kind, long deadlineNs) {
-        return survey().thenCompose(result -> {
-            Safety.NodeVerdict verdict = result.safety().of(self());
-            String refusal = kind == Request.Kind.LEAVE ? verdict.leaveRefusal() : verdict.stopRefusal();
-            boolean isFinal = refusal == null || mustYield(result.survey()) || System.nanoTime() - deadlineNs > 0;
-            return isFinal
-                    ? CompletableFuture.completedFuture(Objects.requireNonNullElse(refusal, ""))
-                    : permission(kind, deadlineNs);
-        });
-    }
-
-    /** Whether another node stops first. Of the nodes that ask at the same time, the one with the lowest id goes on. */
-    private boolean mustYield(Survey survey) {
-        return survey.reports().entrySet().stream()
-                .anyMatch(each -> each.getValue().intent() == Intent.STOPS
-                        || each.getValue().intent() == Intent.ASKS_TO_STOP
-                                && each.getKey().compareTo(self().id()) < 0);
-    }
-
-    private String beginStop(Request request) {
-        if (request.getKind() == Request.Kind.LEAVE) {
-            afterReply(() -> local.leave(request.getForced()));
-            return "";
-        }
-        String refusal = local.isStopping() ? "It is stopping already." : local.restartRefusal();
-        if (refusal != null) {
-            return self().address() + " would not start again. " + refusal;
-        }
-        afterReply(() -> local.restart(request.getForced()));
-        return "";
-    }
-
-    private void afterReply(Runnable stop) {
-        thread.schedule(
-                () -> {
-                    stop.run();
-                    asksToStop.set(false); // the node may stay, and be asked again
-                },
-                REPLY_MS,
-                TimeUnit.MILLISECONDS);
     }
 }

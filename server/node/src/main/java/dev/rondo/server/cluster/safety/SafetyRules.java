@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.safety;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.WhatIf;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.safety.Safety.Finding;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * primary calls it in sync, and its own node has answered, serves, and is not stopping.
  */
 final class SafetyRules {
+    private static final long MB = 1 << 20;
+
     private final Survey survey;
     private final boolean needsQuorum;
     private final Set<NodeId> dependable = new HashSet<>();
@@ -35,7 +38,7 @@ final class SafetyRules {
     /** The slots that no node has reported. */
     private final BitSet unserved = new BitSet();
 
-    private SafetyRules(Survey survey) {
+    SafetyRules(Survey survey) {
         this.survey = survey;
         this.needsQuorum = survey.redundancy() == Redundancy.QUORUM;
         survey.reports().forEach((node, report) -> {
@@ -129,10 +132,14 @@ final class SafetyRules {
     }
 
     private @Nullable String shortage(String name, Set<NodeId> lost) {
-        int slots = survey.forecast().apply(lost).shortSlots();
-        return slots == 0
-                ? null
-                : "Without " + name + ", the replicas of " + slots + " slots would not fit into memory.";
+        WhatIf forecast = survey.forecast().apply(lost);
+        if (forecast.shortSlots() == 0) {
+            return null;
+        }
+        long missingMb = (forecast.missingBytes() + MB - 1) / MB;
+        return "Without " + name + ", the replicas of " + forecast.shortSlots() + " slots"
+                + (missingMb == 0 ? "" : " (" + missingMb + " MB)")
+                + " would not fit into the memory or on the disks of the other nodes.";
     }
 
     /** Says how many slots would stop with these nodes; null if none would. */
@@ -185,9 +192,9 @@ final class SafetyRules {
     private NodeVerdict verdict(Member node) {
         NodeReport report = survey.reports().get(node.id());
         Set<NodeId> lost = Set.of(node.id());
-        if (report == null) { // nothing counts on it, but it may have the data of slots that are not served
-            String shortage = needsQuorum ? shortage(node.address(), lost) : null; // a voter needs a successor
-            return NodeVerdict.withoutReport(node, "The node does not answer.", gap(), first(gap(), shortage));
+        if (report == null) {
+            String refusal = removalRefusal(node.address(), node.id());
+            return NodeVerdict.withoutReport(node, "The node does not answer.", gap(), refusal);
         }
         String stopHarm = survey.redundancy() == Redundancy.NONE ? handoverHarm(node) : harm(node.address(), lost);
         String stopRefusal = first(stopping(node.id()), gap(), stopHarm, report.isDependable() ? activity() : null);
@@ -200,6 +207,14 @@ final class SafetyRules {
                 stopRefusal,
                 stopRefusal == null ? unwritable(node.address(), lost) : null,
                 leaveRefusal == null ? shortage(node.address(), lost) : leaveRefusal);
+    }
+
+    /**
+     * Why a node without a report must not be removed; null if it may. It may have the data of slots that are not
+     * served, and a voter needs a successor.
+     */
+    @Nullable String removalRefusal(String name, NodeId node) {
+        return first(gap(), needsQuorum ? shortage(name, Set.of(node)) : null);
     }
 
     /** Nodes stop one at a time. */

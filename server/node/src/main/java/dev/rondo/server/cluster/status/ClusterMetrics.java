@@ -63,12 +63,12 @@ public final class ClusterMetrics {
         metrics.gauges("rondo_slots", "Slots of this node by its role", values -> {
                     values.add(slots.primary(), "role", "primary");
                     values.add(slots.replica(), "role", "replica");
-                    values.add(progress.incompleteSlots(), "role", "incomplete_replica");
+                    values.add(slots.incomplete(), "role", "incomplete_replica");
                 })
                 .gauge(
                         "rondo_slots_moving",
                         "Slots that this node syncs or hands over at the moment",
-                        progress.movingSlots())
+                        replication.slotsMoving())
                 .counter("rondo_slots_synced", "Slots synced to other nodes", replication.slotsSynced())
                 .counter("rondo_slots_synced_bytes", "Bytes of these syncs", progress.copiedBytes())
                 .counter("rondo_slots_handed_over", "Slots handed over to other nodes", replication.slotsHandedOver())

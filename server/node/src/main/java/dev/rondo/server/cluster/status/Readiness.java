@@ -27,7 +27,7 @@ public final class Readiness {
     }
 
     /** What the slots of a serving node still wait for, as a sentence; null if they are at rest. */
-    public @Nullable String obstacle() {
+    public @Nullable String pendingWork() {
         if (cluster.ownership().nextDue(0) >= 0) {
             return "The node is about to serve more slots.";
         }

@@ -31,8 +31,8 @@ public final class MemoryReporter {
         long limitBytes = memory.nominalLimitBytes();
         MemoryReport report = new MemoryReport(
                 limitBytes,
-MemoryUse.withTolerance(limitBytes),
-refillBytes(),
+                MemoryUse.withTolerance(limitBytes),
+                refillBytes(),
                 watermarkBytes(),
                 memory.storedBytes(),
                 evicts(),

@@ -127,6 +127,7 @@ public final class NodeMetrics {
         metrics.gauge("rondo_memory_used_bytes", "Memory of keys, copies, clients and scripts", memory.used())
                 .gauge("rondo_memory_stored_bytes", "The data that counts for the limit", use.storedBytes())
                 .gauge("rondo_memory_limit_bytes", "maxmemory, or what the heap can hold", use.limitBytes())
+                .gauge("rondo_memory_is_cache", "Whether the node evicts keys to make room", use.isCache())
                 .counter(
                         "rondo_syncs_refused",
                         "Syncs and merges refused for lack of memory",

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SafetyRulesTest {
-    private static final WhatIf FITS = new WhatIf(0, 0, 0, 0, 0);
+    private static final WhatIf FITS = new WhatIf(0, 0, 0, 0);
 
     private final List<Member> members = new ArrayList<>();
     private final Map<NodeId, NodeReport> reports = new HashMap<>();
@@ -154,11 +154,12 @@ class SafetyRulesTest {
     @Test
     void noreplicasAndLackOfMemoryAllowAStopButNoLeave() {
         cluster("aaa", 2, 0, 1);
-        forecast = new WhatIf(0, 0, 7, 9, 100);
+        forecast = new WhatIf(0, 7, 9, 100);
         assertEquals(
                 List.of(
                         "Without n0:1, writes to 7 slots would get NOREPLICAS.",
-                        "Without n0:1, the replicas of 9 slots would not fit into memory."),
+                        "Without n0:1, the replicas of 9 slots (1 MB) would not fit into the memory or on the disks"
+                                + " of the other nodes."),
                 judge(REPLICA).sentences());
         assertNull(verdict(REPLICA, 0).stopRefusal());
         assertEquals(judge(REPLICA).sentences().get(0), verdict(REPLICA, 0).stopWarning());
@@ -170,7 +171,7 @@ class SafetyRulesTest {
         cluster("aa", 1, 0);
         assertFalse(judge(NONE).isSafe());
         assertNull(verdict(NONE, 0).stopRefusal());
-        forecast = new WhatIf(0, 5, 0, 0, 0);
+        forecast = new WhatIf(5, 0, 0, 0);
         assertEquals(
                 "The other nodes have no room for 5 slots of n0:1.",
                 verdict(NONE, 0).stopRefusal());

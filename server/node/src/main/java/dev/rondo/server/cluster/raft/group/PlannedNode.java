@@ -9,7 +9,7 @@ public record PlannedNode(long number, State state, NodeProfile profile) {
         /** It is silent, and keeps its places. */
         AWAY,
         /** It was away for too long. It keeps only the places that no other node can take, since it may return. */
-        GONE,
+        OVERDUE,
         /** An operator removes it. Its groups shrink if the cluster has no other node for them. */
         LEAVING
     }

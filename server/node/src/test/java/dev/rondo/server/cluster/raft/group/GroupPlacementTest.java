@@ -131,10 +131,10 @@ class GroupPlacementTest {
     @Test
     void aDeadNodeIsReplacedIfThereIsAnother() {
         cluster = new SimulatedGroups("aaaa");
-        cluster.set(4, State.GONE);
+        cluster.set(4, State.OVERDUE);
         assertEquals(48, cluster.settle());
         assertEquals(0, voting(4));
-        cluster.set(3, State.GONE);
+        cluster.set(3, State.OVERDUE);
         cluster.settle();
         assertEquals(64, voting(3), "it may return");
     }
@@ -153,7 +153,7 @@ class GroupPlacementTest {
 
     @Test
     void anEmptyNodeReplacesAFullOneWhole() {
-        for (State state : List.of(State.AWAY, State.GONE)) {
+        for (State state : List.of(State.AWAY, State.OVERDUE)) {
             cluster = new SimulatedGroups("aaa");
             Arrays.fill(cluster.bytes, CAPACITY / 58);
             cluster.set(3, state);
@@ -168,7 +168,7 @@ class GroupPlacementTest {
     void survivorsStayBelowTheWatermarkAlthoughAllGroupsWouldFitTheLimit() {
         cluster = new SimulatedGroups("aaaa");
         Arrays.fill(cluster.bytes, CAPACITY / 60);
-        cluster.set(4, State.GONE);
+        cluster.set(4, State.OVERDUE);
         cluster.settle();
         assertEquals(List.of(60L, 60L, 60L), List.of(voting(1), voting(2), voting(3)));
     }
@@ -196,7 +196,7 @@ class GroupPlacementTest {
     void onlyACacheGetsReplicasAboveItsWatermark() {
         cluster = new SimulatedGroups("aaaa");
         Arrays.fill(cluster.bytes, CAPACITY / 50);
-        cluster.set(4, State.GONE);
+        cluster.set(4, State.OVERDUE);
         assertEquals(42, withoutRoom());
         assertEquals(6, cluster.settle());
 

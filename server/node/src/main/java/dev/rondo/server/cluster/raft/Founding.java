@@ -1,0 +1,112 @@
+package dev.rondo.server.cluster.raft;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.raft.peer.Heartbeat;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which cluster a node without data belongs to, and who the first members of a new cluster are. For one thread,
+ * except for {@link #missingSeeds}.
+ */
+final class Founding {
+    private final ClusterService service;
+    private final PeerTable peerTable;
+    private final PlanGossip plans;
+    private final ClusterFile file;
+    private final Seeds seeds;
+    private volatile List<String> missingSeeds;
+
+    Founding(ClusterService service, PeerTable peerTable, PlanGossip plans, ClusterFile file, Seeds seeds) {
+        this.service = service;
+        this.peerTable = peerTable;
+        this.plans = plans;
+        this.file = file;
+        this.seeds = seeds;
+        this.missingSeeds = seeds.addresses();
+    }
+
+    List<String> missingSeeds() {
+        return missingSeeds;
+    }
+
+    /**
+     * Takes the id of the others' cluster. If nobody has one, the coordinator begins a new cluster. Returns whether the
+     * file has an id now.
+     */
+    boolean enterCluster() throws IOException {
+        List<NodeId> others = reachableOthers();
+        List<@Nullable Heartbeat> heard = heartbeats(others);
+        String theirs = heard.stream()
+                .filter(heartbeat -> heartbeat != null && !heartbeat.cluster().isEmpty())
+                .map(Heartbeat::cluster)
+                .findFirst()
+                .orElse(null);
+        if (theirs != null) {
+            file.join(theirs);
+        } else if (areAllSeedsHere(others)
+                && !heard.contains(null)
+                && service.bus().isCoordinator()) {
+            file.found();
+        }
+        return file.cluster() != null;
+    }
+
+    /**
+     * Returns the first members of the groups; empty while they are unknown. The node that has founded the cluster
+     * chooses them, as soon as every reachable node has an identity.
+     */
+    List<MemberId> findFounders() throws IOException {
+        List<NodeId> others = reachableOthers();
+        List<@Nullable Heartbeat> heard = heartbeats(others);
+        boolean areAllReady = heard.stream().allMatch(heartbeat -> heartbeat != null && heartbeat.member() != null);
+        if (file.founders() != null && chosen().isEmpty() && areAllReady && areAllSeedsHere(others)) {
+            file.choose(peerTable.present(RaftCluster.FRESH_NS));
+        }
+        return heard.stream()
+                .filter(heartbeat -> heartbeat != null && !heartbeat.founders().isEmpty())
+                .map(Heartbeat::founders)
+                .findFirst()
+                .orElse(chosen());
+    }
+
+    /** The first members, if this node has chosen them. */
+    List<MemberId> chosen() {
+        List<MemberId> founders = file.founders();
+        return founders == null ? List.of() : founders;
+    }
+
+    private List<NodeId> reachableOthers() {
+        return service.reachable().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(service.self().id()))
+                .toList();
+    }
+
+    private List<@Nullable Heartbeat> heartbeats(List<NodeId> nodes) {
+        return nodes.stream()
+                .map(id -> peerTable.heartbeatOf(id, RaftCluster.FRESH_NS))
+                .toList();
+    }
+
+    /** Whether neither this node nor one of the others misses a node that it was told to join. */
+    private boolean areAllSeedsHere(List<NodeId> others) {
+        if (!seeds.addresses().isEmpty()) {
+            missingSeeds = seeds.missing(service.reachable().stream()
+                    .filter(each -> others.contains(each.id())
+                            || each.id().equals(service.self().id()))
+                    .flatMap(each -> Stream.concat(
+                            Stream.of(InetSocketAddress.createUnresolved(each.host(), each.busPort())),
+                            Stream.ofNullable(service.bus().busAddress(each.id()))))
+                    .toList());
+        }
+        return missingSeeds.isEmpty() && others.stream().noneMatch(plans::awaitsSeeds);
+    }
+}

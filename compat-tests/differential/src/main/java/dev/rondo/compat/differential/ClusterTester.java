@@ -57,7 +57,7 @@ public final class ClusterTester {
             int modelPort, RondoCluster cluster, Differences meant, List<CommandFamily> families, int episodesPerLife) {
         this.modelPort = modelPort;
         this.cluster = cluster;
-        this.meant = meant;
+        this.meant = cluster.isRaft() ? meant.inModeRaft() : meant;
         this.families = families;
         this.episodesPerLife = episodesPerLife;
     }

@@ -16,6 +16,7 @@ public final class Differences {
     private static final Pattern DISTANCE = Pattern.compile("\\d+\\.\\d{4}");
 
     private final List<Known> known;
+    private final boolean isRaft;
 
     /** An intended difference: when it applies, and why it is right. */
     public record Known(String reason, Applies when) {}
@@ -27,7 +28,28 @@ public final class Differences {
     }
 
     Differences(List<Known> known) {
+        this(known, false);
+    }
+
+    private Differences(List<Known> known, boolean isRaft) {
         this.known = List.copyOf(known);
+        this.isRaft = isRaft;
+    }
+
+    /** These differences, and those of commit mode raft. */
+    Differences inModeRaft() {
+        return new Differences(known, true);
+    }
+
+    /** Whether the mismatch is one of OBJECT, after WATCH and EXEC in mode raft. Values may have travelled whole. */
+    boolean isRestoredEncoding(List<Step> steps, Mismatch mismatch) {
+        return isRaft
+                && mismatch.subject().endsWith("OBJECT")
+                && steps.stream()
+                        .limit(mismatch.stepIndex())
+                        .map(step -> step.command().name())
+                        .dropWhile(name -> !name.equals("WATCH"))
+                        .anyMatch("EXEC"::equals);
     }
 
     /** Accepts no differences. For comparing redis-server with itself. */

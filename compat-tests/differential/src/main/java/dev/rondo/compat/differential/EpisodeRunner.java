@@ -35,6 +35,10 @@ public final class EpisodeRunner {
     private static final String BROKEN_REPLY = "the rest of an episode is left out: a script threw a table with a line"
             + " end in its error, which redis-server sends as it is since Redis 7.2";
 
+    private static final String RESTORED_ENCODING =
+            "the rest of an episode is left out: in mode raft, a transaction that"
+                    + " watches another slot gives its keys the encodings of RESTORE";
+
     private final int modelPort;
     private final int candidatePort;
     private final Differences differences;
@@ -82,7 +86,12 @@ public final class EpisodeRunner {
         try (Side model = Side.emptied(modelPort, withEvents);
                 Side candidate = Side.emptied(candidatePort, withEvents)) {
             Optional<Mismatch> mismatch = playSteps(steps, model, candidate);
-            return mismatch.isPresent() ? mismatch : compareEnds(steps, model, candidate);
+            mismatch = mismatch.or(() -> compareEnds(steps, model, candidate));
+            if (mismatch.isPresent() && differences.isRestoredEncoding(steps, mismatch.get())) {
+                explained.merge(RESTORED_ENCODING, 1, Integer::sum);
+                return Optional.empty();
+            }
+            return mismatch;
         } catch (EndOfEpisodeException e) {
             explained.merge(String.valueOf(e.getMessage()), 1, Integer::sum);
             return Optional.empty();

@@ -24,7 +24,7 @@ class ClusterTesterIT {
     }
 
     private static void compare(int episodes, String... directives) {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("rondo.seed", System.nanoTime());
         try (ServerProcess redis = RedisServers.clusterOfOne(RedisServers.prompt());
                 RondoCluster cluster = RondoCluster.startSmallest(directives)) {
             DifferentialTester.Result result = new ClusterTester(

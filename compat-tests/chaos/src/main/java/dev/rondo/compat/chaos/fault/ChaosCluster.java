@@ -165,6 +165,11 @@ public final class ChaosCluster implements AutoCloseable {
         setMember(place, true);
     }
 
+    /** Whether the commit mode is raft. */
+    public boolean isRaft() {
+        return isRaft;
+    }
+
     /** Kills the node without warning. */
     public void kill(int place) {
         setMember(place, false);

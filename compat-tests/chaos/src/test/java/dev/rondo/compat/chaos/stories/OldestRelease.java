@@ -9,7 +9,7 @@ import java.util.List;
 
 /** The oldest build that can be in one cluster with this one. */
 final class OldestRelease {
-    private static final String COMMIT = "072eb30e3e18d87519abc3c9778c08e8d48e026e";
+    private static final String COMMIT = "e30f664ebf207ed6b8f556459c82a73cd4093f86";
     private static final int BUILD_TIMEOUT_S = 1800;
 
     private OldestRelease() {}

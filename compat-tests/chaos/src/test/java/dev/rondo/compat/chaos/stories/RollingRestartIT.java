@@ -114,15 +114,14 @@ class RollingRestartIT {
         List<Integer> others =
                 cluster.members().stream().filter(each -> each != place).toList();
         long copied = sum(cluster, others, "cluster_bytes_synced");
-        long held = sum(cluster, others, "cluster_slots_(?:primary|replica|incomplete)");
+        // In mode raft, "incomplete" counts the slots that lack the stopped node, and not replicas that arrive.
+        String ownSlots = "cluster_slots_(?:primary|replica" + (cluster.isRaft() ? ")" : "|incomplete)");
+        long held = sum(cluster, others, ownSlots);
 
         cluster.stop(place);
         long writes = sum(cluster, others, "cmdstat_set:calls");
         await().atMost(PATIENCE).until(() -> sum(cluster, others, "cmdstat_set:calls") > writes + 8L * hotKeys);
-        assertEquals(
-                held,
-                sum(cluster, others, "cluster_slots_(?:primary|replica|incomplete)"),
-                () -> "slots of the others; see " + cluster.keepLogs());
+        assertEquals(held, sum(cluster, others, ownSlots), () -> "slots of the others; see " + cluster.keepLogs());
 
         cluster.restart(place);
         awaitWhole(cluster);

@@ -14,7 +14,17 @@ final class PageFiles {
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
 
     private static final List<String> SCRIPTS = List.of(
-            "console", "resp", "dom", "cluster", "overview", "actions", "copies", "hot", "charts", "keys", "terminal");
+            "console",
+            "resp",
+            "dom",
+            "cluster",
+            "overview",
+            "actions",
+            "replicas",
+            "hot",
+            "charts",
+            "keys",
+            "terminal");
 
     private static final String SCRIPT = "text/javascript; charset=utf-8";
     private static final String STYLE = "text/css; charset=utf-8";

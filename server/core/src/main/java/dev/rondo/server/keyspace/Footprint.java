@@ -19,6 +19,11 @@ public final class Footprint {
         return ofEntry(entry) + ofValue(entry.unpacked());
     }
 
+    /** Bytes of the entry that this key and value would get. A few too many if they will share one array. */
+    public static long of(byte[] key, Object value) {
+        return ENTRY_BYTES + ObjectSize.ofArray(Entry.KEY_START + key.length) + ofValue(value);
+    }
+
     /** Bytes of an entry with its array, but without a value that has objects of its own. */
     private static long ofEntry(Entry entry) {
         return ENTRY_BYTES + ObjectSize.ofArray(entry.array().length);

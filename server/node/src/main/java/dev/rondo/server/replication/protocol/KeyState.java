@@ -3,6 +3,7 @@ package dev.rondo.server.replication.protocol;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.large.ArrivingValue;
@@ -77,6 +78,12 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
                     : version >= slot.deletions().deletedAt(key);
         }
         return version > present.version();
+    }
+
+    /** About how many bytes of memory this state would add to the (locked) slot. Negative if it frees some. */
+    public long addedBytes(Slot slot) {
+        Entry present = isFlush ? null : slot.find(key);
+        return (value == null ? 0 : Footprint.of(key, value)) - (present == null ? 0 : Footprint.of(present));
     }
 
     /** The state of the key after its eviction, which keeps the version. */

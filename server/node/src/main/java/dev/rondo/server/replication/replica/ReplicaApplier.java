@@ -26,6 +26,7 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.Streams;
 import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -382,14 +383,19 @@ public final class ReplicaApplier {
         if (!isAnswer(from, state, number)) {
             return false;
         }
-        SyncBudget.Reservation room = reserve(state, record.remaining());
+        List<KeyState> keys = new ArrayList<>();
+        ReplacedKeys replaced = takeStates(record, keys::add);
+        SyncBudget.Reservation room = reserve(
+                state,
+                keys.stream().mapToLong(key -> key.addedBytes(state.slot())).sum());
         if (room == null) {
             return false;
         }
-        room.close(); // the keys are few, and count in a moment
-        requests.end(state);
-        requests.heard(from);
-        ReplacedKeys replaced = takeStates(record, key -> key.applyTo(state.slot()));
+        try (room) {
+            requests.end(state);
+            requests.heard(from);
+            keys.forEach(key -> key.applyTo(state.slot()));
+        }
         position.applyTo(state);
         replaced.tell(journal, state.slot());
         synced(from, state);

@@ -142,7 +142,9 @@ class NewTypeTest {
                 "enable-debug-command yes")) {
             nodes.hooks = WITH_TAPES;
             nodes.gatewayPort = gateway;
+            nodes.seedCount = 2;
             nodes.start(0, 1);
+            nodes.seedCount = 3;
             nodes.awaitWhole(0, 1);
             through(gateway, this::write);
             Set<Object> digests = new HashSet<>();

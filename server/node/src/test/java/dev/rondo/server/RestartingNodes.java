@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -31,6 +32,9 @@ final class RestartingNodes implements AutoCloseable {
 
     /** The port of the gateway of node 0; 0 for none. */
     volatile int gatewayPort;
+
+    /** The first so many nodes are named in --join. In mode raft, a new cluster waits for all of them. */
+    volatile int seedCount = ports.size();
 
     RestartingNodes(Path folder, String... directives) {
         this.folder = folder;
@@ -52,11 +56,12 @@ final class RestartingNodes implements AutoCloseable {
                 .mapToObj(
                         number -> CompletableFuture.runAsync(() -> startOne(number), task -> new Thread(task).start()))
                 .toList()
-                .forEach(CompletableFuture::join);
+                .forEach(start -> start.orTimeout(3, TimeUnit.MINUTES).join());
     }
 
     private void startOne(int number) {
         String seeds = ports.stream()
+                .limit(seedCount)
                 .map(port -> "127.0.0.1:" + (port + FreePorts.BUS_OFFSET))
                 .collect(Collectors.joining(" "));
         RondoServerBuilder builder = RondoServer.builder()

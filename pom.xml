@@ -450,6 +450,7 @@
               </goals>
               <configuration>
                 <groups>alone</groups>
+                <excludedGroups>soak,${excluded.tags}</excludedGroups>
               </configuration>
             </execution>
             <!-- Tests of faults: they wait half of the time, but nodes must not starve. -->
@@ -462,6 +463,7 @@
                 <argLine>${test.jvm} -Drondo.reuse-jvms=true</argLine>
                 <forkCount>2</forkCount>
                 <groups>in-pairs</groups>
+                <excludedGroups>soak,${excluded.tags}</excludedGroups>
                 <runOrder>alphabetical</runOrder> <!-- else the longest, ChaosIT, may run last and alone -->
               </configuration>
             </execution>

@@ -181,12 +181,15 @@ public final class RondoCluster implements AutoCloseable {
     }
 
     /**
-     * Like {@link #start}, with nodes that run another program.
+     * Like {@link #start}, with nodes that run this program, each in a JVM of its own.
      *
      * @param commandLine start of the command line; the arguments of the node follow
      */
     public static RondoCluster startOf(List<String> commandLine, int size, String... directives) {
-        return new RondoCluster((port, others, all) -> RondoNodes.launch(commandLine, port, others, all), directives)
+        return new RondoCluster(
+                        (port, others, all) -> RondoNodes.prepare(commandLine, port, others, all)
+                                .launch(),
+                        directives)
                 .start(size);
     }
 

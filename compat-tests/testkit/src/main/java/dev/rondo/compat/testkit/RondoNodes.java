@@ -95,7 +95,7 @@ public final class RondoNodes {
                 .launch();
     }
 
-    private static ServerProcess prepare(
+    static ServerProcess prepare(
             List<String> commandLine, int port, List<Integer> otherBusPorts, String... directives) {
         Path folder = ServerProcess.newFolder("rondo-" + port);
         List<String> command = new ArrayList<>(commandLine);

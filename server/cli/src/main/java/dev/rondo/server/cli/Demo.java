@@ -44,33 +44,33 @@ public final class Demo {
 
     private record DemoNode(int port, Path directory, Process process) {}
 
-    /** The slots that one node serves, as ranges, and the nodes that have copies of them. */
+    /** The slots that one node serves, as ranges, and the nodes that have replicas of them. */
     private static final class Share {
         private final List<long[]> ranges = new ArrayList<>();
-        private final Set<String> copies = new TreeSet<>();
+        private final Set<String> replicas = new TreeSet<>();
         private long slots;
 
         /** Adds a range. Ranges must be added in ascending order. */
-        void add(long first, long last, String copy) {
+        void add(long first, long last, String replica) {
             long[] previous = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
             if (previous != null && previous[1] + 1 == first) {
                 previous[1] = last;
             } else {
                 ranges.add(new long[] {first, last});
             }
-            copies.add(copy);
+            replicas.add(replica);
             slots += last - first + 1;
         }
 
         boolean isFair() {
-            return slots - SLOTS / NODES <= 1 && !copies.contains(NOWHERE);
+            return slots - SLOTS / NODES <= 1 && !replicas.contains(NOWHERE);
         }
 
         @Override
         public String toString() {
             return slots + " slots: "
                     + ranges.stream().map(range -> range[0] + "-" + range[1]).collect(Collectors.joining(", "))
-                    + "; copies on " + String.join(", ", copies);
+                    + "; replicas on " + String.join(", ", replicas);
         }
     }
 
@@ -195,7 +195,7 @@ public final class Demo {
         return true;
     }
 
-    /** Whether the node sees a complete cluster: an equal share of slots for each node, and a copy of each slot. */
+    /** Whether the node sees a complete cluster: an equal share of slots for each node, and a replica of each slot. */
     private static boolean isReady(DemoNode node) {
         try (RespClient client = RespClient.connect(HOST, node.port, 1000)) {
             if (!String.valueOf(client.command("CLUSTER", "INFO")).contains("cluster_state:ok")) {

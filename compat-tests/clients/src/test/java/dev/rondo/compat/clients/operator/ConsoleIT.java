@@ -70,11 +70,9 @@ class ConsoleIT {
         }
         followers =
                 cluster.nodes().stream().filter(node -> !isCoordinator(node)).toList();
-        for (ServerProcess node : cluster.nodes()) {
-            RespConnection admin = node.connect();
-            admins.add(admin);
-            admin.command("CONFIG", "SET", "requirepass", "secret");
-        }
+        cluster.nodes().forEach(node -> admins.add(node.connect()));
+        run("PING"); // each node has accepted its connection
+        admins.get(0).command("CONFIG", "SET", "requirepass", "secret");
         browser.open(RondoCluster.consoleOf(followers.get(0)));
         browser.type("//dialog//input[@name='password']", "wrong");
         browser.await("//dialog//*[@role='alert']", "WRONGPASS");
@@ -131,9 +129,9 @@ class ConsoleIT {
     }
 
     @Test
-    void theRingShowsThePrimariesTheCopiesAndTheLinksOfAllNodes() {
+    void theRingShowsThePrimariesTheReplicasAndTheLinksOfAllNodes() {
         show("Cluster");
-        for (String part : List.of("path.primary", "path.copy", "g")) {
+        for (String part : List.of("path.primary", "path.replica", "g")) {
             browser.awaitValue(
                     "3",
                     "new Set([...document.querySelectorAll('#ring " + part

@@ -83,17 +83,17 @@ class DemoIT {
         });
 
         Path output = folder.resolve("demo.log");
-        Awaitility.await().until(() -> Files.readString(output).contains(" can't be reached; number"));
+        Awaitility.await().until(() -> Files.readString(output).contains(" is away"));
 
         new ProcessBuilder("kill", "-INT", Long.toString(demo.pid())).start().waitFor();
 
         assertTrue(demo.waitFor(60, TimeUnit.SECONDS), "Ctrl-C ends the demo");
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ports.stream()
                 .noneMatch(DemoIT::answers));
-        List<String> unreachable = Files.readAllLines(output).stream()
-                .filter(line -> line.contains(" can't be reached; number"))
+        List<String> away = Files.readAllLines(output).stream()
+                .filter(line -> line.contains(" is away"))
                 .toList();
-        assertEquals(1, unreachable.size(), "of those that the demo stops it says nothing: " + unreachable);
+        assertEquals(1, away.size(), "of those that the demo stops it says nothing: " + away);
 
         startTheDemo();
         assertEquals("world", RedisCli.run(ports.get(0), "-c", "get", "hello").output(), "it has kept its keys");

@@ -47,6 +47,7 @@ public final class RondoCluster implements AutoCloseable {
     private final int unit;
 
     private boolean isShared;
+    private boolean hasEqualShares = true; // a node with less memory gets fewer slots
 
     private RondoCluster(Launch launch, String... directives) {
         this.launch = launch;
@@ -118,7 +119,9 @@ public final class RondoCluster implements AutoCloseable {
     public static RondoCluster startWithHeaps(List<String> heaps, String... directives) {
         Iterator<String> next = heaps.iterator();
         Launch launch = (port, others, all) -> RondoNodes.launchWithHeap(next.next(), port, others, all);
-        return startWithSecondPorts(launch, "--gateway-port", heaps.size(), directives);
+        RondoCluster cluster = new RondoCluster(withSecondPort(launch, "--gateway-port"), directives);
+        cluster.hasEqualShares = heaps.stream().distinct().count() == 1;
+        return cluster.start(heaps.size());
     }
 
     /** Like {@link #startWithGateways}, with the JVM flags of the launcher. For benchmarks. */
@@ -142,12 +145,15 @@ public final class RondoCluster implements AutoCloseable {
     }
 
     private static RondoCluster startWithSecondPorts(Launch plain, String directive, int size, String... directives) {
-        Launch launch = (port, others, all) -> {
+        return new RondoCluster(withSecondPort(plain, directive), directives).start(size);
+    }
+
+    private static Launch withSecondPort(Launch plain, String directive) {
+        return (port, others, all) -> {
             List<String> own = new ArrayList<>(List.of(all));
             own.addAll(List.of(directive, Integer.toString(port + FreePorts.GATEWAY_OFFSET)));
             return plain.launch(port, others, own.toArray(String[]::new));
         };
-        return new RondoCluster(launch, directives).start(size);
     }
 
     /** The gateway port of a node. */
@@ -434,7 +440,8 @@ public final class RondoCluster implements AutoCloseable {
         }
         Map<String, Integer> slotsOf = new HashMap<>();
         owners.forEach(each -> slotsOf.merge(each.get(0), 1, Integer::sum));
-        return slotsOf.size() == size && slotsOf.values().stream().allMatch(slots -> isShare(slots, size));
+        return slotsOf.size() == size
+                && (!hasEqualShares || slotsOf.values().stream().allMatch(slots -> isShare(slots, size)));
     }
 
     private boolean isShare(int slots, int size) {

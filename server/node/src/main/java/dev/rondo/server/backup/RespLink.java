@@ -15,6 +15,10 @@ public final class RespLink implements SnapshotLink {
         RespClient dial() throws IOException;
     }
 
+    /** The errors after which a later attempt can succeed. */
+    private static final String PASSING_ERRORS =
+            "(TRYAGAIN|LOADING|BUSY|CLUSTERDOWN) .*|ERR the node is starting or stopping|ERR max number of clients reached";
+
     private final String address;
     private final RespClient client;
 
@@ -50,7 +54,7 @@ public final class RespLink implements SnapshotLink {
             return client.command(words);
         } catch (RespClient.ReplyException e) {
             String error = String.valueOf(e.getMessage());
-            if (error.matches("(TRYAGAIN|LOADING|BUSY|CLUSTERDOWN) .*")) {
+            if (error.matches(PASSING_ERRORS)) {
                 throw new UnavailableException(address + ": " + error, e);
             }
             if (error.startsWith("ERR unknown")) {

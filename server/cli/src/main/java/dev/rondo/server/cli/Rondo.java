@@ -143,7 +143,7 @@ public final class Rondo {
             throws ConfigException, StartException, InterruptedException {
         Config config = read(arguments);
         NodeLifecycle server = prepare(config, startNs);
-        server.allowRestart(() -> configurationFault(arguments));
+        server.allowRestart(() -> configurationFault(server, arguments));
         PidFile pidFile = PidFile.write(config);
         Thread hook = new Thread(() -> stop(server, pidFile), "shutdown");
         Runtime.getRuntime().addShutdownHook(hook);
@@ -161,9 +161,9 @@ public final class Rondo {
         return RESTART;
     }
 
-    private static @Nullable String configurationFault(List<String> arguments) {
+    private static @Nullable String configurationFault(NodeLifecycle server, List<String> arguments) {
         try {
-            NodeLifecycle.check(read(arguments));
+            server.check(read(arguments));
             return null;
         } catch (ConfigException | StartException e) {
             return "Its configuration is wrong: " + e.getMessage();

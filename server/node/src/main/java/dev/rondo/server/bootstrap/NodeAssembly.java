@@ -316,7 +316,7 @@ final class NodeAssembly {
     }
 
     /** Parts that are made before the node ask for it only when they run. */
-    private Node node() {
+    Node node() {
         return requireNonNull(node.get());
     }
 

@@ -1,7 +1,11 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.acl.Users;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
+import dev.rondo.server.bootstrap.directives.ClusterAddress;
+import dev.rondo.server.bootstrap.directives.ConfiguredTls;
+import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
@@ -62,9 +66,18 @@ public final class NodeLifecycle implements AutoCloseable {
         parts.ownJvm();
     }
 
-    /** Makes the first checks of a start. Opens no ports, and changes no files. */
-    public static void check(Config config) throws StartException {
-        StartChecks.run(config);
+    /**
+     * Checks a configuration for the next start of this node, with its addresses, secrets, certificates and users.
+     * Changes nothing.
+     */
+    public void check(Config next) throws StartException {
+        StartChecks.run(next);
+        BindAddresses addresses = BindAddresses.of(next);
+        if (next.get(Config.CLUSTER_ENABLED)) {
+            new ClusterAddress(next, addresses).checkBus();
+        }
+        ConfiguredTls.check(next);
+        new ConfiguredUsers(next, new Users(), parts.node().access().rules()).load();
     }
 
     /**

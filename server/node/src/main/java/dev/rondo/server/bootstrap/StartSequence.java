@@ -75,7 +75,8 @@ final class StartSequence {
      * can't serve.
      */
     void run() throws StartException {
-        ConfiguredUsers users = new ConfiguredUsers(config, node.access());
+        ConfiguredUsers users =
+                new ConfiguredUsers(config, node.access().users(), node.access().rules());
         users.load();
         if (join != null) {
             join.state().open(node, users);

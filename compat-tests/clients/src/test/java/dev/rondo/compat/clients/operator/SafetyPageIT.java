@@ -84,8 +84,15 @@ class SafetyPageIT {
                 .awaitPong()) {
             assertFails(page, admin + " check", "not safe");
             assertFails(page, admin + " restart", "last copy");
-            Files.writeString(file, "maxclients many");
-            assertFails(page, admin + " restart --force", "would not start again");
+            for (String wrong : List.of(
+                    "maxclients many",
+                    "user x on +nosuch",
+                    "aclfile missing.acl",
+                    "cluster-secret short",
+                    "tls-port 1\ntls-cert-file missing.crt")) {
+                Files.writeString(file, wrong);
+                assertFails(page, admin + " restart --force", "would not start again");
+            }
             Files.writeString(file, "maxclients 77");
             page.runCommand(admin + " restart --force");
             assertEquals(

@@ -78,6 +78,11 @@ public final class ClusterAddress {
         return port;
     }
 
+    /** Checks the address and the secrets of the cluster bus. */
+    public void checkBus() throws StartException {
+        BusSecret.of(config, BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
+    }
+
     /**
      * The configuration of the cluster bus.
      *

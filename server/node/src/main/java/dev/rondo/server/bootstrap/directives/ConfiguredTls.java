@@ -47,13 +47,30 @@ public final class ConfiguredTls {
         return new Endpoint(member.host(), member.port(tls != null), tls);
     }
 
+    /** Reads the files that a start with this configuration needs, and keeps nothing. */
+    public static void check(Config config) throws StartException {
+        if (port(config) != 0) {
+            try {
+                read(config);
+                readOutgoing(config);
+            } catch (ConfigException e) {
+                throw new StartException(e);
+            }
+        }
+    }
+
+    private static int port(Config config) throws StartException {
+        int port = config.get(Config.TLS_PORT);
+        if (port == 0 && config.get(Config.TLS_CLUSTER)) {
+            throw new StartException("tls-cluster needs tls-port, because consoles connect to that port");
+        }
+        return port;
+    }
+
     /** Gives the listener a port with TLS if the configuration has one. */
     public void apply(Config config, Listener listener) throws StartException {
-        int port = config.get(Config.TLS_PORT);
+        int port = port(config);
         if (port == 0) {
-            if (config.get(Config.TLS_CLUSTER)) {
-                throw new StartException("tls-cluster needs tls-port, because consoles connect to that port");
-            }
             return;
         }
         try {

@@ -1,13 +1,13 @@
 package dev.rondo.server.bootstrap.directives;
 
 import dev.rondo.server.acl.AclFile;
+import dev.rondo.server.acl.AclRules;
 import dev.rondo.server.acl.RuleException;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigLine;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.dispatch.AccessControl;
 import dev.rondo.server.resp.Ascii;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,12 +28,14 @@ public final class ConfiguredUsers {
     private static final byte[] RESET = Ascii.bytes("reset");
 
     private final Config config;
-    private final AccessControl access;
+    private final Users users;
+    private final AclRules aclRules;
     private volatile List<User> rewritten = List.of();
 
-    public ConfiguredUsers(Config config, AccessControl access) {
+    public ConfiguredUsers(Config config, Users users, AclRules aclRules) {
         this.config = config;
-        this.access = access;
+        this.users = users;
+        this.aclRules = aclRules;
     }
 
     /** Defines the users. From then on, supplies the current users to CONFIG REWRITE. */
@@ -43,7 +45,7 @@ public final class ConfiguredUsers {
             throw new StartException(
                     "users can be defined in the configuration or in the file that aclfile names, not" + " in both");
         }
-        access.users().defaultPassword(config.get(Config.REQUIRE_PASS).getBytes(StandardCharsets.UTF_8));
+        users.defaultPassword(config.get(Config.REQUIRE_PASS).getBytes(StandardCharsets.UTF_8));
         for (Map.Entry<String, List<byte[]>> user : config.users().rules().entrySet()) {
             define(user.getKey(), user.getValue());
         }
@@ -67,7 +69,7 @@ public final class ConfiguredUsers {
         List<byte[]> all = new ArrayList<>(List.of(RESET)); // "default" already has rules
         all.addAll(rules);
         try {
-            access.users().set(name, all, access.rules());
+            users.set(name, all, aclRules);
         } catch (RuleException e) {
             throw new StartException("user '" + name + "': " + e.getMessage(), e);
         }
@@ -76,7 +78,7 @@ public final class ConfiguredUsers {
     private void loadFile() throws StartException {
         AclFile file = new AclFile(Path.of(config.get(Config.DIR)), config.get(Config.ACL_FILE));
         try {
-            access.users().replaceAll(file.load(access.rules()));
+            users.replaceAll(file.load(aclRules));
         } catch (RuleException e) {
             throw new StartException("aclfile: " + e.getMessage(), e);
         }
@@ -89,7 +91,7 @@ public final class ConfiguredUsers {
      */
     private void checkPassword(String where) throws StartException {
         String required = config.get(Config.REQUIRE_PASS);
-        User user = access.users().defaultAccount().user();
+        User user = users.defaultAccount().user();
         if (required.isEmpty() || !user.isEnabled()) {
             return;
         }
@@ -104,7 +106,7 @@ public final class ConfiguredUsers {
     }
 
     private void warnOfDisabled() {
-        for (User user : access.users().all()) {
+        for (User user : users.all()) {
             if (!user.isEnabled()) {
                 log.info("The user '{}' is disabled: its rules have no 'on'", user.name());
             }
@@ -116,11 +118,11 @@ public final class ConfiguredUsers {
      * not start with it again.
      */
     private synchronized List<String> lines() {
-        if (access.users().defaultAccount().user().needsNoPassword()) {
+        if (users.defaultAccount().user().needsNoPassword()) {
             config.correct(Config.REQUIRE_PASS, "");
         }
         boolean isSecretElsewhere = config.secrets().isOutside(Config.REQUIRE_PASS);
-        rewritten = access.users().all().stream()
+        rewritten = users.all().stream()
                 .filter(user -> !(isSecretElsewhere && isAsRequirePassHasIt(user)))
                 .toList();
         return rewritten.stream().map(ConfiguredUsers::line).toList();

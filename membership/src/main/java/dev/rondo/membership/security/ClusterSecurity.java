@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -33,12 +34,14 @@ public final class ClusterSecurity {
     private final List<ClusterKey> keys; // the newest first
     private final boolean requiresTls;
     private final Supplier<ProtocolVersions> versions;
+    private final LongSupplier raftCluster;
 
-    private ClusterSecurity(ClusterSecurity other, Supplier<ProtocolVersions> versions) {
+    private ClusterSecurity(ClusterSecurity other, Supplier<ProtocolVersions> versions, LongSupplier raftCluster) {
         this.clusterName = other.clusterName;
         this.keys = other.keys;
         this.requiresTls = other.requiresTls;
         this.versions = versions;
+        this.raftCluster = raftCluster;
     }
 
     private ClusterSecurity(String clusterName, boolean requiresTls, String... secrets) {
@@ -55,6 +58,7 @@ public final class ClusterSecurity {
         this.clusterName = clusterName;
         this.requiresTls = requiresTls;
         this.versions = () -> ProtocolVersions.SUPPORTED;
+        this.raftCluster = () -> 0;
         this.keys = Arrays.stream(secrets)
                 .map(secret -> ClusterKey.derive(clusterName, secret))
                 .toList();
@@ -77,7 +81,12 @@ public final class ClusterSecurity {
 
     /** A copy that also refuses the releases that don't support the present version of the cluster. */
     public ClusterSecurity requiring(Supplier<ClusterVersion> version) {
-        return new ClusterSecurity(this, () -> ProtocolVersions.from(version.get()));
+        return new ClusterSecurity(this, () -> ProtocolVersions.from(version.get()), raftCluster);
+    }
+
+    /** A copy that also refuses the nodes of other Raft clusters. The id is 0 while this node belongs to none. */
+    public ClusterSecurity inRaftCluster(LongSupplier id) {
+        return new ClusterSecurity(this, versions, id);
     }
 
     private static void check(boolean good, String sentence) {
@@ -108,6 +117,7 @@ public final class ClusterSecurity {
                 .addAllKeyFingerprints(
                         named.stream().map(ClusterKey::fingerprint).toList())
                 .setRequiresTls(requiresTls)
+                .setRaftCluster(raftCluster.getAsLong())
                 .build();
     }
 
@@ -124,6 +134,11 @@ public final class ClusterSecurity {
         if (shared.isEmpty() && (requiresTls || peer.getRequiresTls())) {
             throw new IncompatiblePeerException(
                     differenceOfSecrets(peer) + "; nodes of one cluster need the same cluster-secret");
+        }
+        long own = raftCluster.getAsLong();
+        if (own != 0 && peer.getRaftCluster() != 0 && own != peer.getRaftCluster()) {
+            throw new IncompatiblePeerException("belongs to another Raft cluster than this one; a node that changes"
+                    + " its cluster needs an empty folder and --join");
         }
         return new Agreement(version, shared.map(ClusterKey::tls).orElse(null));
     }

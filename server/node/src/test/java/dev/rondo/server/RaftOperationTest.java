@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient.Err;
@@ -190,6 +191,35 @@ class RaftOperationTest {
 
         try (RondoServer node = builder.start()) {
             assertEquals(7L, ask(node, "FCALL", "f", "0"));
+        }
+    }
+
+    @Test
+    void anEmptiedNodeWithoutJoinReturnsToTheClusterThatCallsIt() throws StartException {
+        try (LocalCluster three = LocalCluster.start(3, "commit-mode raft")) {
+            write(three, "k", "kept").close();
+            RondoServer lost = three.nodes().get(0);
+            int port = lost.port();
+            three.kill(lost);
+
+            try (RondoServer empty = RondoServer.builder()
+                    .lines(List.of("commit-mode raft", "leave-timeout 0", "port " + port))
+                    .start()) {
+                await().atMost(PATIENCE).until(() -> "kept".equals(readCopy(empty, "k")));
+            }
+        }
+    }
+
+    @Test
+    void aNodeWithTheFolderOfAnotherClusterDoesNotJoin(@TempDir Path folder) throws StartException {
+        RondoServerBuilder stray = RondoServer.builder().lines(List.of("commit-mode raft", "dir " + folder));
+        stray.start().close();
+        try (RondoServer other =
+                RondoServer.builder().set("commit-mode", "raft").start()) {
+            stray.set("join", "127.0.0.1:" + (other.port() + FreePorts.BUS_OFFSET));
+
+            String message = assertThrows(StartException.class, stray::start).getMessage();
+            assertTrue(message.contains("belongs to another Raft cluster"), message);
         }
     }
 

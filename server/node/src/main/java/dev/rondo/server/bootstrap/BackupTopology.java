@@ -7,6 +7,7 @@ import dev.rondo.server.backup.UnavailableException;
 import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.RespClient;
 import java.io.IOException;
@@ -14,10 +15,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster of this node, as its backups see it. */
-record BackupTopology(ClusterService cluster, @Nullable CommonCut commonCut) implements BackupCluster {
+record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implements BackupCluster {
     @Override
     public String id() {
-        return Long.toHexString(cluster.table().clusterId());
+        return Long.toHexString(raft == null ? cluster.table().clusterId() : raft.clusterMark());
+    }
+
+    @Override
+    public @Nullable CommonCut commonCut() {
+        return raft == null ? null : raft.commonCut();
     }
 
     @Override

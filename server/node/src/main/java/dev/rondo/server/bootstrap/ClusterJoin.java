@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.server.bootstrap.directives.ClusterAddress;
 import dev.rondo.server.bootstrap.process.DataDirectory;
@@ -60,7 +61,8 @@ record ClusterJoin(
                     .forEach(scripts.libraryChanges()::restore);
             raft.resume();
         }
-        cluster.join(address.bus(peers, startNs), tables);
+        BusConfig bus = address.bus(peers, startNs);
+        cluster.join(raft == null ? bus : bus.withSecurity(bus.security().inRaftCluster(raft::clusterMark)), tables);
         config.whenChanged(() -> cluster.bus().setZoneAndWeight(config.get(Config.ZONE), config.get(Config.WEIGHT)));
         state.joined();
         cluster.reportPeers(peers::met);

@@ -177,8 +177,7 @@ final class NodeAssembly {
         ConfiguredTls tls = new ConfiguredTls();
         NodeParts parts = nodeParts(info, network, tls);
         this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
-        BackupTopology topology =
-                cluster == null ? null : new BackupTopology(cluster, raft == null ? null : raft.commonCut());
+        BackupTopology topology = cluster == null ? null : new BackupTopology(cluster, raft);
         this.snapshotSessions = new SnapshotSessions(config, this::node, snapshotNeeds(clustered), topology);
         this.backups = new BackupSchedule(snapshotSessions);
         node.set(newNode(databases, parts, users, clients, observers));

@@ -76,6 +76,7 @@ public final class Transport implements AutoCloseable {
     private final EventLoopGroup dataLoops = newLoops(
             "transport-data", Math.max(1, Runtime.getRuntime().availableProcessors() / PROCESSORS_PER_DATA_LOOP));
 
+    private volatile long predecessorCalledAtNs; // at first, when the node began to listen
     private volatile @Nullable Connector connector; // null unless this node listens
 
     /**
@@ -99,6 +100,7 @@ public final class Transport implements AutoCloseable {
      * @throws IOException with one sentence for the user
      */
     public void listen(InetSocketAddress address, ClusterSecurity security) throws IOException {
+        predecessorCalledAtNs = System.nanoTime();
         if (address.isUnresolved()) {
             throw new IOException("the bus address " + address.getHostString() + " cannot be resolved");
         }
@@ -236,8 +238,14 @@ public final class Transport implements AutoCloseable {
         return peer.address;
     }
 
+    /** For how long this node has listened without a call for another node, which had this address before. */
+    public long nanosWithoutCallForPredecessor() {
+        return System.nanoTime() - predecessorCalledAtNs;
+    }
+
     private Decision decide(ConnectRequest request) throws IOException {
         if (!request.getCalleeId().equals(self.id().hex())) {
+            predecessorCalledAtNs = System.nanoTime();
             return new Refuse("another node has this address now");
         }
         if (request.hasCalleeIncarnation() && request.getCalleeIncarnation() != self.incarnation()) {

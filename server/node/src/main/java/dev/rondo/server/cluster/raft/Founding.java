@@ -9,6 +9,7 @@ import dev.rondo.server.cluster.raft.peer.PeerTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  * except for {@link #missingSeeds}.
  */
 final class Founding {
+    /**
+     * A cluster calls the address of a lost voter several times a second, and soon finds the node that is there now. So
+     * an emptied node that gets such calls begins no cluster, even without {@code --join}.
+     */
+    private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(1500);
+
     private final ClusterService service;
     private final PeerTable peerTable;
     private final PlanGossip plans;
@@ -53,6 +60,7 @@ final class Founding {
             file.join(theirs);
         } else if (areAllSeedsHere(others)
                 && !heard.contains(null)
+                && service.transport().nanosWithoutCallForPredecessor() > QUIET_NS
                 && service.bus().isCoordinator()) {
             file.found();
         }

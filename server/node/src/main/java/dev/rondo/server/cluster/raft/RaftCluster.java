@@ -351,6 +351,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         return commits;
     }
 
+    /** The beginning of the cluster's id; 0 while this node belongs to no cluster. */
+    public long clusterMark() {
+        return clusterMark;
+    }
+
     public CommonCut commonCut() {
         return transactions.commonCut();
     }
@@ -387,7 +392,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 log.warn(
                         "This node does not belong to a cluster yet. A new one begins only when all nodes of --join are"
                                 + " there, because any of them may have data. Missing here: {}",
-                        missingSeeds.isEmpty() ? "none; see the logs of the others" : String.join(", ", missingSeeds));
+                        missingSeeds.isEmpty()
+                                ? "none. Others may miss some, or a cluster still counts on this address"
+                                : String.join(", ", missingSeeds));
             }
         }
     }

@@ -26,7 +26,7 @@ heapPercent: 70
 javaOptions: ""
 
 persistence:
-  # Without it, data is only in memory, and a replaced pod is a new member. Mode raft needs it.
+  # Without it, data is only in memory, and a replaced pod is refilled. Mode raft needs it.
   enabled: true
   size: 10Gi
   storageClass: ""

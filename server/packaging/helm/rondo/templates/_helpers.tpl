@@ -40,10 +40,6 @@ commit-mode {{ .Values.commitMode }}
 {{- if and .Values.persistence.enabled (not $isRaft) }}
 appendonly yes
 {{- end }}
-{{- if not .Values.persistence.enabled }}
-# A pod never returns with its id.
-away-timeout 0
-{{- end }}
 leave-timeout {{ int .Values.stop.handoverSeconds }}
 requirepass-file /run/secrets/rondo/password
 cluster-secret-file /run/secrets/rondo/cluster-secret

@@ -63,7 +63,11 @@ spec:
             - >-
               export RONDO_JAVA_OPTS="-XX:MaxRAMPercentage={{ int .Values.heapPercent }} {{ .Values.javaOptions }}";
               exec /opt/rondo/rondo server /etc/rondo/rondo.conf --bind "$POD_IP" 127.0.0.1 --zone "${ZONE:-$MACHINE}"
+              {{- if not .Values.persistence.enabled }} --node-name "$POD_NAME"{{ end }}
           env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
             - name: POD_IP
               valueFrom:
                 fieldRef: {fieldPath: status.podIP}

@@ -545,7 +545,7 @@ final class NodeAssembly {
         Journal journal = ConfiguredCommits.isRaft(config)
                 ? Journal.NONE
                 : storage.aofJournal(command -> node().commands().keysOf(command), history);
-        NodeIdFile idFile = NodeIdFile.open(directory.path());
+        NodeIdFile idFile = NodeIdFile.open(directory.path(), config.get(Config.NODE_NAME));
         return new ClusterService(
                 address.member(idFile.id()),
                 idFile,

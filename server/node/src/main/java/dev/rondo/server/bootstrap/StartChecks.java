@@ -85,6 +85,9 @@ final class StartChecks {
             throw new StartException(e);
         }
         boolean isRaft = ConfiguredCommits.isRaft(config);
+        if (isRaft && !config.get(Config.NODE_NAME).isEmpty()) {
+            throw new StartException("--node-name: in commit-mode raft, a node with an empty folder needs a new id");
+        }
         config.checkChanges(Config.COMMIT_MODE, mode -> {
             if (mode.equals("raft") != isRaft) {
                 throw new ConfigException("a cluster can't change to commit-mode raft or from it while it runs;"

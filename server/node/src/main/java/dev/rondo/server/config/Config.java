@@ -255,6 +255,8 @@ public final class Config {
 
     /** Nodes with different names never form one cluster. */
     public static final Directive<String> CLUSTER_NAME = add(atStart("cluster-name", "rondo", string()));
+    /** A unique name, from which a node with an empty folder derives its id. Not for mode raft. */
+    public static final Directive<String> NODE_NAME = add(atStart("node-name", "", string()));
     /** The secret that authenticates nodes and encrypts their traffic, with at least 16 characters. */
     public static final Directive<String> CLUSTER_SECRET =
             add(atStart("cluster-secret", "", string()).with(Trait.SECRET));

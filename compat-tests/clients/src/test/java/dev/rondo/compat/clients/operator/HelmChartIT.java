@@ -116,7 +116,8 @@ class HelmChartIT {
                 KINDS.size(),
                 parse(everything).stream().map(HasMetadata::getKind).distinct().count());
         assertThrows(IOException.class, () -> parse(everything.replace("preStop:", "preStopp:")));
-        parse(render("Install", "--set persistence.enabled=false,gateway.enabled=false,zoneFrom=machine"));
+        String least = render("Install", "--set persistence.enabled=false,gateway.enabled=false,zoneFrom=machine");
+        assertTrue(find(parse(least), StatefulSet.class).toString().contains(" --node-name "), least);
     }
 
     @Test

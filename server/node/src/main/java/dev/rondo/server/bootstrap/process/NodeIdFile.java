@@ -7,11 +7,14 @@ import dev.rondo.server.cluster.ClusterUpgrade;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
+import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeIdFile implements ClusterUpgrade.Store {
     private static final String FILE_NAME = "node-id";
+    private static final int ID_BYTES = 20;
 
     /** This empty file exists until a cluster has accepted the node. Until then, the label means nothing. */
     private static final String UNJOINED = "unjoined";
@@ -38,9 +42,18 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
 
     /** Reads the file, or creates it for a new node. */
     public static NodeIdFile open(Path folder) throws StartException {
+        return open(folder, "");
+    }
+
+    /** Like the other {@code open}. With a name that is not empty, each new folder gets the same id. */
+    public static NodeIdFile open(Path folder, String name) throws StartException {
         try {
             if (!Files.exists(folder.resolve(FILE_NAME))) {
                 Files.write(folder.resolve(UNJOINED), new byte[0]);
+                if (!name.isEmpty()) {
+                    byte[] digest = Sha256.of(name.getBytes(StandardCharsets.UTF_8));
+                    write(folder, new NodeId(HexFormat.of().formatHex(digest, 0, ID_BYTES)), ClusterVersion.OLDEST);
+                }
             }
             return new NodeIdFile(folder);
         } catch (FileFormat.UnknownVersionException e) {

@@ -11,6 +11,7 @@ import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.directives.ClusterAddress;
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
 import dev.rondo.server.bootstrap.directives.ConfiguredTls;
+import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
@@ -253,6 +254,17 @@ final class NodeAssembly {
                 health);
     }
 
+    /** See {@link NodeLifecycle#check}. */
+    void checkRestart(Config next) throws StartException {
+        StartChecks.run(next);
+        BindAddresses addresses = BindAddresses.afterRestart(next, config);
+        if (next.get(Config.CLUSTER_ENABLED)) {
+            new ClusterAddress(next, addresses).checkBus();
+        }
+        ConfiguredTls.check(next);
+        new ConfiguredUsers(next, new Users(), node().access().rules()).load();
+    }
+
     StopSequence stopSequence() {
         return stopSequence;
     }
@@ -315,7 +327,7 @@ final class NodeAssembly {
     }
 
     /** Parts that are made before the node ask for it only when they run. */
-    Node node() {
+    private Node node() {
         return requireNonNull(node.get());
     }
 

@@ -1,11 +1,7 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.server.acl.Users;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
-import dev.rondo.server.bootstrap.directives.ClusterAddress;
-import dev.rondo.server.bootstrap.directives.ConfiguredTls;
-import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
@@ -71,13 +67,7 @@ public final class NodeLifecycle implements AutoCloseable {
      * Changes nothing.
      */
     public void check(Config next) throws StartException {
-        StartChecks.run(next);
-        BindAddresses addresses = BindAddresses.of(next);
-        if (next.get(Config.CLUSTER_ENABLED)) {
-            new ClusterAddress(next, addresses).checkBus();
-        }
-        ConfiguredTls.check(next);
-        new ConfiguredUsers(next, new Users(), parts.node().access().rules()).load();
+        parts.checkRestart(next);
     }
 
     /**

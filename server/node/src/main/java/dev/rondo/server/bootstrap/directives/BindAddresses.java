@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The addresses that a node listens on. The directive bind has the same form as in Redis:
@@ -32,6 +33,15 @@ public record BindAddresses(List<String> all) {
      * @throws StartException if this machine lacks an address that is not optional, or if the port is in use there
      */
     public static BindAddresses of(Config config) throws StartException {
+        return of(config, Set.of());
+    }
+
+    /** Like {@link #of}, for the next start of a node that still listens on the ports of {@code running}. */
+    public static BindAddresses afterRestart(Config next, Config running) throws StartException {
+        return of(next, ports(running).keySet());
+    }
+
+    private static BindAddresses of(Config config, Set<Integer> ownPorts) throws StartException {
         Map<Integer, String> ports = ports(config);
         List<String> all = new ArrayList<>();
         for (String word : config.get(Config.BIND)) {
@@ -41,7 +51,7 @@ public record BindAddresses(List<String> all) {
                 continue;
             }
             for (int port : ports.keySet()) {
-                probe(address, port);
+                probe(address, ownPorts.contains(port) ? 0 : port);
             }
             all.add(address);
         }

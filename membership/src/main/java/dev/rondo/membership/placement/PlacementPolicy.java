@@ -36,6 +36,8 @@ final class PlacementPolicy {
     /** Limits above this part of the largest one count as equal, because heaps of equal machines differ a little. */
     private static final double NEARLY_EQUAL = 0.9;
 
+    private static final int MAX_REFINEMENTS = 8;
+
     private final SlotTable newest;
     private final FailoverPolicy live;
     private final TablePlanner.Config config;
@@ -72,12 +74,26 @@ final class PlacementPolicy {
             previous.places().split(runs);
             Assignment before = Assignment.ofRuns(runs, slot -> withReservedPlaces(slot, holders.apply(slot)));
             Assignment after = HashRing.assign(before, Assignment.ofRuns(runs, stale), weighted(), config.replicas());
-            next = new Placement(shares, SlotMap.of(after::owners));
+            next = new Placement(shares, SlotMap.of(refined(after)::owners));
         }
         boolean mayBalance = (!isCurrent || config.isCalm() && !newest.hasMoves())
                 && !config.states().isAnyoneExpectedBack()
                 && shares.stream().allMatch(share -> share.limitBytes() > 0);
         return mayBalance ? new Placement(next.shares(), ByteBalance.even(shares, next.places(), sizes)) : next;
+    }
+
+    /** The ring can improve the spread of its own result. A placement lasts, so this must happen before it is used. */
+    private Assignment refined(Assignment first) {
+        List<Member> members = weighted();
+        Assignment best = first;
+        for (int round = 0; round < MAX_REFINEMENTS; round++) {
+            Assignment next = HashRing.assign(best, members, config.replicas());
+            if (next.equals(best)) {
+                break;
+            }
+            best = next;
+        }
+        return best;
     }
 
     /** A new limit alone divides nothing anew, because operators change the limits one node after the other. */

@@ -126,6 +126,11 @@ class PlannerSimulationTest {
         }
     }
 
+    @Example
+    void aCrashAmongFourNodesWithTwoReplicasEndsInTheIdeal() {
+        crashesWithASurvivingCopyLoseNoSlot(4, 2, -277);
+    }
+
     @Property(tries = 12)
     void crashesWithASurvivingCopyLoseNoSlot(
             @ForAll @IntRange(min = 3, max = 7) int first,

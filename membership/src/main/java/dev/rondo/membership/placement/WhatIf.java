@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What would become of a cluster without some of its nodes.
+ * The forecast for a cluster that loses some of its nodes.
  *
  * @param strandedSlots slots that these nodes can't hand over, because no other node has room
  * @param unwritableSlots slots that would refuse writes for lack of a replica while the nodes are away

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link CommonCut} of the mode {@code raft}. Thread-safe. */
 final class TransactionBarrier implements CommonCut {
-    /** Transactions go on after this time, whatever has become of the backup. */
+    /** Transactions go on after this time, even if the backup has not ended. */
     private static final long MAX_HOLD_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int MAX_HELD = 10_000;

@@ -64,7 +64,7 @@ public final class ReplicaCommitMode implements CommitMode {
         return inSyncReplicas.followers(slot.index());
     }
 
-    /** Also refuses a write that would wait in vain, because no other node has room for a replica. */
+    /** Also refuses a write at once if no other node has room for a replica. */
     @Override
     public boolean mayWrite(Slot slot) {
         return CommitMode.super.mayWrite(slot)

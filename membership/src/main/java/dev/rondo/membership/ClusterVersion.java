@@ -9,12 +9,13 @@ package dev.rondo.membership;
 public record ClusterVersion(int number) implements Comparable<ClusterVersion> {
     public static final ClusterVersion V1 = new ClusterVersion(1);
     public static final ClusterVersion V2 = new ClusterVersion(2);
+    public static final ClusterVersion V3 = new ClusterVersion(3);
 
     /** The oldest version that this release supports. */
     public static final ClusterVersion OLDEST = V1;
 
     /** The newest version that this release supports. */
-    public static final ClusterVersion NEWEST = V2;
+    public static final ClusterVersion NEWEST = V3;
 
     /** Whether this version includes the formats that came with the other one. */
     public boolean allows(ClusterVersion other) {

@@ -198,7 +198,7 @@ class BusConnectionsTest extends BusFixture {
             BusConfig config = LocalCluster.config(ports.freeBusPort(), List.of(seed));
 
             assertEquals(
-                    "the node at " + seed + " speaks cluster protocol versions 7 to 8 and this one versions 1 to 2;"
+                    "the node at " + seed + " speaks cluster protocol versions 7 to 8 and this one versions 1 to 3;"
                             + " nodes of one cluster need releases with a version in common",
                     assertThrows(IOException.class, () -> start(config)).getMessage());
         }

@@ -112,7 +112,7 @@ class ClusterSecurityTest {
                 "belongs to the cluster 'a?b' and this one to 'rondo'; nodes of one cluster need the same cluster-name",
                 refusal(OPEN, ClusterSecurity.of("a\nb").hello()));
         assertEquals(
-                "speaks cluster protocol versions 7 to 8 and this one versions 1 to 2;"
+                "speaks cluster protocol versions 7 to 8 and this one versions 1 to 3;"
                         + " nodes of one cluster need releases with a version in common",
                 refusal(
                         NEW,
@@ -130,7 +130,7 @@ class ClusterSecurityTest {
         node.agreeWith(older);
 
         version.set(ClusterVersion.V2);
-        assertTrue(refusal(node, older).startsWith("speaks cluster protocol version 1 and this one version 2;"));
+        assertTrue(refusal(node, older).startsWith("speaks cluster protocol version 1 and this one versions 2 to 3;"));
         assertEquals(2, node.answerTo(older).getLowestVersion());
         node.agreeWith(OPEN.hello());
     }

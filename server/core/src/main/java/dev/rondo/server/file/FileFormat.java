@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  */
 public enum FileFormat {
     /** Its version is that of the cluster. Every release reads this file first, so it guards the whole folder. */
-    NODE_ID("node-id", 2),
+    NODE_ID("node-id", 3),
     PEERS("peers", 1),
     SLOT_TABLE("slot-table", 1),
     CLUSTER_STATE("cluster-state", 1),

@@ -1,5 +1,7 @@
 package dev.rondo.raft.core;
 
+import java.util.List;
+
 /**
  * An entry of the log.
  *
@@ -24,5 +26,14 @@ public record Entry(long index, long term, Content content) {
 
     public long sizeBytes() {
         return OVERHEAD_BYTES + (content instanceof Command command ? command.bytes.length : 0);
+    }
+
+    /** The size of all these entries. */
+    public static long sizeBytes(List<Entry> entries) {
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.sizeBytes();
+        }
+        return bytes;
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.raft.core;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,9 @@ final class Leadership {
     /** How many entries a learner may be behind when it becomes a voter (thesis 4.2.1). */
     private static final long MAX_LAG_OF_NEW_VOTER = 1000;
 
+    /** A follower's {@link Recovery}, which ends when the entry at the index is committed. */
+    private record Restart(long nonce, long index) {}
+
     private final MemberId self;
     private final long term;
     private final RaftLog log;
@@ -24,6 +28,7 @@ final class Leadership {
     private final Set<Rule> rules;
 
     private final Map<MemberId, Progress> followers = new LinkedHashMap<>();
+    private final Map<MemberId, Restart> restarts = new LinkedHashMap<>();
     private final long firstIndex;
     private long storedIndex;
     private int ticksToHeartbeat;
@@ -78,7 +83,7 @@ final class Leadership {
     }
 
     /** Whether an entry of this term is committed. From then on this leader knows everything that is committed. */
-    private boolean hasCommitted() {
+    boolean hasCommitted() {
         return log.commitIndex() >= firstIndex;
     }
 
@@ -97,6 +102,31 @@ final class Leadership {
                 .mapToLong(each -> log.lastIndex() - Math.max(0, each.matchIndex()))
                 .max()
                 .orElse(0);
+    }
+
+    List<FollowerStatus> followers() {
+        Members members = log.members();
+        List<FollowerStatus> all = new ArrayList<>(followers.size());
+        followers.forEach((member, each) -> all.add(new FollowerStatus(
+                member, members.isVoter(member), each.receivedIndex(), each.matchIndex(), each.silentTicks())));
+        return all;
+    }
+
+    long storedIndex() {
+        return storedIndex;
+    }
+
+    /** See {@link RaftGroup#receivedIndex}. The only voter has no second copy, so it needs its disk. */
+    long receivedIndex() {
+        boolean areMembersCommitted =
+                log.membersIndex() <= log.commitIndex() || !rules.contains(Rule.COUNT_RECEIVED_WITH_COMMITTED_MEMBERS);
+        boolean isMemoryEnough = options.acknowledgement().isBeforeSync()
+                && hasCommitted()
+                && areMembersCommitted
+                && log.members().majority() > 1;
+        return isMemoryEnough
+                ? Math.max(log.commitIndex(), reachedByMajority(log.lastIndex(), Progress::receivedIndex))
+                : log.commitIndex();
     }
 
     /** Starts to send to new members, and forgets removed ones. */
@@ -171,6 +201,14 @@ final class Leadership {
         progress.heard();
         if (answer instanceof Message.Appended appended) {
             progress.appended(appended.index());
+        } else if (answer instanceof Message.Received received) {
+            progress.received(received.index());
+        } else if (answer instanceof Message.Recovering recovering) {
+            Restart known = restarts.get(answer.from());
+            if (known == null || known.nonce != recovering.nonce()) {
+                restarts.put(answer.from(), new Restart(recovering.nonce(), log.lastIndex()));
+                progress.restarted();
+            }
         } else if (answer instanceof Message.AppendRejected rejected) {
             long newestShared = log.newestShared(rejected.hint()).index();
             progress.rejected(rejected.previousIndex(), newestShared);
@@ -184,6 +222,9 @@ final class Leadership {
     /** Commits and sends what is possible now. */
     void work() {
         advanceCommitIndex();
+        if (!restarts.isEmpty()) {
+            restarts.entrySet().removeIf(each -> endRecovery(each.getKey(), each.getValue()));
+        }
         followers.forEach(this::sendEntries);
         boolean isHeartbeatDue = ticksToHeartbeat <= 0;
         if (isRoundWanted) {
@@ -203,6 +244,15 @@ final class Leadership {
         if (index >= firstIndex || !rules.contains(Rule.COMMIT_ENTRIES_OF_OWN_TERM)) {
             log.commit(index);
         }
+    }
+
+    /** Returns false if it is too early. If the message is lost, the follower asks again. */
+    private boolean endRecovery(MemberId follower, Restart restart) {
+        boolean isOver = restart.index <= log.commitIndex() || !rules.contains(Rule.RECOVER_WHEN_COMMITTED);
+        if (isOver) {
+            outbox.sendNow(new Message.Recovered(self, follower, term, restart.nonce));
+        }
+        return isOver;
     }
 
     /** Returns the highest value that a majority of the voters has reached. */
@@ -226,7 +276,13 @@ final class Leadership {
                 progress.sentSnapshot(log.start().index());
                 return;
             }
+            if (!log.isInMemory(progress.nextIndex()) && progress.silentTicks() >= options.electionTicks()) {
+                return; // the disk is read again when the follower answers a heartbeat
+            }
             List<Entry> entries = log.from(progress.nextIndex(), options.maxMessageBytes());
+            if (entries.isEmpty()) {
+                return; // the caller reads them first
+            }
             Message request =
                     new Message.AppendRequest(self, to, term, log.positionAt(previous), entries, log.commitIndex());
             outbox.sendNow(request);

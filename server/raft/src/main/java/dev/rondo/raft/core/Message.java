@@ -34,6 +34,15 @@ public sealed interface Message {
 
     record VoteAnswer(MemberId from, MemberId to, long term, Ballot ballot, boolean isGranted) implements Message {}
 
+    /** Grants a vote during the sender's {@link Recovery}. */
+    record RecoveringVote(MemberId from, MemberId to, long term, Ballot ballot) implements Message {}
+
+    /** Tells the leader that the sender has restarted, and may have lost unsynced entries. */
+    record Recovering(MemberId from, MemberId to, long term, long nonce) implements Message {}
+
+    /** Answers {@link Recovering}: all entries that the receiver may have lost are committed. */
+    record Recovered(MemberId from, MemberId to, long term, long nonce) implements Message {}
+
     /**
      * Refuses a pre-vote, since the sender's log is more up-to-date. It also has a part of what the candidate lacks.
      *
@@ -54,7 +63,7 @@ public sealed interface Message {
 
         @Override
         public long sizeBytes() {
-            return OVERHEAD_BYTES + sizeOf(entries);
+            return OVERHEAD_BYTES + Entry.sizeBytes(entries);
         }
     }
 
@@ -69,9 +78,12 @@ public sealed interface Message {
 
         @Override
         public long sizeBytes() {
-            return OVERHEAD_BYTES + sizeOf(entries);
+            return OVERHEAD_BYTES + Entry.sizeBytes(entries);
         }
     }
+
+    /** The sender has all entries of the term's leader up to the index, at least in memory. */
+    record Received(MemberId from, MemberId to, long term, long index) implements Message {}
 
     /** The sender has all entries of the term's leader up to the index on its disk. */
     record Appended(MemberId from, MemberId to, long term, long index) implements Message {}
@@ -102,14 +114,6 @@ public sealed interface Message {
 
     /** Answers a request of an earlier term. */
     record LaterTerm(MemberId from, MemberId to, long term) implements Message {}
-
-    private static long sizeOf(List<Entry> entries) {
-        long sizeBytes = 0;
-        for (Entry entry : entries) {
-            sizeBytes += entry.sizeBytes();
-        }
-        return sizeBytes;
-    }
 
     /** The approximate memory use. */
     default long sizeBytes() {

@@ -14,7 +14,7 @@ final class Outbox {
         this.rules = rules;
     }
 
-    /** Adds a message that promises nothing that is not on disk. */
+    /** Adds a message that need not wait for the disk. */
     void sendNow(Message message) {
         now.add(message);
     }

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param hardState the new hard state, or null if it has not changed
  * @param restore a fetched checkpoint that replaces the state and the whole log, or null
  * @param entries new entries. They replace all stored entries from the index of the first one
- * @param committed the next entries to apply, without gaps. Not all of them have a command
+ * @param committed the next entries to apply, without gaps. Not all of them have a command. A caller that leaves
+ *     entries on disk must use {@link RaftGroup#committedAfter} instead
  * @param confirmedRound see {@link ReadTicket}
  * @param fetch a checkpoint to get from another member, or null. The content may also belong to a later index. The wish
  *     is repeated until {@link RaftGroup#fetched} is called, so a caller that is already fetching ignores it

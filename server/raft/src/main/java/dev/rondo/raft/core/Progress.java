@@ -11,13 +11,15 @@ final class Progress {
     private static final long BYTES_PER_TICK = 512 * 1024;
 
     /** A message that was not acknowledged yet, with its last index and the time that it may take. */
-    private record Sent(long lastIndex, long maxTicks) {}
+    private record Sent(long lastIndex, long sizeBytes, long maxTicks) {}
 
     private final RaftOptions options;
     private long matchIndex = Snapshot.NOTHING.index();
+    private long receivedIndex = Snapshot.NOTHING.index();
     private long nextIndex;
     private boolean isProbing = true;
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
+    private long inFlightBytes;
 
     private int stalledTicks;
     private int silentTicks;
@@ -31,6 +33,11 @@ final class Progress {
     /** The end of what the follower has on disk and shares with the leader, as far as known. */
     long matchIndex() {
         return matchIndex;
+    }
+
+    /** The same for what the follower has at least in memory. */
+    long receivedIndex() {
+        return Math.max(receivedIndex, matchIndex);
     }
 
     /** The next entry to send. */
@@ -48,13 +55,19 @@ final class Progress {
         return round;
     }
 
+    /** A message is in flight until it is synced. If replies don't wait for that, a sync covers many small messages. */
     boolean maySend() {
-        return inFlight.size() < (isProbing ? 1 : options.maxMessagesInFlight());
+        if (isProbing) {
+            return inFlight.isEmpty();
+        }
+        return inFlight.size() < options.maxMessagesInFlight()
+                || options.acknowledgement().isBeforeSync() && inFlightBytes < options.windowBytes();
     }
 
     /** A large message needs longer. If it were sent again meanwhile, its copies would only block the network. */
     void sent(long lastIndex, long sizeBytes) {
-        inFlight.add(new Sent(lastIndex, options.electionTicks() + sizeBytes / BYTES_PER_TICK));
+        inFlight.add(new Sent(lastIndex, sizeBytes, options.electionTicks() + sizeBytes / BYTES_PER_TICK));
+        inFlightBytes += sizeBytes;
         if (!isProbing) {
             nextIndex = lastIndex + 1;
         }
@@ -63,8 +76,8 @@ final class Progress {
     /** The follower was told to get a checkpoint. Nothing else makes sense until it has answered. */
     void sentSnapshot(long index) {
         isProbing = true;
-        inFlight.clear();
-        inFlight.add(new Sent(index, options.electionTicks()));
+        forgetInFlight();
+        inFlight.add(new Sent(index, 0, options.electionTicks()));
     }
 
     void heard() {
@@ -75,6 +88,15 @@ final class Progress {
         round = Math.max(round, answeredRound);
     }
 
+    void received(long index) {
+        receivedIndex = Math.max(receivedIndex, index);
+    }
+
+    /** The follower has lost what it had only in memory. */
+    void restarted() {
+        receivedIndex = matchIndex;
+    }
+
     void appended(long index) {
         if (index > matchIndex) {
             matchIndex = index;
@@ -82,12 +104,12 @@ final class Progress {
         }
         if (isProbing) {
             isProbing = false;
-            inFlight.clear();
+            forgetInFlight();
             nextIndex = matchIndex + 1;
         }
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         while (!inFlight.isEmpty() && inFlight.element().lastIndex <= matchIndex) {
-            inFlight.remove();
+            inFlightBytes -= inFlight.remove().sizeBytes;
         }
     }
 
@@ -101,7 +123,7 @@ final class Progress {
         boolean isNews = isProbing ? previousIndex == nextIndex - 1 : previousIndex > matchIndex;
         if (isNews) {
             isProbing = true;
-            inFlight.clear();
+            forgetInFlight();
             stalledTicks = 0;
             nextIndex = Math.max(matchIndex, Math.min(newestShared, previousIndex - 1)) + 1;
         }
@@ -115,10 +137,15 @@ final class Progress {
             return;
         }
         stalledTicks = 0;
-        inFlight.clear();
+        forgetInFlight();
         if (!isProbing) {
             isProbing = true;
             nextIndex = matchIndex + 1;
         }
+    }
+
+    private void forgetInFlight() {
+        inFlight.clear();
+        inFlightBytes = 0;
     }
 }

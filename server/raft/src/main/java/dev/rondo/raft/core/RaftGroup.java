@@ -48,6 +48,12 @@ public final class RaftGroup {
     private @Nullable Leadership leadership;
     /** Who has voted for this candidate or pre-candidate. */
     private final Set<MemberId> votes = new HashSet<>();
+    /** Those of them that have lost no entries. */
+    private final Set<MemberId> reliableVotes = new HashSet<>();
+    /** Not null while this member may lack entries that it has received before its restart. */
+    private @Nullable Recovery recovery;
+    /** The last pre-vote that could not be answered without entries from the disk. */
+    private Message.@Nullable VoteRequest postponedPreVote;
 
     private int quietTicks; // since the last message of a leader, or the last attempt to elect one
     private int timeoutTicks;
@@ -70,11 +76,14 @@ public final class RaftGroup {
         this.options = options;
         this.random = random;
         this.rules = rules;
-        this.log = new RaftLog(stored.snapshot(), stored.entries(), rules);
+        this.log = new RaftLog(stored, rules);
         this.outbox = new Outbox(rules);
         this.hardState = stored.hardState();
         this.writtenHardState = hardState;
         this.storedTerm = hardState.term();
+        if (options.acknowledgement().isBeforeSync() && storedTerm > 0) {
+            this.recovery = new Recovery(random.nextLong(), options.recoveryTicks());
+        }
         restartTimer();
     }
 
@@ -112,12 +121,40 @@ public final class RaftGroup {
         return log.commitIndex();
     }
 
+    /**
+     * The last entry that a majority has at least in memory, so that it survives one failure. It is the commit index
+     * if this member does not lead, or if followers report only synced entries.
+     */
+    public long receivedIndex() {
+        return leadership == null ? log.commitIndex() : leadership.receivedIndex();
+    }
+
+    /** The last entry that this leader has synced; 0 if this member does not lead. */
+    public long syncedIndex() {
+        return leadership == null ? 0 : leadership.storedIndex();
+    }
+
+    /** The other members; none if this member does not lead. */
+    public List<FollowerStatus> followers() {
+        return leadership == null ? List.of() : leadership.followers();
+    }
+
+    /** Whether this member may lack entries that it has received before its restart. See {@link Recovery}. */
+    public boolean isRecovering() {
+        return recovery != null;
+    }
+
+    /** Whether this leader will step down with the next step. Until then, it takes proposals. */
+    public boolean isSteppingDown() {
+        return leadership != null && leadership.isOver();
+    }
+
     /** The end of the log. */
     public long lastIndex() {
         return log.lastIndex();
     }
 
-    /** The approximate memory use of the entries that were not removed by {@link #cutLog}. */
+    /** The approximate memory use of the entries that were not removed by {@link #cutLog} or {@link #evict}. */
     public long logBytes() {
         return log.sizeBytes();
     }
@@ -129,10 +166,15 @@ public final class RaftGroup {
 
     /**
      * Returns the committed entries after an index, which must not be before the start of the log. They are not more
-     * than fit into {@code maxBytes}, but at least one if there is any.
+     * than fit into {@code maxBytes}, but at least one if there is any. Evicted entries must be {@link #loaded} first.
      */
     public List<Entry> committedAfter(long index, int maxBytes) {
         return log.upTo(log.commitIndex(), index + 1, maxBytes);
+    }
+
+    /** Whether several committed entries after an index are in memory, and exceed a size together. */
+    public boolean hasCommittedMoreThan(long index, int maxBytes) {
+        return log.hasCommittedMoreThan(index, maxBytes);
     }
 
     RaftLog log() {
@@ -222,7 +264,7 @@ public final class RaftGroup {
      */
     public void cutLog(long index, long keptBytes) {
         if (index > log.start().index()) {
-            log.cut(log.indexBefore(index, keptBytes));
+            log.cut(index, keptBytes);
         }
     }
 
@@ -246,11 +288,40 @@ public final class RaftGroup {
         }
     }
 
+    // ---- entries that are only on disk ----
+
+    /** Removes the oldest entries up to a committed index from memory, while {@link #logBytes} exceeds a size. */
+    public void evict(long index, long keptBytes) {
+        log.evict(index, keptBytes);
+    }
+
+    /**
+     * Returns the indexes of the evicted entries that were needed since the last call. The caller reads a batch from
+     * each index on, after it has written all outputs so far. An index is repeated while it is needed.
+     */
+    public List<Long> takeMissingEntries() {
+        return log.readBuffer().takeMissing();
+    }
+
+    /** A batch of entries was read from the disk. */
+    public void loaded(List<Entry> batch) {
+        log.loaded(batch);
+        Message.VoteRequest request = postponedPreVote;
+        postponedPreVote = null;
+        if (request != null) {
+            receive(request);
+        }
+    }
+
     // ---- inputs ----
 
     /** Some time has passed. Returns false if {@link #step} would have nothing new to do because of that. */
     public boolean tick() {
         quietTicks++;
+        log.readBuffer().tick();
+        if (recovery != null && recovery.tick(isLed())) {
+            recovery = null;
+        }
         if (leadership != null) {
             leadership.tick();
             return true;
@@ -269,7 +340,7 @@ public final class RaftGroup {
             return;
         }
         if (role == Role.CANDIDATE) {
-            count(self);
+            count(self, isRecovering());
         }
         if (leadership != null) {
             leadership.stored(output.lastIndex());
@@ -310,9 +381,17 @@ public final class RaftGroup {
         if (message instanceof Message.VoteRequest request) {
             vote(request);
         } else if (message instanceof Message.VoteAnswer answer) {
-            boolean isPreVote = answer.ballot() == Message.Ballot.PRE_VOTE;
-            if (answer.isGranted() && role == (isPreVote ? Role.PRE_CANDIDATE : Role.CANDIDATE)) {
-                count(answer.from());
+            if (answer.isGranted() && isCampaigning(answer.ballot())) {
+                count(answer.from(), false);
+            }
+        } else if (message instanceof Message.RecoveringVote vote) {
+            if (isCampaigning(vote.ballot())) {
+                count(vote.from(), true);
+            }
+        } else if (message instanceof Message.Recovered answer) {
+            if (recovery != null
+                    && (recovery.nonce() == answer.nonce() || !rules.contains(Rule.RECOVER_EACH_RESTART))) {
+                recovery = null;
             }
         } else if (message instanceof Message.NewerLog newer) {
             catchUp(newer);
@@ -346,6 +425,7 @@ public final class RaftGroup {
         role = isPreVote ? Role.PRE_CANDIDATE : Role.CANDIDATE;
         leader = null;
         votes.clear();
+        reliableVotes.clear();
         restartTimer();
         if (!isPreVote) {
             hardState = new HardState(term() + 1, self);
@@ -356,15 +436,24 @@ public final class RaftGroup {
             }
         }
         if (isPreVote || !rules.contains(Rule.COUNT_OWN_VOTE_WHEN_STORED)) {
-            count(self);
+            count(self, isRecovering());
         }
     }
 
+    private boolean isCampaigning(Message.Ballot ballot) {
+        return role == (ballot == Message.Ballot.PRE_VOTE ? Role.PRE_CANDIDATE : Role.CANDIDATE);
+    }
+
     /** Counts a vote for this member, and draws the consequence if it has won. */
-    private void count(MemberId voter) {
+    private void count(MemberId voter, boolean isVoterRecovering) {
         votes.add(voter);
+        if (!isVoterRecovering || !rules.contains(Rule.DISTRUST_RECOVERING_VOTERS)) {
+            reliableVotes.add(voter);
+        }
         Members members = log.members();
-        if (members.voters().stream().filter(votes::contains).count() < members.majority()) {
+        boolean hasMajority =
+                members.voters().stream().filter(reliableVotes::contains).count() >= members.majority();
+        if (!hasMajority && !votes.containsAll(members.voters())) {
             return;
         }
         if (role == Role.PRE_CANDIDATE) {
@@ -391,6 +480,8 @@ public final class RaftGroup {
         }
         if (isPreVote && !isUpToDate && rules.contains(Rule.HELP_CANDIDATES_THAT_ARE_BEHIND)) {
             help(request);
+        } else if (isGranted && isRecovering()) {
+            outbox.sendWhenStored(new Message.RecoveringVote(self, request.from(), term(), request.ballot()));
         } else {
             outbox.sendWhenStored(new Message.VoteAnswer(self, request.from(), term(), request.ballot(), isGranted));
         }
@@ -399,9 +490,12 @@ public final class RaftGroup {
     /** Sends a pre-candidate entries that it lacks. */
     private void help(Message.VoteRequest request) {
         Position shared = log.newestShared(request.last());
-        List<Entry> entries = shared.index() < log.start().index()
-                ? List.of()
-                : log.from(shared.index() + 1, options.maxMessageBytes());
+        boolean needsCheckpoint = shared.index() < log.start().index();
+        List<Entry> entries = needsCheckpoint ? List.of() : log.from(shared.index() + 1, options.maxMessageBytes());
+        if (entries.isEmpty() && !needsCheckpoint) {
+            postponedPreVote = request;
+            return;
+        }
         outbox.sendWhenStored(
                 new Message.NewerLog(self, request.from(), term(), log.last(), log.start(), shared, entries));
     }
@@ -463,6 +557,9 @@ public final class RaftGroup {
         }
         follow(fromLeader.from());
         quietTicks = 0;
+        if (recovery != null) {
+            outbox.sendWhenStored(new Message.Recovering(self, fromLeader.from(), term(), recovery.nonce()));
+        }
     }
 
     private void append(Message.AppendRequest request) {
@@ -481,6 +578,9 @@ public final class RaftGroup {
         long matchIndex = previous.index() + request.entries().size();
         boolean isLimited = rules.contains(Rule.COMMIT_MATCHING_ENTRIES);
         log.commit(Math.min(request.commitIndex(), isLimited ? matchIndex : log.lastIndex()));
+        if (options.acknowledgement().isBeforeSync() && storedTerm == term()) {
+            outbox.sendNow(new Message.Received(self, request.from(), term(), matchIndex));
+        }
         outbox.sendWhenStored(new Message.Appended(self, request.from(), term(), matchIndex));
     }
 
@@ -516,6 +616,9 @@ public final class RaftGroup {
     public Output step() {
         if (leadership != null) {
             leadership.work();
+            if (leadership.hasCommitted()) {
+                recovery = null;
+            }
             if (leadership.isOver()) {
                 follow(null);
             }

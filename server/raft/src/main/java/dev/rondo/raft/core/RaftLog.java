@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A member's log in memory, from its newest checkpoint on. It also knows the members in force, the commit index, and
+ * A member's log, from its newest checkpoint on. It also knows the members in force, the commit index, and
  * how much was handed out to be stored and applied.
+ *
+ * <p>The older entries can be <em>evicted</em>: they are only on disk, and the log knows only their terms.
  *
  * <p>Throws IllegalStateException if a committed entry would change. The member must then stop.
  */
@@ -21,7 +24,16 @@ final class RaftLog {
 
     private final Set<Rule> rules;
     private Snapshot start;
+    /** The entries after {@link #evictedIndex}. */
     private final List<Entry> entries = new ArrayList<>();
+    /** The last entry that is only on disk, or the start of the log. */
+    private long evictedIndex;
+    /** The terms that begin among the evicted entries, by their first index. */
+    private final TreeMap<Long, Long> evictedTerms = new TreeMap<>();
+    /** The disk has no entries up to this index. The log can still have them in memory. */
+    private long checkpointIndex;
+
+    private final ReadBuffer readBuffer = new ReadBuffer();
     /** All lists of members in the log, and the one in force at its start, by index. */
     private final TreeMap<Long, Members> memberships = new TreeMap<>();
 
@@ -30,11 +42,19 @@ final class RaftLog {
     private long writtenIndex;
     private long appliedIndex;
 
-    RaftLog(Snapshot start, List<Entry> stored, Set<Rule> rules) {
+    RaftLog(StoredState stored, Set<Rule> rules) {
         this.rules = rules;
-        this.start = start;
+        this.start = stored.snapshot();
         restore(start);
-        stored.forEach(this::append);
+        if (stored.hasAllEntries()) {
+            stored.entries().forEach(this::append);
+        } else {
+            for (Entry entry : stored.entries()) { // each term begins with an entry without a command
+                evictedTerms.put(entry.index(), entry.term());
+                noteMembers(entry);
+            }
+            evictedIndex = stored.lastIndex();
+        }
         writtenIndex = lastIndex();
     }
 
@@ -46,7 +66,7 @@ final class RaftLog {
     }
 
     long lastIndex() {
-        return start.index() + entries.size();
+        return evictedIndex + entries.size();
     }
 
     Position last() {
@@ -95,16 +115,18 @@ final class RaftLog {
     }
 
     private long termAt(long index) {
-        if (index == start.index()) {
-            return start.term();
+        if (index < start.index() || index > lastIndex()) {
+            return UNKNOWN;
         }
-        return index < start.index() || index > lastIndex()
-                ? UNKNOWN
-                : at(index).term();
+        if (isInMemory(index)) {
+            return at(index).term();
+        }
+        Map.Entry<Long, Long> begun = evictedTerms.floorEntry(index);
+        return begun == null ? start.term() : begun.getValue();
     }
 
     private Entry at(long index) {
-        return entries.get((int) (index - start.index() - 1));
+        return entries.get((int) (index - evictedIndex - 1));
     }
 
     /** Returns the position at an index from the start to the end of the log. */
@@ -132,30 +154,55 @@ final class RaftLog {
         return positionAt(index);
     }
 
-    /** Returns the entries from an index on: at least one, and no more than fit into a message. */
+    boolean isInMemory(long index) {
+        return index > evictedIndex;
+    }
+
+    /**
+     * Returns the entries from an index on: at least one, and no more than fit into a message. Returns none if the
+     * caller must read them from the disk first.
+     */
     List<Entry> from(long index, int maxBytes) {
         return upTo(lastIndex(), index, maxBytes);
     }
 
-    /** Like {@link #from}, but without entries after {@code last}. So there may be none. */
+    /** Like {@link #from}, but without entries after {@code last}. */
     List<Entry> upTo(long last, long index, int maxBytes) {
-        long end = index;
+        if (index > last) {
+            return List.of();
+        }
+        return isInMemory(index) ? firstOf(view(index, last + 1), maxBytes) : readBuffer.take(last, index, maxBytes);
+    }
+
+    /** Returns the first entries that fit into the size together, but at least one. */
+    static List<Entry> firstOf(List<Entry> some, int maxBytes) {
+        int count = 0;
         long bytes = 0;
-        while (end <= last) {
-            bytes += at(end).sizeBytes();
-            if (bytes > maxBytes && end > index) {
+        while (count < some.size()) {
+            bytes += some.get(count).sizeBytes();
+            if (bytes > maxBytes && count > 0) {
                 break;
             }
-            end++;
+            count++;
         }
-        return between(index, end);
+        return List.copyOf(some.subList(0, count));
+    }
+
+    /** See {@link RaftGroup#hasCommittedMoreThan}. */
+    boolean hasCommittedMoreThan(long index, int maxBytes) {
+        long before = Math.max(index, evictedIndex);
+        long bytes = 0;
+        for (long each = before + 1; each <= commitIndex && bytes <= maxBytes; each++) {
+            bytes += at(each).sizeBytes();
+        }
+        return bytes > maxBytes && commitIndex > before + 1;
     }
 
     /** Returns the index before the newest entries up to {@code index} that fit into the size together. */
-    long indexBefore(long index, long maxBytes) {
+    private long indexBefore(long index, long maxBytes) {
         long before = index;
         long bytes = 0;
-        while (before > start.index()) {
+        while (isInMemory(before)) {
             bytes += at(before).sizeBytes();
             if (bytes > maxBytes) {
                 break;
@@ -166,9 +213,12 @@ final class RaftLog {
     }
 
     private List<Entry> between(long from, long end) {
-        return from == end
-                ? List.of()
-                : List.copyOf(entries.subList((int) (from - start.index() - 1), (int) (end - start.index() - 1)));
+        return from == end ? List.of() : List.copyOf(view(from, end));
+    }
+
+    /** The entries of a range that are in memory. */
+    private List<Entry> view(long from, long end) {
+        return entries.subList((int) Math.max(0, from - evictedIndex - 1), (int) Math.max(0, end - evictedIndex - 1));
     }
 
     // ---- changing ----
@@ -179,6 +229,10 @@ final class RaftLog {
         }
         entries.add(entry);
         sizeBytes += entry.sizeBytes();
+        noteMembers(entry);
+    }
+
+    private void noteMembers(Entry entry) {
         if (entry.content() instanceof Members members) {
             memberships.put(entry.index(), members);
         }
@@ -219,6 +273,9 @@ final class RaftLog {
             throw new IllegalStateException("entry " + index + " is committed and would change");
         }
         remove(index, lastIndex() + 1);
+        evictedIndex = Math.min(evictedIndex, index - 1);
+        evictedTerms.tailMap(index, true).clear();
+        readBuffer.clear();
         writtenIndex = Math.min(writtenIndex, index - 1);
         if (rules.contains(Rule.ROLL_BACK_CHANGES)) {
             memberships.tailMap(index, true).clear();
@@ -226,7 +283,7 @@ final class RaftLog {
     }
 
     private void remove(long from, long end) {
-        List<Entry> removed = entries.subList((int) (from - start.index() - 1), (int) (end - start.index() - 1));
+        List<Entry> removed = view(from, end);
         removed.forEach(entry -> sizeBytes -= entry.sizeBytes());
         removed.clear();
     }
@@ -243,6 +300,10 @@ final class RaftLog {
     void restore(Snapshot snapshot) {
         start = snapshot;
         entries.clear();
+        evictedIndex = snapshot.index();
+        evictedTerms.clear();
+        checkpointIndex = snapshot.index();
+        readBuffer.clear();
         sizeBytes = 0;
         memberships.clear();
         memberships.put(snapshot.index(), snapshot.members());
@@ -259,13 +320,53 @@ final class RaftLog {
         return new Snapshot(index, termAt(index), memberships.floorEntry(index).getValue());
     }
 
-    /** Removes the entries up to a checkpoint. */
-    void cut(long index) {
+    /** Removes the entries up to a checkpoint, except for the newest ones in memory that fit into the size. */
+    void cut(long index, long keptBytes) {
+        checkpointIndex = index;
+        startAfter(indexBefore(index, keptBytes));
+    }
+
+    private void startAfter(long index) {
         Snapshot newStart = snapshotAt(index);
         remove(start.index() + 1, index + 1);
         memberships.headMap(index, true).clear();
         memberships.put(index, newStart.members());
+        evictedIndex = Math.max(evictedIndex, index);
+        evictedTerms.headMap(index, true).clear();
         start = newStart;
+    }
+
+    // ---- entries that are only on disk ----
+
+    /** See {@link RaftGroup#evict}. */
+    void evict(long index, long keptBytes) {
+        long limit = Math.min(index, Math.min(writtenIndex, appliedIndex));
+        long last = evictedIndex;
+        long bytes = sizeBytes();
+        while (bytes > keptBytes && last < limit) {
+            Entry entry = at(last + 1);
+            if (entry.term() != termAt(last)) {
+                evictedTerms.put(entry.index(), entry.term());
+            }
+            bytes -= entry.sizeBytes() + OBJECT_BYTES;
+            last++;
+        }
+        if (last > evictedIndex) {
+            remove(evictedIndex + 1, last + 1);
+            evictedIndex = last;
+            startAfter(Math.max(start.index(), Math.min(last, checkpointIndex)));
+        }
+    }
+
+    /** Takes entries that were read from the disk, unless others have replaced them meanwhile. */
+    void loaded(List<Entry> batch) {
+        if (!batch.isEmpty() && has(batch.get(batch.size() - 1).position())) {
+            readBuffer.add(batch);
+        }
+    }
+
+    ReadBuffer readBuffer() {
+        return readBuffer;
     }
 
     // ---- handing out ----
@@ -277,7 +378,7 @@ final class RaftLog {
         return unwritten;
     }
 
-    /** Returns the committed entries that were not handed out to be applied yet. */
+    /** Returns the committed entries in memory that were not handed out to be applied yet. */
     List<Entry> takeCommitted() {
         List<Entry> committed = between(appliedIndex + 1, commitIndex + 1);
         appliedIndex = commitIndex;

@@ -7,8 +7,15 @@ package dev.rondo.raft.core;
  * @param heartbeatTicks the time between two heartbeats of a leader, a fraction of {@code electionTicks}
  * @param maxMessageBytes the size of the entries in a message, unless a single entry is larger
  * @param maxMessagesInFlight the number of messages with entries that a follower has not acknowledged yet
+ * @param recoveryTicks the time without a leader after which a member gives up its {@link Recovery}
  */
-public record RaftOptions(int electionTicks, int heartbeatTicks, int maxMessageBytes, int maxMessagesInFlight) {
+public record RaftOptions(
+        int electionTicks,
+        int heartbeatTicks,
+        int maxMessageBytes,
+        int maxMessagesInFlight,
+        Acknowledgement acknowledgement,
+        int recoveryTicks) {
     /** The property is for tests that need a leader to stay on a busy machine. */
     public static final RaftOptions DEFAULT =
             new RaftOptions(Integer.getInteger("rondo.election-ticks", 10), 2, 256 * 1024, 16);
@@ -17,5 +24,25 @@ public record RaftOptions(int electionTicks, int heartbeatTicks, int maxMessageB
         if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || maxMessageBytes < 1 || maxMessagesInFlight < 1) {
             throw new IllegalArgumentException("impossible options");
         }
+    }
+
+    /** Options for a group that acknowledges only synced entries. */
+    public RaftOptions(int electionTicks, int heartbeatTicks, int maxMessageBytes, int maxMessagesInFlight) {
+        this(electionTicks, heartbeatTicks, maxMessageBytes, maxMessagesInFlight, Acknowledgement.SYNCED, 0);
+    }
+
+    public RaftOptions with(Acknowledgement newAcknowledgement, int newRecoveryTicks) {
+        return new RaftOptions(
+                electionTicks,
+                heartbeatTicks,
+                maxMessageBytes,
+                maxMessagesInFlight,
+                newAcknowledgement,
+                newRecoveryTicks);
+    }
+
+    /** The size of all messages in flight to a follower, if they are full. */
+    public long windowBytes() {
+        return (long) maxMessagesInFlight * maxMessageBytes;
     }
 }

@@ -74,5 +74,16 @@ enum Rule {
      */
     REMOVE_ENTRIES_IN_A_NEW_TERM,
     /** A leader that does not hear from a majority stops leading, so that its clients can go elsewhere (thesis 6.2). */
-    STEP_DOWN_WITHOUT_MAJORITY
+    STEP_DOWN_WITHOUT_MAJORITY,
+    /** The vote of a member that may have lost received entries counts only if all voters agree. */
+    DISTRUST_RECOVERING_VOTERS,
+    /** A member has recovered when all entries that it may have lost are committed. */
+    RECOVER_WHEN_COMMITTED,
+    /** The answer to an earlier restart does not end a recovery. */
+    RECOVER_EACH_RESTART,
+    /**
+     * Received entries count only while the members are committed. After a crash the members before could be in force
+     * again, and only the crashed one among them may have had the entries.
+     */
+    COUNT_RECEIVED_WITH_COMMITTED_MEMBERS
 }

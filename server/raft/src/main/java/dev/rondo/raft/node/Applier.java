@@ -117,13 +117,13 @@ final class Applier {
         return isLoaded() && tail.isEmpty() && appliedIndex == group.commitIndex();
     }
 
-    /** Whether the committed entries that wait for the machine are larger than this. */
+    /** Whether the committed entries that wait in memory for the machine are larger than this. */
     boolean isBehindBy(int mostBytes) {
         if (group.logBytes() <= mostBytes || !hasCheckpoint()) {
             return false;
         }
         long index = isLoaded() ? appliedIndex : checkpoint.index();
-        return index + group.committedAfter(index, mostBytes).size() < group.commitIndex();
+        return group.hasCommittedMoreThan(index, mostBytes);
     }
 
     /** The index of the last entry that is in the state. It may not be committed yet. */
@@ -169,6 +169,9 @@ final class Applier {
             return false;
         }
         List<Entry> entries = group.committedAfter(appliedIndex, maxBytesAtOnce);
+        if (entries.isEmpty()) {
+            return false; // there are none, or they come from the disk
+        }
         if (isGathering && tail.isEmpty() && group.role() == RaftGroup.Role.FOLLOWER && hasRoom(entries)) {
             return false; // no reply waits for a follower, and many records at once cost less each
         }
@@ -195,11 +198,7 @@ final class Applier {
 
     /** Whether these are all entries that wait for the machine, and it could take more at once. */
     private boolean hasRoom(List<Entry> entries) {
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.sizeBytes();
-        }
-        return bytes < maxBytesAtOnce && appliedIndex + entries.size() == group.commitIndex();
+        return Entry.sizeBytes(entries) < maxBytesAtOnce && appliedIndex + entries.size() == group.commitIndex();
     }
 
     /** A tick has passed. Returns whether {@link #advance} may have something to do. */

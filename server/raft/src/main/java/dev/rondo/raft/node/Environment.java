@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
  * What a node uses of the outside world.
  *
  * @param store the disk. The caller closes it after the node has stopped and {@code writer} has ended its last task
- * @param writer runs the writes to the store, which block. It gets one task at a time
+ * @param writer runs the writes and reads of the store, which block. It gets one task at a time
  * @param nanoTime a clock like {@link System#nanoTime}
  * @param random for election timeouts
  */

@@ -1,5 +1,6 @@
 package dev.rondo.raft.node;
 
+import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
@@ -9,6 +10,7 @@ import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.raft.core.ReadTicket;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.wal.GroupStore;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -39,6 +41,13 @@ final class GroupDriver {
 
     /** Not null while the machine serves. */
     private @Nullable LeaderTerm serving;
+    /** Not null while the machine serves, if the node tracks followers. */
+    private @Nullable ReplicationTracker tracker;
+
+    /** The size of the entries that wait for the disk. */
+    private long unsyncedBytes;
+    /** The first indexes of the reads from the disk that are under way. */
+    private final Set<Long> reading = new HashSet<>();
 
     /** The confirmation that reads wait for, and the last of these reads. */
     private @Nullable ReadTicket ticket;
@@ -113,7 +122,19 @@ final class GroupDriver {
             group.makeHeartbeatDue();
         }
         boolean mayApply = applier.tick();
-        return group.tick() || mayApply;
+        boolean wasRecovering = group.isRecovering();
+        boolean hasWork = group.tick();
+        if (wasRecovering && !group.isRecovering()) {
+            log.warn("No leader has emerged since this node's restart, so it no longer waits for all voters."
+                    + " Writes that only the absent voters have may be lost");
+        }
+        if (group.isSteppingDown()) {
+            stopServing(); // its records still get into the log, so they count if it is elected again
+        }
+        if (node.options().isLogOnDisk() && applier.isLoaded()) {
+            group.evict(applier.appliedIndex(), node.options().keptLogBytes());
+        }
+        return hasWork || mayApply;
     }
 
     /** Runs a task of this group on the raft thread. Called on any thread. */
@@ -153,7 +174,7 @@ final class GroupDriver {
         Output output = group.step();
         treat(output);
         if (serving != null && (!mayServe(serving) || serving.hasDiverged())) {
-            stopServing(serving);
+            stopServing();
         }
         if (serving == null && !applier.isApplying()) {
             tellNews();
@@ -163,7 +184,10 @@ final class GroupDriver {
         boolean hasMoreReads = serving != null && confirmReads(serving, output);
         if (serving == null) {
             announce();
+        } else {
+            publish(serving);
         }
+        group.takeMissingEntries().forEach(this::read);
         return isBehind || hasMoreReads || serving != null && isEntryDue(serving);
     }
 
@@ -173,6 +197,7 @@ final class GroupDriver {
             applier.replace(output.restore());
         }
         if (output.isToStore()) {
+            unsyncedBytes += Entry.sizeBytes(output.entries());
             write(new GroupStore.Step(number, output), () -> stored(output));
         } else if (!output.sendWhenStored().isEmpty()) {
             writer.afterwards(unlessEnded(() -> send(output.sendWhenStored())));
@@ -186,7 +211,20 @@ final class GroupDriver {
         writer.add(record, unlessEnded(stored));
     }
 
+    private void read(long index) {
+        if (reading.add(index)) {
+            writer.read(number, index, node.options().raft().windowBytes(), entries -> loaded(index, entries));
+        }
+    }
+
+    private void loaded(long index, List<Entry> entries) {
+        reading.remove(index);
+        group.loaded(entries);
+        node.touch(this);
+    }
+
     private void stored(Output output) {
+        unsyncedBytes -= Entry.sizeBytes(output.entries());
         send(output.sendWhenStored());
         group.stored(output);
         if (output.restore() != null) {
@@ -251,6 +289,7 @@ final class GroupDriver {
     private void announce() {
         boolean isReady = group.role() == RaftGroup.Role.LEADER
                 && !group.isHandingOver()
+                && !node.isDraining()
                 && (group.commitIndex() == group.lastIndex()
                         || !invariants.contains(NodeInvariant.SERVE_WITH_COMMITTED_LOG))
                 && (applier.isCurrent() || !invariants.contains(NodeInvariant.SERVE_WITH_CURRENT_STATE));
@@ -276,10 +315,19 @@ final class GroupDriver {
     }
 
     private void serve() {
-        LeaderTerm term = new LeaderTerm(group.term(), this::signalled, node::progressed);
+        LeaderTerm term = new LeaderTerm(group.term(), node.options(), this::signalled, node::progressed);
         serving = term;
         ticket = null;
+        tracker = node.options().tracksFollowers() ? new ReplicationTracker(group) : null;
+        publish(term);
         machine.leads(number, term);
+    }
+
+    private void publish(LeaderTerm term) {
+        term.markDiskBehind(unsyncedBytes > node.options().maxUnappliedBytes());
+        if (tracker != null) {
+            term.replicated(tracker.now());
+        }
     }
 
     private void tellLeader() {
@@ -288,7 +336,12 @@ final class GroupDriver {
         machine.follows(number, toldTerm, toldLeader);
     }
 
-    private void stopServing(LeaderTerm term) {
+    /** Stops the machine if it serves, and puts its last records into the log if that is still possible. */
+    void stopServing() {
+        LeaderTerm term = serving;
+        if (term == null) {
+            return;
+        }
         tellLeader();
         term.end();
         boolean isInLog = log(term) && !term.hasDiverged();
@@ -296,7 +349,13 @@ final class GroupDriver {
             applier.diverged();
         }
         serving = null;
+        tracker = null;
         node.touch(this); // the log may have new entries
+    }
+
+    void reload() {
+        stopServing();
+        applier.diverged();
     }
 
     /** There is something new to take. Called on any thread. */
@@ -315,7 +374,13 @@ final class GroupDriver {
      */
     private boolean isEntryDue(LeaderTerm term) {
         long bytes = term.newBytes();
-        return bytes > 0 && (!applier.hasTail() || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
+        return bytes > 0 && (!awaitsMajority() || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
+    }
+
+    private boolean awaitsMajority() {
+        return node.options().raft().acknowledgement().isBeforeSync()
+                ? group.receivedIndex() < applier.executedIndex()
+                : applier.hasTail();
     }
 
     /**
@@ -334,6 +399,9 @@ final class GroupDriver {
                 return false;
             }
             applier.executed(term, position, end - first, entry.length);
+            if (tracker != null) {
+                tracker.logged(position.index(), end - first);
+            }
             first = end;
         }
         return true;
@@ -345,8 +413,8 @@ final class GroupDriver {
                 && !group.isHandingOver()
                 && !successor.equals(group.self())
                 && group.members().voters().contains(successor);
-        if (isPossible && serving != null) {
-            stopServing(serving);
+        if (isPossible) {
+            stopServing();
         }
         return isPossible && group.transferLeadership(successor);
     }

@@ -1,5 +1,6 @@
 package dev.rondo.raft.node;
 
+import dev.rondo.raft.core.FollowerStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -10,8 +11,8 @@ import java.util.function.Consumer;
  *
  * <table>
  *   <caption>When a reply may leave</caption>
- *   <tr><td>to a write</td><td>when its record is {@link #committed}</td></tr>
- *   <tr><td>to a read</td><td>when it is {@link #confirmed}, and all that it saw is {@link #committed}</td></tr>
+ *   <tr><td>to a write</td><td>when its record is {@link #acknowledged}</td></tr>
+ *   <tr><td>to a read</td><td>when it is {@link #confirmed}, and all that it saw is acknowledged</td></tr>
  *   <tr><td>if that is not true and the term {@link #isOver}</td><td>as an error: the outcome is unknown</td></tr>
  * </table>
  *
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
  */
 public final class LeaderTerm {
     private final long term;
+    private final NodeOptions options;
     private final Consumer<LeaderTerm> signal;
     private final Runnable progressed;
 
@@ -32,6 +34,8 @@ public final class LeaderTerm {
     private volatile long waitingBytes; // changed only under the same lock
     private volatile long committed; // changed only by the raft thread, like the next fields
     private volatile long confirmed;
+    private volatile Replication replication = Replication.UNKNOWN;
+    private volatile boolean isDiskBehind;
     private volatile boolean isOver;
     private volatile boolean hasDiverged;
 
@@ -39,8 +43,9 @@ public final class LeaderTerm {
      * @param signal called on any thread if there is something new to take
      * @param progressed called on the raft thread if there is something new for event loops
      */
-    LeaderTerm(long term, Consumer<LeaderTerm> signal, Runnable progressed) {
+    LeaderTerm(long term, NodeOptions options, Consumer<LeaderTerm> signal, Runnable progressed) {
         this.term = term;
+        this.options = options;
         this.signal = signal;
         this.progressed = progressed;
     }
@@ -110,6 +115,15 @@ public final class LeaderTerm {
         return committed;
     }
 
+    /** The number of the last record that a reply may report. */
+    public long acknowledged() {
+        return switch (options.raft().acknowledgement()) {
+            case AT_ONCE -> proposed;
+            case IN_MEMORY -> Math.max(committed, replication.records().receivedByMajority());
+            case SYNCED -> committed;
+        };
+    }
+
     /** The number of the last read that is confirmed. */
     public long confirmed() {
         return confirmed;
@@ -128,6 +142,11 @@ public final class LeaderTerm {
         return waitingBytes;
     }
 
+    /** Whether the machine must hold back writes, because too many wait for the majority or for this node's disk. */
+    public boolean isBacklogFull() {
+        return waitingBytes > options.maxUnappliedBytes() || isDiskBehind;
+    }
+
     /**
      * Tells that the state has changes that will never be records, or lacks some that are. This ends the term, and the
      * node restores the state from the log. The machine can also call this in {@link StateMachine#follows}, but not
@@ -140,7 +159,51 @@ public final class LeaderTerm {
         signal.accept(this);
     }
 
+    // ---- for any thread, if the node tracks followers. Record 0 stands for all entries before the term ----
+
+    /** The number of other members that have a record at least in memory. */
+    public int followersThatReceived(long record) {
+        return (int) replication.records().copies().stream()
+                .filter(copy -> copy.received() >= record)
+                .count();
+    }
+
+    /** The number of other members that have a record on disk. */
+    public int followersThatSynced(long record) {
+        return (int) replication.records().copies().stream()
+                .filter(copy -> copy.synced() >= record)
+                .count();
+    }
+
+    public boolean isSyncedLocally(long record) {
+        return replication.records().syncedLocally() >= record;
+    }
+
+    public List<FollowerStatus> followers() {
+        return replication.followers();
+    }
+
+    /** The end of the log. */
+    public long lastIndex() {
+        return replication.lastIndex();
+    }
+
     // ---- for the raft thread ----
+
+    void replicated(Replication now) {
+        boolean isNews = !now.records().equals(replication.records());
+        replication = now;
+        if (isNews) {
+            progressed.run();
+        }
+    }
+
+    void markDiskBehind(boolean isBehind) {
+        if (isBehind != isDiskBehind) {
+            isDiskBehind = isBehind;
+            progressed.run();
+        }
+    }
 
     boolean hasDiverged() {
         return hasDiverged;

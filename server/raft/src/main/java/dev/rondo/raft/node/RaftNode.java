@@ -61,6 +61,8 @@ public final class RaftNode {
     private long nextTickNs;
     private long ticks;
     private boolean hasProgressed;
+    /** Whether the node serves no more, and stops when its log is on disk. */
+    private boolean isDraining;
     /** The groups that this node is leaving. It can join them again when that is on disk. */
     private final BitSet leaving = new BitSet();
 
@@ -174,6 +176,18 @@ public final class RaftNode {
         return ask(group, (driver, answer) -> answer.complete(driver.transfer(successor)));
     }
 
+    /** The machine's state of a group is wrong. The node stops serving it, and restores it from checkpoint and log. */
+    public void reload(int group) {
+        Objects.checkIndex(group, groups.length);
+        later(() -> {
+            GroupDriver driver = groups[group];
+            if (driver != null) {
+                driver.reload();
+                touch(driver);
+            }
+        });
+    }
+
     /**
      * Runs an action with a group, for example to change its members or to read its stats. Use {@link #transfer} to
      * transfer the leadership. If the action throws, the node stops, because a rule of Raft may be broken.
@@ -183,7 +197,7 @@ public final class RaftNode {
     }
 
     /**
-     * The size of each group's log in bytes; 0 for groups that this node does not have. Unlike {@link #execute}, this
+     * The size of each group's log in memory; 0 for groups that this node does not have. Unlike {@link #execute}, this
      * does not wake the groups.
      */
     public CompletableFuture<long[]> logBytes() {
@@ -194,6 +208,11 @@ public final class RaftNode {
                     group -> groups[group] == null ? 0 : groups[group].group().logBytes());
             answer.complete(sizes);
         });
+    }
+
+    /** The size of the log on disk, after the checkpoints. */
+    public GroupStore.Size storedLog() {
+        return outside.store().size();
     }
 
     /**
@@ -230,8 +249,27 @@ public final class RaftNode {
         });
     }
 
-    /** Lets the raft thread stop the node. */
+    /** Lets the raft thread stop the node. Records that may have been acknowledged are synced first. */
     public void stop() {
+        if (options.raft().acknowledgement().isBeforeSync()) {
+            later(this::drain);
+        } else {
+            stopNow();
+        }
+    }
+
+    private void drain() {
+        isDraining = true;
+        for (GroupDriver driver : groups) {
+            if (driver != null) {
+                driver.stopServing();
+            }
+        }
+        stepGroups();
+        writer.afterwards(this::stopNow);
+    }
+
+    private void stopNow() {
         isStopping = true;
         later(() -> {}); // wakes the thread
     }
@@ -407,6 +445,10 @@ public final class RaftNode {
     /** Lets {@link #run} tell the machine that a {@link LeaderTerm} has progressed. */
     void progressed() {
         hasProgressed = true;
+    }
+
+    boolean isDraining() {
+        return isDraining;
     }
 
     NodeOptions options() {

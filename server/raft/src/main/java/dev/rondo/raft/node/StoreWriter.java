@@ -1,5 +1,6 @@
 package dev.rondo.raft.node;
 
+import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.wal.GroupStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,15 +10,19 @@ import java.util.function.Consumer;
 
 /**
  * Writes records to the store, one write at a time. All records that come during a write share the next one (group
- * commit). Confined to the raft thread, except for the write itself.
+ * commit). Reads follow the next write on the same thread, so they see all earlier records and need no lock. Confined
+ * to the raft thread, except for the calls of the store.
  */
 final class StoreWriter {
+    private record Read(int group, long index, long maxBytes, Consumer<List<Entry>> reader) {}
+
     private final GroupStore store;
     private final Executor executor;
     private final Consumer<Runnable> raftThread;
 
     private List<GroupStore.Change> records = new ArrayList<>();
     private List<Runnable> whenStored = new ArrayList<>();
+    private final List<Read> reads = new ArrayList<>();
     private boolean isWriting;
 
     /**
@@ -35,6 +40,11 @@ final class StoreWriter {
         whenStored.add(stored);
     }
 
+    /** Reads entries, and passes them to the reader on the raft thread. */
+    void read(int group, long index, long maxBytes, Consumer<List<Entry>> reader) {
+        reads.add(new Read(group, index, maxBytes, reader));
+    }
+
     /** Runs an action when all records so far are on disk, which can be at once. */
     void afterwards(Runnable action) {
         if (isWriting || !records.isEmpty()) {
@@ -46,33 +56,50 @@ final class StoreWriter {
 
     /** Starts the next write if there is something to write and the last one is finished. */
     void start() {
-        if (isWriting || whenStored.isEmpty()) {
+        if (isWriting || whenStored.isEmpty() && reads.isEmpty()) {
             return;
         }
         List<GroupStore.Change> batch = records;
         List<Runnable> actions = whenStored;
         records = new ArrayList<>();
         whenStored = new ArrayList<>();
-        if (batch.isEmpty()) { // the actions waited only for the last write
+        if (batch.isEmpty() && reads.isEmpty()) { // the actions waited only for the last write
             actions.forEach(Runnable::run);
             return;
         }
+        List<Read> wanted = List.copyOf(reads);
+        reads.clear();
         isWriting = true;
-        executor.execute(() -> write(batch, actions));
+        executor.execute(() -> write(batch, wanted, actions));
     }
 
-    private void write(List<GroupStore.Change> batch, List<Runnable> actions) {
+    private void write(List<GroupStore.Change> batch, List<Read> wanted, List<Runnable> actions) {
         try {
-            store.write(batch);
+            if (!batch.isEmpty()) {
+                store.write(batch);
+            }
         } catch (IOException | RuntimeException | Error e) {
-            raftThread.accept(() -> {
-                throw new IllegalStateException("The Raft log can't be written", e);
-            });
+            fail("The Raft log can't be written", e);
+            return;
+        }
+        try {
+            for (Read each : wanted) {
+                List<Entry> entries = store.read(each.group, each.index, each.maxBytes);
+                actions.add(() -> each.reader.accept(entries));
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            fail("The Raft log can't be read", e);
             return;
         }
         raftThread.accept(() -> {
             isWriting = false;
             actions.forEach(Runnable::run);
+        });
+    }
+
+    private void fail(String message, Throwable cause) {
+        raftThread.accept(() -> {
+            throw new IllegalStateException(message, cause);
         });
     }
 }

@@ -44,7 +44,7 @@ final class GroupIndex {
     }
 
     /** The place of an entry from 0 on, or a number outside {@link #entries} if there is no such entry. */
-    long slot(long index) {
+    private long slot(long index) {
         return index - state.snapshot().index() - 1;
     }
 

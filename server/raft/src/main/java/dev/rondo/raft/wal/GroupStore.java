@@ -1,5 +1,6 @@
 package dev.rondo.raft.wal;
 
+import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.Output;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps what the Raft groups of a node must remember. One thread at a time may call {@link #write}.
+ * Keeps what the Raft groups of a node must remember. One thread at a time may write or read.
  *
  * <p>If a method fails, the node must stop: nobody knows what is on the disk, and a second attempt proves nothing.
  */
@@ -31,11 +32,29 @@ public interface GroupStore extends AutoCloseable {
     /** The node is no longer a member of the group, and forgets everything about it. */
     record Forget(int group) implements Change {}
 
+    /** The entries after the checkpoints of all groups. */
+    record Size(long entries, long bytes) {}
+
     /** What was stored when the store was opened, by group. Groups that were never stored are not in the map. */
     Map<Integer, StoredState> groups();
 
     /** Writes the records, and returns when they are on disk. One call costs one fsync, however many records it has. */
     void write(List<Change> records) throws IOException;
+
+    /**
+     * Reads a group's entries from an index on, until they reach a size. Only a node that leaves its log on disk needs
+     * this method and {@link #size}.
+     *
+     * @return nothing if the index is not between the checkpoint and the end of the log
+     */
+    default List<Entry> read(int group, long index, long maxBytes) throws IOException {
+        throw new UnsupportedOperationException("this store can't read entries");
+    }
+
+    /** The size after the last write. Any thread may call it. */
+    default Size size() {
+        throw new UnsupportedOperationException("this store does not know its size");
+    }
 
     @Override
     void close() throws IOException;

@@ -36,6 +36,11 @@ public final class PacketCodec {
     private static final int TIMEOUT_NOW = 9;
     private static final int LATER_TERM = 10;
     private static final int NEWER_LOG = 11;
+    // Only groups that acknowledge before the sync send the next kinds. Older versions have no such groups.
+    private static final int RECEIVED = 12;
+    private static final int RECOVERING_VOTE = 13;
+    private static final int RECOVERING = 14;
+    private static final int RECOVERED = 15;
 
     private PacketCodec() {}
 
@@ -110,6 +115,14 @@ public final class PacketCodec {
             return INSTALL_SNAPSHOT;
         } else if (message instanceof Message.NewerLog) {
             return NEWER_LOG;
+        } else if (message instanceof Message.Received) {
+            return RECEIVED;
+        } else if (message instanceof Message.RecoveringVote) {
+            return RECOVERING_VOTE;
+        } else if (message instanceof Message.Recovering) {
+            return RECOVERING;
+        } else if (message instanceof Message.Recovered) {
+            return RECOVERED;
         }
         return message instanceof Message.TimeoutNow ? TIMEOUT_NOW : LATER_TERM;
     }
@@ -142,6 +155,14 @@ public final class PacketCodec {
             RaftCodec.writeSnapshot(out, newer.start());
             RaftCodec.writePosition(out, newer.previous());
             writeEntries(out, newer.entries());
+        } else if (message instanceof Message.Received answer) {
+            out.writeVarint(answer.index());
+        } else if (message instanceof Message.RecoveringVote vote) {
+            out.writeByte(vote.ballot().ordinal());
+        } else if (message instanceof Message.Recovering request) {
+            out.writeLong(request.nonce());
+        } else if (message instanceof Message.Recovered answer) {
+            out.writeLong(answer.nonce());
         }
     }
 
@@ -174,6 +195,10 @@ public final class PacketCodec {
                         RaftCodec.readSnapshot(in),
                         RaftCodec.readPosition(in),
                         readEntries(in));
+            case RECEIVED -> new Message.Received(from, to, term, in.readVarint());
+            case RECOVERING_VOTE -> new Message.RecoveringVote(from, to, term, readBallot(in));
+            case RECOVERING -> new Message.Recovering(from, to, term, in.readLong());
+            case RECOVERED -> new Message.Recovered(from, to, term, in.readLong());
             default -> throw new IOException("a Raft message has the unknown kind " + kind);
         };
     }

@@ -17,7 +17,7 @@ public record WalContents(String cluster, MemberId member, Map<Integer, StoredSt
                 throw new IOException("there is no Raft log in " + folder);
             }
             return new WalContents(
-                    newest.identity().cluster(), newest.identity().member(), found.groups());
+                    newest.identity().cluster(), newest.identity().member(), found.groups(true));
         } catch (CorruptWalException e) {
             throw new IOException(e.reason(), e); // without the advice to delete it: this may be the last copy
         }

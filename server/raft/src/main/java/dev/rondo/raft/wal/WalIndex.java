@@ -34,6 +34,15 @@ final class WalIndex {
         return segments.firstEntry().getValue();
     }
 
+    Segment segmentAt(long position) {
+        return segments.floorEntry(position).getValue();
+    }
+
+    /** A frame begins at this position. */
+    void noteFrame(long position) {
+        segmentAt(position).noteFrame(position);
+    }
+
     /** Where the next segment begins, or {@link #NONE}. */
     long endOf(Segment segment) {
         Long next = segments.higherKey(segment.start);
@@ -53,8 +62,16 @@ final class WalIndex {
         return sum;
     }
 
+    long liveEntries() {
+        long sum = 0;
+        for (GroupIndex each : groups.values()) {
+            sum += each.entries();
+        }
+        return sum;
+    }
+
     private void use(long position, long sizeBytes) {
-        segments.floorEntry(position).getValue().liveBytes += sizeBytes;
+        segmentAt(position).liveBytes += sizeBytes;
     }
 
     // ---- groups ----

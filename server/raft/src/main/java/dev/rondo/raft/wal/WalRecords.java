@@ -46,6 +46,13 @@ final class WalRecords {
         RaftCodec.writeEntry(out, entry);
     }
 
+    /** Reads a whole record that is an ENTRY or a COPY. */
+    static Entry readEntry(ByteReader record) throws IOException {
+        record.readByte();
+        record.readIntVarint();
+        return RaftCodec.readEntry(record);
+    }
+
     /** Writes a copy of a record that is an ENTRY or a COPY. */
     static void writeCopy(ByteWriter out, ByteReader record) throws IOException {
         record.readByte();

@@ -6,10 +6,13 @@ import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.WalFolder.WalFile;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -120,6 +123,7 @@ final class WalRecovery {
                 while (reader.nextRecord()) {
                     apply(reader, start);
                 }
+                index.noteFrame(start + reader.offset());
             }
             end = start + reader.offset();
             if (next == WalIndex.NONE) {
@@ -180,13 +184,17 @@ final class WalRecovery {
 
     // ---- second reading: the entries ----
 
-    /** Reads the groups. */
-    Map<Integer, StoredState> groups() throws IOException {
-        Map<Integer, Entry[]> entries = new HashMap<>();
-        index.groups().forEach((group, each) -> entries.put(group, new Entry[each.entries()]));
+    /** Reads the groups. See {@link StoredState} for a state without commands. */
+    Map<Integer, StoredState> groups(boolean withCommands) throws IOException {
+        Map<Integer, List<Entry>> entries = new HashMap<>();
+        index.groups().keySet().forEach(group -> entries.put(group, new ArrayList<>()));
         for (Segment each : index.segments()) {
             if (each.liveBytes > 0) {
-                readEntries(each.start, Math.min(end, index.endOf(each)), entries);
+                readEntries(each.start, Math.min(end, index.endOf(each)), (group, entry) -> {
+                    if (withCommands || !(entry.content() instanceof Entry.Command)) {
+                        requireNonNull(entries.get(group)).add(entry);
+                    }
+                });
             }
         }
         return index.groups().entrySet().stream()
@@ -195,7 +203,7 @@ final class WalRecovery {
                         each -> stored(each.getValue().state(), requireNonNull(entries.get(each.getKey())))));
     }
 
-    private void readEntries(long start, long next, Map<Integer, Entry[]> entries) throws IOException {
+    private void readEntries(long start, long next, BiConsumer<Integer, Entry> entries) throws IOException {
         try (SegmentReader reader = SegmentReader.open(folder, start, next)) {
             while (reader != null && reader.nextFrame()) {
                 while (reader.nextRecord()) {
@@ -210,15 +218,14 @@ final class WalRecovery {
         }
     }
 
-    private void readEntry(ByteReader record, Map<Integer, Entry[]> entries) throws IOException {
+    private static void readEntry(ByteReader record, BiConsumer<Integer, Entry> entries) throws IOException {
         record.readByte();
         int group = record.readIntVarint();
-        Entry entry = RaftCodec.readEntry(record);
-        int slot = (int) requireNonNull(index.groups().get(group)).slot(entry.index());
-        requireNonNull(entries.get(group))[slot] = entry;
+        entries.accept(group, RaftCodec.readEntry(record));
     }
 
-    private static StoredState stored(GroupState state, Entry[] entries) {
-        return new StoredState(state.hardState(), state.snapshot(), List.of(entries));
+    private static StoredState stored(GroupState state, List<Entry> entries) {
+        entries.sort(Comparator.comparingLong(Entry::index)); // copies come after newer entries
+        return new StoredState(state.hardState(), state.snapshot(), List.copyOf(entries), state.lastIndex());
     }
 }

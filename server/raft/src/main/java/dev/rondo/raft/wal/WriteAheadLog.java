@@ -48,15 +48,21 @@ public final class WriteAheadLog implements GroupStore {
 
     private @Nullable Map<Integer, StoredState> stored;
     private @Nullable IOException failure;
+    private volatile Size size = new Size(0, 0);
 
     private WriteAheadLog(
-            WalFolder folder, int segmentBytes, RandomGenerator random, WalRecovery found, SegmentHeader header)
+            WalFolder folder,
+            int segmentBytes,
+            RandomGenerator random,
+            WalRecovery found,
+            SegmentHeader header,
+            boolean isLogOnDisk)
             throws IOException {
         this.folder = folder;
         this.segmentBytes = segmentBytes;
         this.random = random;
         this.index = found.index();
-        this.stored = found.groups();
+        this.stored = found.groups(!isLogOnDisk);
         this.writer = SegmentWriter.create(folder, header, segmentBytes / STEPS_PER_SEGMENT);
     }
 
@@ -70,10 +76,16 @@ public final class WriteAheadLog implements GroupStore {
      * @throws IOException if the WAL belongs to another cluster or node, has another version, or can't be used
      */
     public static WriteAheadLog open(Path folder, String cluster, long node) throws IOException {
-        return open(DiskFolder.open(folder), cluster, node, SEGMENT_BYTES, new SecureRandom());
+        return open(folder, cluster, node, false);
     }
 
-    static WriteAheadLog open(WalFolder folder, String cluster, long node, int segmentBytes, RandomGenerator random)
+    /** The same. With {@code isLogOnDisk}, {@link #groups} has no commands, and the caller uses {@link #read}. */
+    public static WriteAheadLog open(Path folder, String cluster, long node, boolean isLogOnDisk) throws IOException {
+        return open(DiskFolder.open(folder), cluster, node, isLogOnDisk, SEGMENT_BYTES, new SecureRandom());
+    }
+
+    static WriteAheadLog open(
+            WalFolder folder, String cluster, long node, boolean isLogOnDisk, int segmentBytes, RandomGenerator random)
             throws IOException {
         WalRecovery found = WalRecovery.read(folder);
         SegmentHeader newest = found.newest();
@@ -85,7 +97,7 @@ public final class WriteAheadLog implements GroupStore {
                     + " of cluster " + cluster);
         }
         SegmentHeader next = new SegmentHeader(identity, found.end(), random.nextLong());
-        WriteAheadLog log = new WriteAheadLog(folder, segmentBytes, random, found, next);
+        WriteAheadLog log = new WriteAheadLog(folder, segmentBytes, random, found, next, isLogOnDisk);
         try {
             log.beginSegment(newest);
             log.sync();
@@ -121,13 +133,29 @@ public final class WriteAheadLog implements GroupStore {
         return index.groups().isEmpty();
     }
 
+    @Override
+    public List<Entry> read(int group, long firstIndex, long maxBytes) throws IOException {
+        checkUsable();
+        GroupIndex places = index.groups().get(group);
+        return places == null ? List.of() : new EntryReader(folder, index, places, firstIndex, maxBytes).read();
+    }
+
+    @Override
+    public Size size() {
+        return size;
+    }
+
+    private void checkUsable() throws IOException {
+        if (failure != null) {
+            throw new IOException(failure.getMessage(), failure);
+        }
+    }
+
     // ---- writing ----
 
     @Override
     public void write(List<Change> records) throws IOException {
-        if (failure != null) {
-            throw new IOException(failure.getMessage(), failure);
-        }
+        checkUsable();
         try {
             long before = writer.end();
             if (writer.size() >= segmentBytes) {
@@ -185,6 +213,7 @@ public final class WriteAheadLog implements GroupStore {
         index.apply(writer.recordPosition(), record);
         if (writer.frameSize() >= segmentBytes / FRAMES_PER_SEGMENT) {
             writer.endFrame();
+            index.noteFrame(writer.end());
         }
     }
 
@@ -203,6 +232,8 @@ public final class WriteAheadLog implements GroupStore {
         writer.sync();
         fsyncNs.add(System.nanoTime() - startNs);
         fsyncs.increment();
+        index.noteFrame(writer.end());
+        size = new Size(index.liveEntries(), index.liveBytes());
         while (index.segments().size() > 1 && index.oldest().liveBytes == 0) {
             closeOldest();
             folder.delete(Segment.fileName(index.oldest().start));

@@ -38,13 +38,14 @@ final class RaftSimulation {
     private final boolean changesMembers;
     private boolean isCalm;
 
-    RaftSimulation(long seed, Set<Rule> rules, Set<Mistake> mistakes, SimulationTrace trace) {
+    RaftSimulation(long seed, Acknowledgement level, Set<Rule> rules, Set<Mistake> mistakes, SimulationTrace trace) {
         this.random = new SplittableRandom(seed);
         this.trace = trace;
         this.network = new SimulatedNetwork(time, random);
         this.admin = new SimulatedAdmin(nodes, random);
         int maxMessageBytes = random.nextBoolean() ? 1 : 200;
-        RaftOptions options = new RaftOptions(ELECTION_TICKS, 1 + random.nextInt(3), maxMessageBytes, 4);
+        RaftOptions options = new RaftOptions(ELECTION_TICKS, 1 + random.nextInt(3), maxMessageBytes, 4)
+                .with(level, 4 * ELECTION_TICKS);
         this.setting = new SimulatedMember.Setting(rules, mistakes, options, checks, this::send);
         this.changesMembers = random.nextBoolean();
         List<MemberId> ids = new ArrayList<>();
@@ -149,7 +150,8 @@ final class RaftSimulation {
     }
 
     private void syncLater(SimulatedMember node) {
-        time.after(1 + random.nextInt(random.nextInt(20) == 0 ? 200 : 8), () -> {
+        int syncsPerSlowOne = setting.options().acknowledgement().isBeforeSync() && !isCalm ? 3 : 20;
+        time.after(1 + random.nextInt(random.nextInt(syncsPerSlowOne) == 0 ? 200 : 8), () -> {
             if (!node.isUp() || node.disk.isSynced()) {
                 return;
             }
@@ -294,6 +296,7 @@ final class RaftSimulation {
 
     private void loseDisk(MemberId id) {
         trace.event(time.now(), nodes.get(id), "loses its disk");
+        checks.failed();
         nodes.remove(id);
         if (setting.mistakes().contains(Mistake.SAME_IDENTITY_WITHOUT_DISK)) {
             startNode(id, StoredState.ofNewGroup(founders));

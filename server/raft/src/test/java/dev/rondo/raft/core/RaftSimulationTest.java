@@ -1,5 +1,7 @@
 package dev.rondo.raft.core;
 
+import static dev.rondo.raft.core.Acknowledgement.IN_MEMORY;
+import static dev.rondo.raft.core.Acknowledgement.SYNCED;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
@@ -32,7 +34,7 @@ class RaftSimulationTest {
         LongAdder restores = new LongAdder();
         LongStream seeds = SCHEDULE == 0 ? LongStream.range(FIRST, FIRST + SCHEDULES) : LongStream.of(SCHEDULE);
         seeds.parallel().forEach(seed -> {
-            SafetyChecks checks = run(seed);
+            SafetyChecks checks = run(seed, SYNCED);
             committed.add(checks.committed());
             reads.add(checks.reads());
             leaders.add(checks.leaders());
@@ -52,6 +54,18 @@ class RaftSimulationTest {
         assertTrue(SCHEDULE != 0 || isBusy, () -> "only " + stats);
     }
 
+    @Test
+    void noSingleFailureLosesAnEntryThatAMajorityHasReceived() {
+        LongStream seeds = SCHEDULE == 0 ? LongStream.range(FIRST, FIRST + SCHEDULES / 2) : LongStream.of(SCHEDULE);
+        seeds.parallel().forEach(seed -> run(seed, IN_MEMORY));
+    }
+
+    @Test
+    void randomSchedulesNoticeAVoterThatHasLostEntries() {
+        Set<Rule> rules = EnumSet.complementOf(EnumSet.of(Rule.DISTRUST_RECOVERING_VOTERS));
+        assertTrue(LongStream.range(1, MAX_SEARCH).anyMatch(seed -> fails(seed, IN_MEMORY, rules, Set.of())));
+    }
+
     /** Rare faults need the schedules of {@link RaftRulesTest}. These are frequent enough for a random search. */
     @ParameterizedTest
     @EnumSource(
@@ -65,18 +79,18 @@ class RaftSimulationTest {
             })
     void randomSchedulesNoticeTheAbsenceOfARule(Rule rule) {
         Set<Rule> rules = EnumSet.complementOf(EnumSet.of(rule));
-        assertTrue(LongStream.range(1, MAX_SEARCH).anyMatch(seed -> fails(seed, rules, Set.of())));
+        assertTrue(LongStream.range(1, MAX_SEARCH).anyMatch(seed -> fails(seed, SYNCED, rules, Set.of())));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"NO_FSYNC", "SAME_IDENTITY_WITHOUT_DISK", "SAME_IDENTITY_AFTER_LEAVING"})
     void randomSchedulesNoticeAMistakeOfTheCaller(Mistake mistake) {
-        assertTrue(LongStream.range(1, MAX_SEARCH).anyMatch(seed -> fails(seed, ALL, Set.of(mistake))));
+        assertTrue(LongStream.range(1, MAX_SEARCH).anyMatch(seed -> fails(seed, SYNCED, ALL, Set.of(mistake))));
     }
 
-    private static boolean fails(long seed, Set<Rule> rules, Set<Mistake> mistakes) {
+    private static boolean fails(long seed, Acknowledgement level, Set<Rule> rules, Set<Mistake> mistakes) {
         try {
-            run(seed, rules, mistakes, new SimulationTrace(false));
+            run(seed, level, rules, mistakes, new SimulationTrace(false));
             return false;
         } catch (IllegalStateException | AssertionError e) {
             return true;
@@ -84,13 +98,13 @@ class RaftSimulationTest {
     }
 
     /** Plays a schedule. One that fails is played again, to print its events. */
-    private static SafetyChecks run(long seed) {
+    private static SafetyChecks run(long seed, Acknowledgement level) {
         try {
-            return run(seed, ALL, Set.of(), new SimulationTrace(false));
+            return run(seed, level, ALL, Set.of(), new SimulationTrace(false));
         } catch (RuntimeException | AssertionError e) {
             SimulationTrace trace = new SimulationTrace(true);
             try {
-                run(seed, ALL, Set.of(), trace);
+                run(seed, level, ALL, Set.of(), trace);
             } catch (RuntimeException | AssertionError again) {
                 throw new AssertionError("seed " + seed + ": " + again.getMessage() + "\n" + trace, again);
             }
@@ -98,8 +112,9 @@ class RaftSimulationTest {
         }
     }
 
-    private static SafetyChecks run(long seed, Set<Rule> rules, Set<Mistake> mistakes, SimulationTrace trace) {
-        RaftSimulation simulation = new RaftSimulation(seed, rules, mistakes, trace);
+    private static SafetyChecks run(
+            long seed, Acknowledgement level, Set<Rule> rules, Set<Mistake> mistakes, SimulationTrace trace) {
+        RaftSimulation simulation = new RaftSimulation(seed, level, rules, mistakes, trace);
         simulation.run();
         return simulation.checks();
     }

@@ -52,6 +52,10 @@ final class RuleSchedules {
             case KEEP_COMMITTED_ENTRIES -> helpWithoutACommittedEntry(group);
             case REMOVE_ENTRIES_IN_A_NEW_TERM -> helpBetweenTwoMessagesOfALeader(group);
             case STEP_DOWN_WITHOUT_MAJORITY -> leaderAlone(group);
+            case DISTRUST_RECOVERING_VOTERS -> RecoverySchedules.quickRestartOfTheLeader(group);
+            case RECOVER_WHEN_COMMITTED -> RecoverySchedules.heartbeatBeforeTheLostEntry(group);
+            case RECOVER_EACH_RESTART -> RecoverySchedules.answerToAnEarlierRestart(group);
+            case COUNT_RECEIVED_WITH_COMMITTED_MEMBERS -> RecoverySchedules.entryOnlyAtANewVoter(group);
         }
     }
 

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks the promises of Raft (paper, figure 3) after each step of each member. It knows everything that has ever been
@@ -23,6 +25,13 @@ final class SafetyChecks {
     private final List<Entry> committed = new ArrayList<>();
     /** The term in which each entry was committed. */
     private final List<Long> committedIn = new ArrayList<>();
+
+    /** Crashes, lost disks, and recoveries that were given up. */
+    private int failures;
+    /** The number of failures before each entry was made. */
+    private final Map<Position, Integer> failuresBefore = new HashMap<>();
+    /** The entries that a leader has counted as received by a majority, and that are not committed yet. */
+    private final Set<Position> received = new HashSet<>();
 
     private long acknowledgedIndex;
     private int reads;
@@ -81,6 +90,10 @@ final class SafetyChecks {
         reads++;
     }
 
+    void failed() {
+        failures++;
+    }
+
     void started(RaftGroup group) {
         RaftLog log = group.log();
         checkMatching(group, log.from(log.start().index() + 1, Integer.MAX_VALUE));
@@ -101,6 +114,22 @@ final class SafetyChecks {
             }
         }
         output.committed().forEach(entry -> checkCommitted(group, entry));
+        checkReceived(group);
+    }
+
+    /** An entry that a majority has received is lost only after two failures. */
+    private void checkReceived(RaftGroup group) {
+        for (long index = group.receivedIndex(); index > group.commitIndex(); index--) {
+            received.add(group.log().positionAt(index));
+        }
+        received.removeIf(position -> {
+            boolean isDecided = position.index() <= committed.size();
+            boolean isLost = isDecided
+                    && !committed.get((int) position.index() - 1).position().equals(position);
+            assertTrue(
+                    !isLost || failures - failuresBefore.get(position) > 1, () -> "one failure has lost " + position);
+            return isDecided;
+        });
     }
 
     /** Log matching: an entry is the same in all logs, and so is the one before it. By induction, all before it are. */
@@ -108,6 +137,7 @@ final class SafetyChecks {
         for (Entry entry : added) {
             Known now =
                     new Known(entry, group.log().positionAt(entry.index() - 1).term());
+            failuresBefore.putIfAbsent(entry.position(), failures);
             Known known = entries.putIfAbsent(entry.position(), now);
             assertTrue(known == null || known.equals(now), () -> group.self() + " has " + now + " and not " + known);
         }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -23,10 +24,10 @@ final class Schedule {
     private static final int MAX_ELECTIONS = 4;
 
     /** Gives each member another timeout, close to the longest. */
-    private record Timeouts(int member) implements RandomGenerator {
+    private record Timeouts(int member, RandomGenerator nonces) implements RandomGenerator {
         @Override
         public long nextLong() {
-            return 0;
+            return nonces.nextLong();
         }
 
         @Override
@@ -36,7 +37,7 @@ final class Schedule {
     }
 
     private final SafetyChecks checks = new SafetyChecks();
-    private final SimulatedMember.Setting setting;
+    private SimulatedMember.Setting setting;
     private final Map<Integer, SimulatedMember> members = new TreeMap<>();
     private final Set<Integer> stalledDisks = new HashSet<>();
     private final List<Message> inFlight = new ArrayList<>();
@@ -60,6 +61,13 @@ final class Schedule {
 
     static Schedule with(Mistake mistake) {
         return new Schedule(EnumSet.allOf(Rule.class), EnumSet.of(mistake));
+    }
+
+    /** The members that start from now on report entries before they have synced them. */
+    Schedule acknowledgingInMemory() {
+        RaftOptions options = OPTIONS.with(Acknowledgement.IN_MEMORY, Integer.MAX_VALUE);
+        setting = new SimulatedMember.Setting(setting.rules(), setting.mistakes(), options, checks, setting.network());
+        return this;
     }
 
     static MemberId id(int number) {
@@ -90,7 +98,8 @@ final class Schedule {
     }
 
     private void start(int number, MemberId id, StoredState initial) {
-        members.put(number, new SimulatedMember(id, initial, setting, new Timeouts(number)));
+        members.put(
+                number, new SimulatedMember(id, initial, setting, new Timeouts(number, new SplittableRandom(number))));
     }
 
     SimulatedMember member(int number) {

@@ -61,6 +61,7 @@ final class SimulatedMember {
     }
 
     void crash(int survivingWrites) {
+        setting.checks.failed();
         disk.crash(survivingWrites);
         group = null;
         synced.clear();
@@ -96,7 +97,11 @@ final class SimulatedMember {
     }
 
     void tick() {
+        boolean wasRecovering = group().isRecovering();
         group().tick();
+        if (wasRecovering && !group().isRecovering()) {
+            setting.checks.failed();
+        }
         step();
     }
 

@@ -50,7 +50,7 @@ final class ListMachine implements StateMachine {
             LeaderTerm term, long records, long reads, int group, int slot, List<Long> seen, int mustSee) {
 
         boolean isDone() {
-            return term.committed() >= records && term.confirmed() >= reads;
+            return term.acknowledged() >= records && term.confirmed() >= reads;
         }
     }
 

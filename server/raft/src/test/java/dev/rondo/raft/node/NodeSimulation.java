@@ -1,6 +1,8 @@
 package dev.rondo.raft.node;
 
+import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.raft.core.RaftOptions;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +20,18 @@ final class NodeSimulation {
     /** How long it may take until all is well after all faults have ended: 50 election timeouts. */
     private static final int MAX_RECOVERY = 5000;
 
+    /** The options that are tested. */
+    enum Variant {
+        LOG_IN_MEMORY,
+        LOG_ON_DISK,
+        /** Also with the log on disk. A node crashes only when the last one has recovered. */
+        ACKNOWLEDGED_IN_MEMORY
+    }
+
+    private final Variant variant;
+    /** The number of groups in which the last crashed node has not recovered yet. */
+    private int recovering;
+
     private final RandomGenerator random;
     private final SimulatedCluster cluster;
     private final int maxPause;
@@ -25,10 +39,27 @@ final class NodeSimulation {
     private boolean hasClients = true;
     private int transfers;
 
-    NodeSimulation(long seed, Set<NodeInvariant> invariants, Set<ListMachine.Mistake> mistakes, boolean isTraced) {
+    NodeSimulation(
+            long seed,
+            Variant variant,
+            Set<NodeInvariant> invariants,
+            Set<ListMachine.Mistake> mistakes,
+            boolean isTraced) {
+        this.variant = variant;
         random = new SplittableRandom(seed);
         RaftOptions raft = new RaftOptions(ELECTION_TICKS, 1 + random.nextInt(3), random.nextBoolean() ? 1 : 200, 4);
         NodeOptions options = new NodeOptions(GROUPS, TICK, raft, random.nextInt(3) * 100L);
+        if (variant != Variant.LOG_IN_MEMORY) {
+            Acknowledgement level = variant == Variant.LOG_ON_DISK ? Acknowledgement.SYNCED : Acknowledgement.IN_MEMORY;
+            options = new NodeOptions(
+                    GROUPS,
+                    TICK,
+                    raft.with(level, Integer.MAX_VALUE),
+                    options.keptLogBytes(),
+                    options.maxUnappliedBytes(),
+                    true,
+                    true);
+        }
         cluster = new SimulatedCluster(new SimulatedCluster.Setting(options, invariants, mistakes, isTraced), random);
         maxPause = random.nextBoolean() ? 50 : 400;
     }
@@ -52,7 +83,7 @@ final class NodeSimulation {
         }
         repeat(random.nextBoolean() ? 10 : 30, this::request);
         repeat(random.nextInt(3) == 0 ? 40 : 200, this::fault);
-        repeat(50, this::checkpoint);
+        repeat(variant == Variant.LOG_IN_MEMORY ? 50 : 150, this::checkpoint);
         repeat(random.nextBoolean() ? 100 : 500, this::transfer);
         cluster.runFor(DURATION);
         recover();
@@ -151,7 +182,8 @@ final class NodeSimulation {
     }
 
     private void crash(SimulatedNode node) {
-        if (node.isUp()) {
+        if (node.isUp() && recovering == 0) {
+            recovering = variant == Variant.ACKNOWLEDGED_IN_MEMORY ? GROUPS : 0;
             cluster.trace(node, () -> "crashes");
             node.crash();
             cluster.time.after(random.nextInt(random.nextBoolean() ? 10 : 300), () -> restart(node));
@@ -162,7 +194,20 @@ final class NodeSimulation {
         if (!node.isUp()) {
             cluster.trace(node, () -> "starts");
             node.start();
+            for (int group = 0; group < recovering; group++) {
+                watchRecovery(node, group);
+            }
         }
+    }
+
+    private void watchRecovery(SimulatedNode node, int group) {
+        node.raft().execute(group, RaftGroup::isRecovering).thenAccept(isRecovering -> {
+            if (isRecovering) {
+                node.afterSomeTime(() -> watchRecovery(node, group));
+            } else {
+                recovering--;
+            }
+        });
     }
 
     // ---- the end ----

@@ -2,6 +2,7 @@ package dev.rondo.raft.node;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.raft.node.NodeSimulation.Variant;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
@@ -33,7 +34,7 @@ class NodeSimulationTest {
         LongAdder transfers = new LongAdder();
         LongStream seeds = SCHEDULE == 0 ? LongStream.range(FIRST, FIRST + SCHEDULES) : LongStream.of(SCHEDULE);
         seeds.parallel().forEach(seed -> {
-            NodeSimulation simulation = run(seed);
+            NodeSimulation simulation = run(seed, Variant.LOG_IN_MEMORY);
             writes.add(simulation.cluster().history.writes());
             reads.add(simulation.cluster().history.reads());
             transfers.add(simulation.transfers());
@@ -55,6 +56,16 @@ class NodeSimulationTest {
         assertTrue(SCHEDULE != 0 || isBusy, () -> "only " + stats);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"LOG_ON_DISK", "ACKNOWLEDGED_IN_MEMORY"})
+    void noScheduleWithTheLogOnDiskBreaksAPromise(Variant variant) {
+        LongStream seeds = SCHEDULE == 0 ? LongStream.range(FIRST, FIRST + SCHEDULES / 3) : LongStream.of(SCHEDULE);
+        long reads = seeds.parallel()
+                .flatMap(seed -> run(seed, variant).cluster().nodes().stream().mapToLong(node -> node.store.reads))
+                .sum();
+        assertTrue(SCHEDULE != 0 || reads > SCHEDULES, () -> "only " + reads + " reads from the disk");
+    }
+
     /** An old leader seldom gets reads. They have schedules of their own in {@link RaftNodeTest}. */
     @ParameterizedTest
     @EnumSource(
@@ -74,7 +85,7 @@ class NodeSimulationTest {
     private static boolean isNoticed(String fault, Set<NodeInvariant> invariants, Set<ListMachine.Mistake> mistakes) {
         return LongStream.rangeClosed(1, MAX_SEARCH).parallel().anyMatch(seed -> {
             try {
-                run(seed, invariants, mistakes, false);
+                run(seed, Variant.LOG_IN_MEMORY, invariants, mistakes, false);
                 return false;
             } catch (AssertionError e) {
                 if (TRACE) {
@@ -94,17 +105,21 @@ class NodeSimulationTest {
     }
 
     /** Plays a schedule. One that fails is played again, to print its events. */
-    private static NodeSimulation run(long seed) {
+    private static NodeSimulation run(long seed, Variant variant) {
         try {
-            return run(seed, ALL, Set.of(), false);
+            return run(seed, variant, ALL, Set.of(), false);
         } catch (RuntimeException | AssertionError e) {
-            return run(seed, ALL, Set.of(), true);
+            return run(seed, variant, ALL, Set.of(), true);
         }
     }
 
     private static NodeSimulation run(
-            long seed, Set<NodeInvariant> invariants, Set<ListMachine.Mistake> mistakes, boolean isTraced) {
-        NodeSimulation simulation = new NodeSimulation(seed, invariants, mistakes, isTraced);
+            long seed,
+            Variant variant,
+            Set<NodeInvariant> invariants,
+            Set<ListMachine.Mistake> mistakes,
+            boolean isTraced) {
+        NodeSimulation simulation = new NodeSimulation(seed, variant, invariants, mistakes, isTraced);
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError e) {

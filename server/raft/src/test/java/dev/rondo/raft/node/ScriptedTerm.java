@@ -13,7 +13,11 @@ public final class ScriptedTerm {
      * @param progressed called when there is news for event loops
      */
     public ScriptedTerm(long number, Runnable progressed) {
-        this.term = new LeaderTerm(number, any -> {}, progressed);
+        this(number, NodeOptions.DEFAULT, progressed);
+    }
+
+    public ScriptedTerm(long number, NodeOptions options, Runnable progressed) {
+        this.term = new LeaderTerm(number, options, any -> {}, progressed);
     }
 
     /** The records that are not committed yet. */

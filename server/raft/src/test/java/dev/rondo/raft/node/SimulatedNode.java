@@ -29,11 +29,15 @@ final class SimulatedNode {
     /** The write that is going on. */
     private @Nullable Runnable write;
 
+    /** While this is set, no write ends. */
+    boolean isDiskStalled;
+
     private long pausedUntil;
 
     SimulatedNode(MemberId id, SimulatedCluster cluster) {
         this.id = id;
         this.cluster = cluster;
+        store.isLogOnDisk = cluster.setting.options().isLogOnDisk();
     }
 
     void start() {
@@ -127,20 +131,25 @@ final class SimulatedNode {
     private void beginWrite(Runnable task) {
         write = task;
         afterSomeTime(() -> {
-            write = null;
-            task.run();
+            if (isDiskStalled) {
+                beginWrite(task);
+            } else {
+                write = null;
+                task.run();
+            }
         });
     }
 
     /** Ends the process. The first records of the write that is going on may survive. */
     void crash() {
         Runnable unfinished = write;
-        if (unfinished != null) {
+        if (unfinished != null && !isDiskStalled) {
             store.breakAfter(cluster.random.nextInt(4));
             unfinished.run();
             store.repair();
         }
         write = null;
+        isDiskStalled = false;
         raft = null;
         machine = null;
         pausedUntil = 0;

@@ -1,9 +1,11 @@
 package dev.rondo.raft.node;
 
+import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.SimulatedDisk;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.GroupStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,6 +14,11 @@ import java.util.TreeMap;
 final class SimulatedStore implements GroupStore {
     private final Map<Integer, SimulatedDisk> groups = new TreeMap<>();
     private int room = Integer.MAX_VALUE;
+
+    /** Whether a start leaves the commands here. */
+    boolean isLogOnDisk;
+
+    int reads;
 
     /** Lets writes fail after some more records. */
     void breakAfter(int records) {
@@ -25,8 +32,27 @@ final class SimulatedStore implements GroupStore {
     @Override
     public Map<Integer, StoredState> groups() {
         Map<Integer, StoredState> stored = new TreeMap<>();
-        groups.forEach((group, disk) -> stored.put(group, disk.read()));
+        groups.forEach((group, disk) -> stored.put(group, isLogOnDisk ? withoutCommands(disk.read()) : disk.read()));
         return stored;
+    }
+
+    private static StoredState withoutCommands(StoredState state) {
+        List<Entry> others = state.entries().stream()
+                .filter(entry -> !(entry.content() instanceof Entry.Command))
+                .toList();
+        return new StoredState(state.hardState(), state.snapshot(), others, state.lastIndex());
+    }
+
+    @Override
+    public List<Entry> read(int group, long index, long maxBytes) {
+        reads++;
+        List<Entry> batch = new ArrayList<>();
+        for (Entry entry : groups.get(group).read().entries()) {
+            if (entry.index() == index + batch.size() && Entry.sizeBytes(batch) < maxBytes) {
+                batch.add(entry);
+            }
+        }
+        return batch;
     }
 
     @Override

@@ -49,6 +49,7 @@ final class WalSimulation {
                 log.write(records);
                 written = last(during);
                 during = List.of(written);
+                checkReading(log, i % GROUPS);
                 if (random.nextInt(30) > 0) {
                     continue;
                 }
@@ -61,6 +62,16 @@ final class WalSimulation {
             log = restart(during);
         }
         return restarts;
+    }
+
+    private void checkReading(WriteAheadLog log, int group) throws IOException {
+        StoredState state = written.get(group);
+        if (state != null) {
+            List<Entry> entries = log.read(group, state.snapshot().index() + 1, Long.MAX_VALUE);
+            assertEquals(
+                    state.entries().stream().map(Entry::position).toList(),
+                    entries.stream().map(Entry::position).toList());
+        }
     }
 
     private static <T> T last(List<T> list) {
@@ -78,7 +89,7 @@ final class WalSimulation {
                 folder.failAfter(1 + random.nextInt(12));
             }
             try {
-                WriteAheadLog log = WriteAheadLog.open(folder, "cluster", 7, SEGMENT_BYTES, random);
+                WriteAheadLog log = WriteAheadLog.open(folder, "cluster", 7, false, SEGMENT_BYTES, random);
                 check(log, possible);
                 restarts++;
                 return log;

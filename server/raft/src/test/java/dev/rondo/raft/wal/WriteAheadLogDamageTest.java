@@ -30,7 +30,7 @@ class WriteAheadLogDamageTest {
     private WriteAheadLog log;
 
     private static WriteAheadLog open(SimulatedFolder folder) throws IOException {
-        return WriteAheadLog.open(folder, "cluster", 7, SEGMENT_BYTES, new Random(1));
+        return WriteAheadLog.open(folder, "cluster", 7, false, SEGMENT_BYTES, new Random(1));
     }
 
     @BeforeEach

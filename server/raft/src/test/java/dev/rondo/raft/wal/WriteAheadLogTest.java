@@ -31,7 +31,7 @@ class WriteAheadLogTest {
     private final SimulatedFolder folder = new SimulatedFolder();
 
     private WriteAheadLog open() throws IOException {
-        return WriteAheadLog.open(folder, "cluster", 7, SEGMENT_BYTES, random);
+        return WriteAheadLog.open(folder, "cluster", 7, false, SEGMENT_BYTES, random);
     }
 
     private static List<GroupStore.Change> entries(int group, int from, int to) {
@@ -87,22 +87,22 @@ class WriteAheadLogTest {
     @Test
     void theLogOfAnotherNodeOrClusterIsRefused() throws IOException {
         open().close();
-        IOException node =
-                assertThrows(IOException.class, () -> WriteAheadLog.open(folder, "cluster", 8, SEGMENT_BYTES, random));
+        IOException node = assertThrows(
+                IOException.class, () -> WriteAheadLog.open(folder, "cluster", 8, false, SEGMENT_BYTES, random));
         assertEquals(
                 "The Raft log in simulated belongs to node 7 of cluster cluster, not to node 8 of cluster cluster",
                 node.getMessage());
-        assertThrows(IOException.class, () -> WriteAheadLog.open(folder, "other", 7, SEGMENT_BYTES, random));
+        assertThrows(IOException.class, () -> WriteAheadLog.open(folder, "other", 7, false, SEGMENT_BYTES, random));
         open().close();
     }
 
     @Test
     void theIdOfAClusterHasALimit() throws IOException {
-        WriteAheadLog.open(new SimulatedFolder(), "x".repeat(256), 7, SEGMENT_BYTES, random)
+        WriteAheadLog.open(new SimulatedFolder(), "x".repeat(256), 7, false, SEGMENT_BYTES, random)
                 .close();
         assertThrows(
                 IllegalArgumentException.class,
-                () -> WriteAheadLog.open(folder, "x".repeat(257), 7, SEGMENT_BYTES, random));
+                () -> WriteAheadLog.open(folder, "x".repeat(257), 7, false, SEGMENT_BYTES, random));
         assertEquals(List.of(), folder.names());
     }
 
@@ -222,7 +222,7 @@ class WriteAheadLogTest {
     void theRemainsOfADeletedFileAreNotRead() throws IOException {
         open().close();
         SimulatedFolder deleted = folder.copy();
-        WriteAheadLog old = WriteAheadLog.open(deleted, "cluster", 7, SEGMENT_BYTES, random);
+        WriteAheadLog old = WriteAheadLog.open(deleted, "cluster", 7, false, SEGMENT_BYTES, random);
         old.write(List.of(founded(1)));
         old.write(List.of(entry(1, 1, "old")));
         old.write(List.of(entry(1, 2, "old")));
@@ -277,7 +277,8 @@ class WriteAheadLogTest {
             SimulatedFolder damaged = folder.copy();
             damaged.delete(name);
             CorruptWalException refusal = assertThrows(
-                    CorruptWalException.class, () -> WriteAheadLog.open(damaged, "cluster", 7, SEGMENT_BYTES, random));
+                    CorruptWalException.class,
+                    () -> WriteAheadLog.open(damaged, "cluster", 7, false, SEGMENT_BYTES, random));
             assertTrue(refusal.getMessage().contains("new member"), refusal.getMessage());
         }
     }

@@ -1,0 +1,10 @@
+package dev.rondo.raft.core;
+
+/**
+ * What a leader knows about another member.
+ *
+ * @param receivedIndex the last entry that the member has, at least in memory; -1 if that is unknown
+ * @param syncedIndex the last entry that it has on disk; -1 if that is unknown
+ * @param silentTicks the time since its last message
+ */
+public record FollowerStatus(MemberId member, boolean isVoter, long receivedIndex, long syncedIndex, int silentTicks) {}

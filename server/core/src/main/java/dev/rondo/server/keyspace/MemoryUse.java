@@ -60,6 +60,7 @@ public final class MemoryUse implements MemoryBudget {
     private volatile Evictors evictors = Evictors.ALONE;
     private volatile BitSet fullSlots = new BitSet();
     private volatile long nominalHeapBytes = Long.MAX_VALUE;
+    private volatile long defaultLimitBytes = Long.MAX_VALUE;
     private volatile boolean hasRunOut;
     private volatile long peakBytes;
     private volatile long logBytes;
@@ -181,7 +182,12 @@ public final class MemoryUse implements MemoryBudget {
 
     private long withinMaxmemory(long bytes) {
         long maxBytes = rules.maxBytes();
-        return Math.max(1, maxBytes > 0 ? Math.min(maxBytes, bytes) : bytes);
+        return Math.max(1, Math.min(maxBytes > 0 ? maxBytes : defaultLimitBytes, bytes));
+    }
+
+    /** Sets the limit that applies while maxmemory is 0. */
+    public void defaultLimitBytes(long bytes) {
+        defaultLimitBytes = bytes;
     }
 
     /** The limit, plus what the writes of other primaries usually add before these primaries react. */

@@ -160,6 +160,7 @@ final class NodeAssembly {
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
         if (clustered) {
+            heap.avoidLongPauses();
             heap.tick(); // the first report and the first syncs need the limit
         }
         this.replayer = new Replayer(databases, () -> node().commands(), stats);

@@ -32,6 +32,12 @@ public final class HeapMeter implements AutoCloseable {
     /** The part of the heap beyond that for clients, and for writes that other nodes have accepted. */
     private static final double HEADROOM = 0.05;
 
+    /**
+     * The part of the heap that data can take without long pauses. While keys come and go, a concurrent collector
+     * leaves up to a quarter of each region as garbage, and needs free space to finish before the heap runs out.
+     */
+    private static final double MOST_DATA_WITHOUT_PAUSES = 2.0 / 3;
+
     private static final int COLLECTIONS = 3;
     /**
      * The least surplus, but at most a quarter of the heap. Clients can fill a small heap before the first measurement.
@@ -75,6 +81,14 @@ public final class HeapMeter implements AutoCloseable {
 
     private long assumedSurplus() {
         return Math.min(ASSUMED_SURPLUS_BYTES, heapBytes / 4);
+    }
+
+    /**
+     * Limits the data to what the heap holds without long pauses, unless maxmemory is set. Nodes with peers need this,
+     * because the peers take a node that pauses for dead.
+     */
+    public void avoidLongPauses() {
+        memory.defaultLimitBytes((long) ((heapBytes - assumedSurplus()) * MOST_DATA_WITHOUT_PAUSES));
     }
 
     /** Sets the first limit, and starts to listen to the garbage collectors. */
@@ -160,7 +174,7 @@ public final class HeapMeter implements AutoCloseable {
         if (present != null) {
             present.tick(nowNs);
         }
-        if (memory.isHeapFull() && nowNs - warnedAtNs >= NS_BETWEEN_WARNINGS) {
+        if (isHeapTheLimit() && nowNs - warnedAtNs >= NS_BETWEEN_WARNINGS) {
             warnedAtNs = nowNs;
             log.warn(
                     "The heap of {} MB is nearly full, {} MB of it with data: writes that need memory are refused, or"
@@ -168,6 +182,10 @@ public final class HeapMeter implements AutoCloseable {
                     heapBytes >> 20,
                     memory.dataBytes() >> 20);
         }
+    }
+
+    private boolean isHeapTheLimit() {
+        return memory.rules().maxBytes() == 0 ? memory.isOver() : memory.isHeapFull();
     }
 
     private synchronized long minSurplus() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.process;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,6 +40,16 @@ class HeapMeterTest {
         assertFalse(memory.isHeapFull());
         hold(61);
         assertTrue(memory.isHeapFull());
+    }
+
+    @Test
+    void aNodeWithPeersLeavesAThirdOfItsHeapToTheCollector() {
+        meter.avoidLongPauses();
+        hold(49);
+        assertFalse(memory.isOver());
+        assertEquals(0, memory.syncBudget().roomBytes(true));
+        hold(51);
+        assertTrue(memory.isOver());
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./rondo profile}. It knows stages by the names of classes, so this test fails if one of them is renamed. */
-@Tag("in-pairs")
+@Tag("soak")
 class ProfileIT {
     @Test
     void everyStageOfARequestTakesTime(@TempDir Path folder) {

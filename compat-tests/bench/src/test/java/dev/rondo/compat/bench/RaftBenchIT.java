@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** {@code ./rondo bench raft} on a machine without etcd. */
-@Tag("in-pairs")
+@Tag("soak")
 class RaftBenchIT {
     @Test
     void withoutEtcdItSaysSoAndMeasuresRondo() {

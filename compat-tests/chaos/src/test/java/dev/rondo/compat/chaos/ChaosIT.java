@@ -55,6 +55,7 @@ class ChaosIT {
         assertTrue(report.verdict().keysCompared() > 50, report::toString);
     }
 
+    @Tag("soak")
     @Test
     void replicasThatSkipOneEffectInAHundredAreFoundOut() throws Exception {
         Settings settings = settings(10, Set.of(), PATIENCE, Duration.ofSeconds(2));
@@ -65,6 +66,7 @@ class ChaosIT {
         assertTrue(finds(report, "DIVERGED"), report::toString);
     }
 
+    @Tag("soak")
     @Test
     void aNodeThatGoesBackToOldTablesIsFoundOut() throws Exception {
         Settings settings = settings(5, Set.of(FaultKind.JOIN, FaultKind.LEAVE), IMPATIENCE, IMPATIENCE);
@@ -77,6 +79,7 @@ class ChaosIT {
         assertTrue(finds(report, "NOT WHOLE") || finds(report, "LOST"), report::toString);
     }
 
+    @Tag("soak")
     @Test
     void nodesThatAcknowledgeBeforeTheirReplicasHaveItAreFoundOut() throws Exception {
         Settings settings = settings("replica", 60, Set.of(), Set.of(FaultKind.KILL_CUT_OFF), PATIENCE, PATIENCE);
@@ -87,6 +90,7 @@ class ChaosIT {
         assertTrue(finds(report, "LOST"), report::toString);
     }
 
+    @Tag("soak")
     @Test
     void nodesThatForgetWhatWasDeletedAreFoundOut() throws Exception {
         Settings settings = settings(60, Set.of(FaultKind.ISOLATE), PATIENCE, Duration.ofSeconds(2));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The measurements measure. */
-@Tag("alone")
+@Tag("soak")
 class MeasurementsIT {
     @Test
     void aKillIsFollowedByAcceptedWritesAndInModeReplicaNothingIsLost() throws Exception {

@@ -32,6 +32,7 @@ class RaftChaosIT {
         assertEquals(1, report.faults().size(), report::toString);
     }
 
+    @Tag("soak")
     @Test
     void nodesThatAcknowledgeBeforeAMajorityHasItAreFoundOut() throws Exception {
         Report report = run(

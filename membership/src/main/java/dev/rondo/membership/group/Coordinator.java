@@ -50,7 +50,7 @@ final class Coordinator {
     private static final long BIRTH_PATIENCE_NS = 5_000_000_000L;
     /** Number of report timeouts that a new cluster, or one of a single node, waits for silent members. */
     private static final int SILENT_ROUNDS = 5;
-    /** How long the view and the memory limits must be unchanged before slots move to balance bytes. */
+    /** How long the view and the memory of the members must be steady before slots move to balance bytes. */
     private static final long CALM_NS = 10_000_000_000L;
 
     private static final long NS_PER_MS = 1_000_000;
@@ -221,8 +221,7 @@ final class Coordinator {
         if (known != null && known.number >= number) {
             return;
         }
-        if (known != null
-                && known.report.memory().limitBytes() != report.memory().limitBytes()) {
+        if (known != null && report.memory().hasJumpedSince(known.report.memory())) {
             calmAtNs = nowNs + CALM_NS;
         }
         reports.put(from, new Entry(report, number));

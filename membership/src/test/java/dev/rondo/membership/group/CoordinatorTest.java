@@ -11,9 +11,11 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.Samples;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
+import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.RestoredReplicas;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.report.SlotSizes;
 import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.BitSet;
@@ -51,6 +53,34 @@ class CoordinatorTest extends CoordinatorFixture {
         assertTrue(table.isBorn(0));
         assertEquals(3L, table.epoch() >>> SlotTable.COUNTER_BITS);
         assertNull(coordinator.step(60 * MS).publish(), "nothing new");
+    }
+
+    @Test
+    void aFlushThatOnlyOneNodeHasReportedMovesNoSlotsAtOnce() {
+        Coordinator coordinator = coordinator(alone().withReplicas(0), halves());
+        coordinator.lead(9, both, 0);
+        reportSlotBytes(coordinator, a, 1000, 0);
+        reportSlotBytes(coordinator, b, 1000, 0);
+        coordinator.step(20_000 * MS);
+
+        reportSlotBytes(coordinator, a, 0, 30_000 * MS);
+        coordinator.step(31_000 * MS);
+        assertFalse(coordinator.newest().hasMoves());
+
+        coordinator.step(41_000 * MS);
+        assertTrue(coordinator.newest().hasMoves(), "the difference has lasted");
+    }
+
+    private void reportSlotBytes(Coordinator coordinator, Member member, long bytes, long nowNs) {
+        SlotTable table = coordinator.newest();
+        BitSet slots = table.primarySlots(member.id());
+        long limit = 16_000_000;
+        SlotSizes sizes = SlotSizes.of(slot -> slots.get(slot) ? bytes : 0);
+        SlotReport report = new SlotReport(
+                        member, table.epoch(), table, SlotInventory.of(slots, new BitSet(), slot -> 1))
+                .with(new MemoryReport(
+                        limit, limit, limit, limit, bytes * slots.cardinality(), false, sizes, new BitSet()));
+        coordinator.report(Identity.of(member), report, coordinator.round(), ++number, nowNs);
     }
 
     @Test

@@ -30,6 +30,9 @@ public record MemoryReport(
     /** For a member that is silent or runs an older release. The planner assumes that it has room. */
     public static final MemoryReport UNKNOWN = new MemoryReport(0, 0, 0, 0, 0, false, SlotSizes.EMPTY, new BitSet());
 
+    /** A change by this part of the limit between two reports is a jump. */
+    private static final double JUMP = 0.05;
+
     /** Copies the set. */
     public MemoryReport {
         refused = (BitSet) refused.clone();
@@ -37,6 +40,14 @@ public record MemoryReport(
 
     public boolean isKnown() {
         return limitBytes > 0;
+    }
+
+    /**
+     * Whether the limit has changed, or much data has come or gone at once, as with FLUSHALL. Other nodes are likely to
+     * report the same soon. Until then, the nodes only seem to differ.
+     */
+    public boolean hasJumpedSince(MemoryReport earlier) {
+        return limitBytes != earlier.limitBytes || Math.abs(usedBytes - earlier.usedBytes) > JUMP * limitBytes;
     }
 
     PlacementProtos.Memory toProto() {

@@ -41,6 +41,9 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     /** The entry for the {@link ClusterVersion}. It is no directive. Older releases pass it on like one. */
     public static final String VERSION = "cluster-version";
 
+    /** The directive that is {@code no} in a replicated server. The settings of a sharded cluster lack it. */
+    public static final String SHARDED = "cluster-enabled";
+
     private static final String COMMIT_MODE = "commit-mode";
     private static final String WITHOUT_REPLICAS = "commit-without-replicas";
     private static final String RAFT = "raft";
@@ -107,12 +110,16 @@ public record ClusterSettings(SortedMap<String, Value> values) {
 
     /** Whether Raft groups decide who serves the slots. Then the tables of the coordinator only name the members. */
     public boolean isRaft() {
-        return text(COMMIT_MODE, "").equals(RAFT);
+        return isUnsharded() || text(COMMIT_MODE, "").equals(RAFT);
     }
 
-    /** Whether the commit mode is {@code replica}. */
+    private boolean isUnsharded() {
+        return text(SHARDED, "").equals("no");
+    }
+
+    /** Whether the slots of the tables have the commit mode {@code replica}. */
     public boolean waitsForReplicas() {
-        return text(COMMIT_MODE, "").equals("replica");
+        return !isUnsharded() && text(COMMIT_MODE, "").equals("replica");
     }
 
     /** Whether a write is refused unless a replica confirms it. */
@@ -186,6 +193,10 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     public @Nullable String refusal(ClusterSettings cluster) {
         Value own = values.get(COMMIT_MODE);
         Value theirs = cluster.values.get(COMMIT_MODE);
+        if (own != null && theirs != null && isUnsharded() && !own.text.equals(theirs.text)) {
+            return "this node is configured with commit-mode " + own.text + ", its group has " + theirs.text
+                    + "; to change the mode, stop all nodes, and start them with the new one";
+        }
         if (own != null && theirs != null && own.text.equals(RAFT) != theirs.text.equals(RAFT)) {
             return "this node is configured with commit-mode " + own.text + ", its cluster has " + theirs.text
                     + ", and commit-mode raft can't be mixed with others; start this node with commit-mode "

@@ -35,13 +35,16 @@ public final class ClusterSecurity {
     private final boolean requiresTls;
     private final Supplier<ProtocolVersions> versions;
     private final LongSupplier raftCluster;
+    private final boolean isUnsharded;
 
-    private ClusterSecurity(ClusterSecurity other, Supplier<ProtocolVersions> versions, LongSupplier raftCluster) {
+    private ClusterSecurity(
+            ClusterSecurity other, Supplier<ProtocolVersions> versions, LongSupplier raftCluster, boolean isUnsharded) {
         this.clusterName = other.clusterName;
         this.keys = other.keys;
         this.requiresTls = other.requiresTls;
         this.versions = versions;
         this.raftCluster = raftCluster;
+        this.isUnsharded = isUnsharded;
     }
 
     private ClusterSecurity(String clusterName, boolean requiresTls, String... secrets) {
@@ -59,6 +62,7 @@ public final class ClusterSecurity {
         this.requiresTls = requiresTls;
         this.versions = () -> ProtocolVersions.SUPPORTED;
         this.raftCluster = () -> 0;
+        this.isUnsharded = false;
         this.keys = Arrays.stream(secrets)
                 .map(secret -> ClusterKey.derive(clusterName, secret))
                 .toList();
@@ -81,12 +85,17 @@ public final class ClusterSecurity {
 
     /** A copy that also refuses the releases that don't support the present version of the cluster. */
     public ClusterSecurity requiring(Supplier<ClusterVersion> version) {
-        return new ClusterSecurity(this, () -> ProtocolVersions.from(version.get()), raftCluster);
+        return new ClusterSecurity(this, () -> ProtocolVersions.from(version.get()), raftCluster, isUnsharded);
     }
 
     /** A copy that also refuses the nodes of other Raft clusters. The id is 0 while this node belongs to none. */
     public ClusterSecurity inRaftCluster(LongSupplier id) {
-        return new ClusterSecurity(this, versions, id);
+        return new ClusterSecurity(this, versions, id, isUnsharded);
+    }
+
+    /** A copy for a node of a replicated server, which refuses the nodes of sharded clusters. */
+    public ClusterSecurity unsharded() {
+        return new ClusterSecurity(this, versions, raftCluster, true);
     }
 
     private static void check(boolean good, String sentence) {
@@ -118,6 +127,7 @@ public final class ClusterSecurity {
                         named.stream().map(ClusterKey::fingerprint).toList())
                 .setRequiresTls(requiresTls)
                 .setRaftCluster(raftCluster.getAsLong())
+                .setUnsharded(isUnsharded)
                 .build();
     }
 
@@ -135,12 +145,20 @@ public final class ClusterSecurity {
             throw new IncompatiblePeerException(
                     differenceOfSecrets(peer) + "; nodes of one cluster need the same cluster-secret");
         }
+        if (isUnsharded != peer.getUnsharded()) {
+            throw new IncompatiblePeerException("belongs to " + form(peer.getUnsharded()) + " and this one to "
+                    + form(isUnsharded) + "; all nodes need the same cluster-enabled");
+        }
         long own = raftCluster.getAsLong();
         if (own != 0 && peer.getRaftCluster() != 0 && own != peer.getRaftCluster()) {
             throw new IncompatiblePeerException("belongs to another Raft cluster than this one; a node that changes"
                     + " its cluster needs an empty folder and --join");
         }
         return new Agreement(version, shared.map(ClusterKey::tls).orElse(null));
+    }
+
+    private static String form(boolean isUnsharded) {
+        return isUnsharded ? "a replicated server" : "a sharded cluster";
     }
 
     private String differenceOfSecrets(Hello peer) {

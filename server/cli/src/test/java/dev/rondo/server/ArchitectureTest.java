@@ -55,7 +55,7 @@ class ArchitectureTest {
             List.of("command"),
             List.of("eviction"),
             // node
-            List.of("net", "acl", "pubsub", "metrics", "proto"),
+            List.of("net", "acl", "pubsub", "metrics", "proto", "group"),
             List.of("transport", "config", "client", "scripting", "state"),
             List.of("persistence", "replication", "console"),
             List.of("dispatch"),

@@ -1,10 +1,14 @@
 package dev.rondo.server;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.group.Group;
+import dev.rondo.server.group.GroupMember;
 import dev.rondo.server.keyspace.KeySlot;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *     cluster.kill(cluster.primaryOf("hello"));
  * }
  * }</pre>
+ *
+ * <p>With the directive {@code cluster-enabled no}, the nodes are a replicated server. One such node without a
+ * {@code commit-mode} is a single server.
  *
  * <p>Thread-safe. Methods that wait give up after a minute, and throw an {@link IllegalStateException} that says what
  * the cluster lacks.
@@ -45,11 +53,11 @@ public final class LocalCluster implements AutoCloseable {
     private static final List<String> NO_RETURN = List.of("away-timeout 0");
 
     private final TestHooks hooks;
-    private final List<String> directives;
+    private final IntFunction<List<String>> directives; // by port
     private final List<RondoServer> nodes = new CopyOnWriteArrayList<>();
     private volatile boolean isClosed;
 
-    private LocalCluster(TestHooks hooks, List<String> directives) {
+    private LocalCluster(TestHooks hooks, IntFunction<List<String>> directives) {
         this.hooks = hooks;
         this.directives = directives;
     }
@@ -66,8 +74,12 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     static LocalCluster start(TestHooks hooks, int size, String... directives) throws StartException {
+        return start(hooks, size, port -> List.of(directives));
+    }
+
+    static LocalCluster start(TestHooks hooks, int size, IntFunction<List<String>> directives) throws StartException {
         for (int attempt = 1; ; attempt++) {
-            LocalCluster cluster = new LocalCluster(hooks, List.of(directives));
+            LocalCluster cluster = new LocalCluster(hooks, directives);
             try {
                 cluster.add(FreePorts.take(size));
                 return cluster;
@@ -117,13 +129,16 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private RondoServer start(int port, String seeds) throws StartException {
+        List<String> lines = directives.apply(port);
+        boolean isUnsharded = has(lines, "cluster-enabled", "no");
+        boolean isSingle = isUnsharded && !seeds.contains(" ") && !has(lines, "commit-mode", ".*");
         RondoServer node = RondoServer.builder()
                 .with(hooks)
                 .lines(DEFAULTS)
-                .lines(isRaft() ? List.of() : NO_RETURN)
-                .lines(directives)
+                .lines(isUnsharded || has(lines, "commit-mode", "raft") ? List.of() : NO_RETURN)
+                .lines(lines)
                 .set("port", Integer.toString(port))
-                .set("join", seeds)
+                .lines(isSingle ? List.of() : List.of("join " + seeds))
                 .start();
         nodes.add(node);
         if (isClosed) {
@@ -132,8 +147,8 @@ public final class LocalCluster implements AutoCloseable {
         return node;
     }
 
-    private boolean isRaft() {
-        return directives.stream().anyMatch(line -> line.matches("(?i)\\s*commit-mode\\W+raft\\W*"));
+    private static boolean has(List<String> lines, String directive, String valuePattern) {
+        return lines.stream().anyMatch(line -> line.matches("(?i)\\s*" + directive + "\\W+" + valuePattern + "\\W*"));
     }
 
     /** The running nodes. */
@@ -154,8 +169,28 @@ public final class LocalCluster implements AutoCloseable {
         return await(() -> findPrimary(slot), () -> "Nobody serves slot " + slot + ".");
     }
 
+    /** The primary of a replicated server. If it has just died, waits until another node has taken over. */
+    public RondoServer primary() {
+        if (nodes.get(0).group() == null && nodes.get(0).table() != null) {
+            throw new IllegalStateException("A sharded cluster has several primaries; use primaryOf.");
+        }
+        return await(() -> findPrimary(0), () -> "The group has no primary.");
+    }
+
+    /** The running nodes of a replicated server without its {@link #primary}. */
+    public List<RondoServer> replicas() {
+        RondoServer primary = primary();
+        return nodes().stream().filter(node -> !node.equals(primary)).toList();
+    }
+
     private @Nullable RondoServer findPrimary(int slot) {
         List<RondoServer> running = nodes();
+        if (running.get(0).group() != null) {
+            return running.stream()
+                    .filter(node -> requireNonNull(node.group()).isPrimary())
+                    .findFirst()
+                    .orElse(null);
+        }
         SlotTable table = running.get(0).table();
         if (table == null) {
             return running.get(0);
@@ -190,12 +225,23 @@ public final class LocalCluster implements AutoCloseable {
             if (obstacle != null) {
                 return "Port " + node.port() + ": " + obstacle;
             }
+            Group group = node.group();
+            if (group != null && !inSync(group).equals(ports)) {
+                return "Port " + node.port() + ": Not all nodes are in sync yet.";
+            }
             SlotTable table = node.table();
-            if (table != null && !primaries(table).equals(ports)) {
+            if (group == null && table != null && !primaries(table).equals(ports)) {
                 return "Port " + node.port() + ": The slots are not spread over the running nodes yet.";
             }
         }
         return null;
+    }
+
+    private static Set<Integer> inSync(Group group) {
+        return group.members().stream()
+                .filter(GroupMember::isInSync)
+                .map(each -> each.member().mainPort())
+                .collect(Collectors.toSet());
     }
 
     /** The ports of the nodes that serve slots; 0 stands for slots that nobody serves. */

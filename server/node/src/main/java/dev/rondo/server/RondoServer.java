@@ -5,6 +5,7 @@ import dev.rondo.server.bootstrap.NodeLifecycle;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.group.Group;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,11 @@ public final class RondoServer implements AutoCloseable {
     /** The slot table that this node follows; null without a cluster. */
     @Nullable SlotTable table() {
         return node.table();
+    }
+
+    /** Null unless the server is replicated. */
+    @Nullable Group group() {
+        return node.group();
     }
 
     /** Lets RONDO RESTART stop the node. The caller starts a new one. */

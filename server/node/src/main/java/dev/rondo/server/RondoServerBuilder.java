@@ -8,15 +8,14 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.ConfigReader;
 import dev.rondo.server.config.SavePoints;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.file.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Configures and starts a node inside this JVM. Directives have the same names, values and defaults as on the command
@@ -119,13 +118,8 @@ public final class RondoServerBuilder {
     }
 
     private static void delete(Path folder) {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
+        try {
+            Folders.delete(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -208,7 +208,8 @@ class CommitModeTest {
     void theModeIsForClustersThatCanHaveReplicas() throws Exception {
         Config plain = new Config().set("cluster-enabled", "no").set("commit-mode", "replica");
         assertEquals(
-                "commit-mode replica: a node with cluster-enabled no has no replicas to wait for",
+                "commit-mode replica: a node with cluster-enabled no has no replicas to wait for;"
+                        + " --join makes it a replicated server",
                 assertThrows(ConfigException.class, () -> ConfiguredCommits.check(plain))
                         .getMessage());
         Config none = new Config().set("replicas", "0").set("commit-mode", "replica");

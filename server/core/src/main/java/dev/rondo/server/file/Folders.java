@@ -2,8 +2,12 @@ package dev.rondo.server.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
 /** Folders on disk. */
 public final class Folders {
@@ -21,6 +25,18 @@ public final class Folders {
         Path parent = path.toAbsolutePath().getParent();
         if (parent != null) {
             force(parent);
+        }
+    }
+
+    /** Deletes a folder with all that is in it, if it exists. Follows no links. */
+    public static void delete(Path folder) throws IOException {
+        if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
         }
     }
 }

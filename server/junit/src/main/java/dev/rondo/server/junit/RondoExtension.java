@@ -2,6 +2,8 @@ package dev.rondo.server.junit;
 
 import dev.rondo.server.LocalCluster;
 import dev.rondo.server.config.StartException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -56,8 +58,12 @@ final class RondoExtension implements BeforeAllCallback, AfterAllCallback, Param
     private static LocalCluster start(Class<?> owner) {
         RondoTest wanted =
                 AnnotationSupport.findAnnotation(owner, RondoTest.class).orElseThrow();
+        List<String> directives = new ArrayList<>(List.of(wanted.directives()));
+        if (!wanted.sharded()) {
+            directives.add("cluster-enabled no");
+        }
         try {
-            return LocalCluster.start(wanted.nodes(), wanted.directives());
+            return LocalCluster.start(wanted.nodes(), directives.toArray(String[]::new));
         } catch (StartException e) {
             throw new IllegalStateException("The cluster of " + owner.getName() + " can't start: " + e.getMessage(), e);
         }

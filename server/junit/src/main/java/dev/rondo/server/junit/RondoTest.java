@@ -31,6 +31,9 @@ public @interface RondoTest {
     /** The number of nodes. */
     int nodes() default 3;
 
+    /** False makes a replicated server, for clients without cluster mode. */
+    boolean sharded() default true;
+
     /** Directives for every node, in the form of redis.conf, for instance {@code "maxmemory 100mb"}. */
     String[] directives() default {};
 }

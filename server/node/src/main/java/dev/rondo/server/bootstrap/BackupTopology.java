@@ -8,6 +8,7 @@ import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.group.Group;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.RespClient;
 import java.io.IOException;
@@ -28,6 +29,9 @@ record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implem
 
     @Override
     public List<String> peers(boolean withTls) {
+        if (group() != null) {
+            return List.of(); // every node passes the reader on to the primary
+        }
         return cluster.reachable().stream()
                 .filter(member -> !member.id().equals(cluster.self().id()))
                 .map(member -> member.address(withTls))
@@ -48,6 +52,19 @@ record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implem
 
     @Override
     public boolean isCoordinator() {
-        return cluster.self().id().equals(cluster.bus().coordinator());
+        Group group = group();
+        return group != null
+                ? group.isPrimary()
+                : cluster.self().id().equals(cluster.bus().coordinator());
+    }
+
+    @Override
+    public boolean isReplica() {
+        Group group = group();
+        return group != null && !group.isPrimary();
+    }
+
+    private @Nullable Group group() {
+        return raft == null ? null : raft.group();
     }
 }

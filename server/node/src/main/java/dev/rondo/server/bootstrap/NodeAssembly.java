@@ -27,8 +27,11 @@ import dev.rondo.server.cluster.commands.ReplicationCommands;
 import dev.rondo.server.cluster.commands.RondoCommands;
 import dev.rondo.server.cluster.commands.SafetyCommands;
 import dev.rondo.server.cluster.raft.ClusterClock;
+import dev.rondo.server.cluster.raft.GroupData;
+import dev.rondo.server.cluster.raft.GroupParts;
 import dev.rondo.server.cluster.raft.PlacementSettings;
 import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.cluster.raft.ShardedData;
 import dev.rondo.server.cluster.safety.LocalNode;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.cluster.status.ClusterInfo;
@@ -46,6 +49,7 @@ import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.config.OutputLimits;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.console.Console;
@@ -62,6 +66,7 @@ import dev.rondo.server.dispatch.Replayer;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.gateway.Gateway;
+import dev.rondo.server.group.Group;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.Info;
@@ -118,7 +123,8 @@ final class NodeAssembly {
     private final KeyspaceEvents events = new KeyspaceEvents(broker);
     private final CompletableFuture<Void> assembled = new CompletableFuture<>();
     private final @Nullable ClusterService cluster;
-    private final @Nullable RaftCluster raft; // null in the other commit modes
+    private final @Nullable RaftCluster raft; // null unless Raft groups have the keys
+    private final @Nullable Group group; // null unless the server is replicated
     private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
     private final @Nullable SafetyCheck safety; // null without a cluster
     private final @Nullable Gateway gateway;
@@ -149,30 +155,31 @@ final class NodeAssembly {
         this.hooks = hooks;
         this.watchdog = new Watchdog(() -> config.get(Config.NODE_TIMEOUT_MS));
         ClusterClock ofRaft =
-                ConfiguredCommits.isRaft(config) ? new ClusterClock(hooks.clock(), System::nanoTime) : null;
+                ConfiguredCommits.usesRaft(config) ? new ClusterClock(hooks.clock(), System::nanoTime) : null;
         this.clock = ofRaft == null ? hooks.clock() : ofRaft;
         Observers observers = new Observers(clock);
-        boolean clustered = config.get(Config.CLUSTER_ENABLED);
+
         Databases databases = new Databases(
                 config.get(Config.DATABASES),
-                clustered ? Slot.Role.ABSENT : Slot.Role.PRIMARY,
+                isSharded() ? Slot.Role.ABSENT : Slot.Role.PRIMARY,
                 new DataTypes(hooks.types()));
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
-        if (clustered) {
+        if (config.form().hasPeers()) {
             heap.avoidLongPauses();
             heap.tick(); // the first report and the first syncs need the limit
         }
         this.replayer = new Replayer(databases, () -> node().commands(), stats);
-        this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(clustered), this::holdBack);
-        this.cluster = clustered ? rollback.add(clusterService(databases), ClusterService::close) : null;
+        this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(), this::holdBack);
+        this.cluster = config.form().hasPeers() ? rollback.add(clusterService(databases), ClusterService::close) : null;
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
+        this.group = raft == null ? null : raft.group();
         this.gracefulLeave =
                 cluster == null ? null : new GracefulLeave(cluster, databases.get(0), hooks.redirectTime());
         this.safety = cluster == null ? null : newSafetyCheck(cluster);
         Users users = new Users();
         Clients clients = new Clients(clock, users);
-        this.scripts = new ScriptLanes(this::node, clustered, () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
+        this.scripts = new ScriptLanes(this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
         this.state = cluster == null ? null : rollback.add(clusterState(cluster), ClusterState::close);
         NetworkStats network = new NetworkStats();
         Info info = new Info();
@@ -180,7 +187,7 @@ final class NodeAssembly {
         NodeParts parts = nodeParts(info, network, tls);
         this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
         BackupTopology topology = cluster == null ? null : new BackupTopology(cluster, raft);
-        this.snapshotSessions = new SnapshotSessions(config, this::node, snapshotNeeds(clustered), topology);
+        this.snapshotSessions = new SnapshotSessions(config, this::node, snapshotNeeds(), topology);
         this.backups = new BackupSchedule(snapshotSessions);
         node.set(newNode(databases, parts, users, clients, observers));
         this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node()), network);
@@ -259,7 +266,7 @@ final class NodeAssembly {
     void checkRestart(Config next) throws StartException {
         StartChecks.run(next);
         BindAddresses addresses = BindAddresses.afterRestart(next, config);
-        if (next.get(Config.CLUSTER_ENABLED)) {
+        if (next.form().hasPeers()) {
             new ClusterAddress(next, addresses).checkBus();
         }
         ConfiguredTls.check(next);
@@ -281,6 +288,10 @@ final class NodeAssembly {
     /** The slot table that this node follows; null without a cluster. */
     @Nullable SlotTable table() {
         return cluster == null ? null : cluster.table();
+    }
+
+    @Nullable Group group() {
+        return group;
     }
 
     /** See {@link NodeLifecycle#ownJvm}. */
@@ -312,7 +323,7 @@ final class NodeAssembly {
         return new Node(
                 table,
                 databases,
-                cluster == null ? Ownership.ALL_SLOTS : cluster.ownership(),
+                cluster == null || group != null ? Ownership.ALL_SLOTS : cluster.ownership(),
                 commitMode,
                 access,
                 clients,
@@ -396,8 +407,17 @@ final class NodeAssembly {
         return new Ports(listener, console, monitoring);
     }
 
-    private SnapshotSource snapshotNeeds(boolean clustered) {
-        return new NodeSnapshotSource(() -> scripts, clustered ? history : null, stats, clock, pauseGate);
+    private boolean isSharded() {
+        return config.form() == Form.SHARDED;
+    }
+
+    /** The cluster that clients and commands see; null unless it is sharded. */
+    private @Nullable ClusterService shards() {
+        return isSharded() ? cluster : null;
+    }
+
+    private SnapshotSource snapshotNeeds() {
+        return new NodeSnapshotSource(() -> scripts, isSharded() ? history : null, stats, clock, pauseGate);
     }
 
     /** The parts that have metrics. */
@@ -430,11 +450,11 @@ final class NodeAssembly {
         ofRondo.add(snapshotSessions.subcommand());
         SafetyCommands ofSafety = cluster == null || safety == null ? null : new SafetyCommands(cluster, safety);
         commands.addAll(new ClusterCommands(
-                        cluster, ofSafety, () -> node().observers().load().slots())
+                        shards(), ofSafety, () -> node().observers().load().slots())
                 .commands());
         commands.addAll(new RondoCommands(cluster, ofSafety, config, ofRondo).commands());
         commands.addAll(
-                new ReplicationCommands(cluster, new AofSyncState(storage)).commands(config.get(Config.COMMIT_MODE)));
+                new ReplicationCommands(shards(), new AofSyncState(storage)).commands(config.get(Config.COMMIT_MODE)));
         return commands;
     }
 
@@ -451,6 +471,15 @@ final class NodeAssembly {
     /** Connects the parts that only a cluster has with the other parts. */
     private void connect(ClusterService of, Info info) {
         of.whenAskedToLeave(() -> stopSequence.leave(false));
+        if (isSharded()) {
+            connectSlots(of, info);
+        }
+        if (raft != null) {
+            raft.addTo(info);
+        }
+    }
+
+    private void connectSlots(ClusterService of, Info info) {
         Clients clients = node().clients();
         of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
         of.replication().limitFullSyncs(() -> config.get(Config.COPY_RATE));
@@ -461,9 +490,6 @@ final class NodeAssembly {
                         () -> config.get(Config.COMMIT_MODE),
                         node().commitMode().stats())
                 .addTo(info);
-        if (raft != null) {
-            raft.addTo(info);
-        }
     }
 
     private ClusterState clusterState(ClusterService of) throws StartException {
@@ -537,13 +563,15 @@ final class NodeAssembly {
             RaftCluster made = new RaftCluster(
                     of,
                     databases,
-                    new WatchedEffects(hooks.effects().apply(replayer::apply), watchdog),
-                    new ConfiguredCommits(config),
+                    config.form(),
+                    this::groupData,
                     time,
                     directory.path(),
                     config.get(Config.JOIN),
                     () -> placementSettings(of),
-                    this::slotLeft,
+                    SingleServerData.exists(config)
+                            ? new SingleServerData(config, snapshotNeeds(), this::node, () -> requireNonNull(state))
+                            : null,
                     this::holdBack,
                     this::stopRefused);
             rollback.add(made, RaftCluster::close);
@@ -554,15 +582,26 @@ final class NodeAssembly {
         }
     }
 
+    private GroupData groupData(GroupParts parts) {
+        return new ShardedData(
+                parts,
+                requireNonNull(cluster),
+                new WatchedEffects(hooks.effects().apply(replayer::apply), watchdog),
+                new ConfiguredCommits(config),
+                this::slotLeft);
+    }
+
     private ClusterService clusterService(Databases databases) throws StartException {
-        Journal journal = ConfiguredCommits.isRaft(config)
+        // The service gives roles to slots. Those of a replicated server have none, so it gets slots without keys.
+        Databases placed = isSharded() ? databases : new Databases(1, Slot.Role.ABSENT, databases.types());
+        Journal journal = ConfiguredCommits.usesRaft(config)
                 ? Journal.NONE
                 : storage.aofJournal(command -> node().commands().keysOf(command), history);
         NodeIdFile idFile = NodeIdFile.open(directory.path(), config.get(Config.NODE_NAME));
         return new ClusterService(
                 address.member(idFile.id()),
                 idFile,
-                databases.get(0),
+                placed.get(0),
                 hooks.tombstoneBudget().get(),
                 () -> config.get(Config.OUTPUT_LIMITS)
                         .of(OutputLimits.ClientClass.REPLICA)

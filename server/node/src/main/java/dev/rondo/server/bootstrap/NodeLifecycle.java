@@ -5,6 +5,7 @@ import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.group.Group;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,11 @@ public final class NodeLifecycle implements AutoCloseable {
     /** The slot table that this node follows; null without a cluster. */
     public @Nullable SlotTable table() {
         return parts.table();
+    }
+
+    /** Null unless the server is replicated. */
+    public @Nullable Group group() {
+        return parts.group();
     }
 
     /** Sets an action that runs when the node has stopped and released its data folder. */

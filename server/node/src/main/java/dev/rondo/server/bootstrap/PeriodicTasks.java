@@ -10,6 +10,7 @@ import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.ClientEvictor;
 import dev.rondo.server.dispatch.ExpiredKeys;
 import dev.rondo.server.dispatch.MemoryStats;
@@ -88,7 +89,7 @@ final class PeriodicTasks {
             node.databases().tracking().shrink(node.databases());
             nodeInfo.sample();
         });
-        if (cluster != null) {
+        if (cluster != null && config.form() == Form.SHARDED) {
             cluster.renewAllowances(housekeeping::every);
             DiskWatch diskWatch = cluster.diskWatch();
             housekeeping.every(TICK_MS, () -> diskWatch.tick(storage.aof().failure(), System.nanoTime()));

@@ -1,9 +1,10 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
-import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.config.SavePoints;
 import dev.rondo.server.config.StartException;
 import java.nio.file.Files;
@@ -14,6 +15,8 @@ import java.util.List;
 final class StartChecks {
     private static final String NOT_IN_CLUSTER =
             "save: a cluster node does not load snapshots; leave it out, and keep the data on disk with appendonly yes";
+
+    private static final String HAS_OWN_LOG = "a replicated server keeps its data in a log of its own";
 
     private StartChecks() {}
 
@@ -30,10 +33,10 @@ final class StartChecks {
         }
         checkCommits(config);
         checkStorage(config);
-        if (config.get(Config.GATEWAY_PORT) > 0 && !config.get(Config.CLUSTER_ENABLED)) {
+        if (config.get(Config.GATEWAY_PORT) > 0 && config.form() != Form.SHARDED) {
             throw new StartException("--gateway-port: a server without a cluster needs no gateway; clients use --port");
         }
-        if (config.get(Config.REPLICA_PORT) > 0 && !config.get(Config.CLUSTER_ENABLED)) {
+        if (config.get(Config.REPLICA_PORT) > 0 && config.form() == Form.SINGLE) {
             throw new StartException("--replica-port: a server without a cluster has no copies of other nodes' slots");
         }
         checkFolder(config);
@@ -41,7 +44,10 @@ final class StartChecks {
 
     /** A cluster node has no save points: a snapshot of one node alone would be of little use. */
     private static void checkStorage(Config config) throws StartException {
-        if (!config.get(Config.CLUSTER_ENABLED)) {
+        if (config.form() == Form.REPLICATED) {
+            replaceStorage(config);
+        }
+        if (config.form() != Form.SHARDED) {
             return;
         }
         if (!config.isGiven(Config.SAVE)) {
@@ -56,20 +62,44 @@ final class StartChecks {
     }
 
     /**
-     * Refuses a folder with the files of another commit mode. The mode raft has a log of its own, so the node would
+     * Refuses a folder with the files of another form or commit mode. Each has a log of its own, so the node would
      * start without the keys in the other log.
      */
     private static void checkFolder(Config config) throws StartException {
         Path folder = Path.of(config.get(Config.DIR));
+        Path ofSlots = RaftFolder.in(folder, Form.SHARDED).path();
+        if (config.form() == Form.REPLICATED) {
+            if (Files.exists(ofSlots) || Files.exists(folder.resolve("slot-table"))) {
+                throw new StartException(folder + " has the data of a sharded cluster; give this node another folder,"
+                        + " and copy the keys with rondo backup and restore");
+            }
+            return;
+        }
+        if (RaftFolder.in(folder, Form.REPLICATED).hasCluster()) {
+            throw new StartException(folder + " has the data of a replicated server;"
+                    + " start this node with --cluster-enabled no and --join, or give it another folder");
+        }
         List<String> ofOtherModes = ConfiguredCommits.isRaft(config)
                 ? List.of(config.get(Config.APPEND_DIR_NAME), config.get(Config.APPEND_FILENAME))
-                : List.of(RaftCluster.FOLDER);
+                : List.of(ofSlots.getFileName().toString());
         for (String name : ofOtherModes) {
             if (Files.exists(folder.resolve(name))) {
                 throw new StartException(folder.resolve(name) + " has the data of another commit mode;"
                         + " export it with the old mode and rondo export, or give this node another folder");
             }
         }
+    }
+
+    /** Accepts the directives of a single server, so that its configuration file needs only {@code join}. */
+    private static void replaceStorage(Config config) throws StartException {
+        SingleServerData.check(config);
+        config.correct(Config.SAVE, SavePoints.NONE);
+        config.correct(Config.APPEND_ONLY, false);
+        config.checkChanges(next -> {
+            if (next.savesKeys() || next.get(Config.APPEND_ONLY)) {
+                throw new ConfigException(HAS_OWN_LOG);
+            }
+        });
     }
 
     private static void checkPoints(SavePoints points) throws ConfigException {
@@ -85,10 +115,15 @@ final class StartChecks {
             throw new StartException(e);
         }
         boolean isRaft = ConfiguredCommits.isRaft(config);
-        if (isRaft && !config.get(Config.NODE_NAME).isEmpty()) {
-            throw new StartException("--node-name: in commit-mode raft, a node with an empty folder needs a new id");
+        if (ConfiguredCommits.usesRaft(config) && !config.get(Config.NODE_NAME).isEmpty()) {
+            throw new StartException("--node-name: in " + (isRaft ? "commit-mode raft" : "a replicated server")
+                    + ", a node with an empty folder needs a new id");
         }
         config.checkChanges(Config.COMMIT_MODE, mode -> {
+            if (config.form() == Form.REPLICATED && !mode.equals(config.get(Config.COMMIT_MODE))) {
+                throw new ConfigException("a replicated server can't change its commit-mode while it runs;"
+                        + " stop all nodes, and start them with the new one");
+            }
             if (mode.equals("raft") != isRaft) {
                 throw new ConfigException("a cluster can't change to commit-mode raft or from it while it runs;"
                         + " start another one, and copy the keys with rondo export and import");

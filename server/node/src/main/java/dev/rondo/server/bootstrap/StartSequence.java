@@ -8,6 +8,7 @@ import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.AofReplayer;
@@ -125,7 +126,8 @@ final class StartSequence {
                 listener.port(),
                 join == null
                         ? "plain"
-                        : "cluster node " + join.cluster().self().id().hex(),
+                        : (config.form() == Form.SHARDED ? "cluster node " : "replicated, node ")
+                                + join.cluster().self().id().hex(),
                 Listener.multiplexer());
     }
 

@@ -11,6 +11,7 @@ import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.GracefulLeave;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.ScriptLanes;
@@ -226,7 +227,7 @@ final class StopSequence {
         if (raft != null) {
             raft.handOver();
         }
-        if (gracefulLeave != null && exitCode == 0) {
+        if (gracefulLeave != null && exitCode == 0 && config.form() == Form.SHARDED) {
             long timeoutMs = leaveTimeoutMs();
             long leftMs = raft == null ? gracefulLeave.handOver(timeoutMs) : timeoutMs;
             gracefulLeave.redirectClients(leftMs, !listener.connections().isEmpty());

@@ -244,7 +244,7 @@ public final class Config {
 
     // ---- the cluster ----
 
-    /** {@code no} runs a single server, with databases and without CROSSSLOT. */
+    /** {@code no} runs a server without shards: a single one, or with {@code join} a replicated one. */
     public static final Directive<Boolean> CLUSTER_ENABLED = add(atStart("cluster-enabled", true, yesNo()));
     /** Bus addresses {@code host:port} of other nodes, separated by commas. */
     public static final Directive<List<String>> JOIN = add(atStart("join", List.of(), words()));
@@ -520,6 +520,13 @@ public final class Config {
     public boolean allows(Directive<String> callers, boolean isFromThisHost) {
         String allowed = get(callers);
         return allowed.equals("yes") || allowed.equals("local") && isFromThisHost;
+    }
+
+    public Form form() {
+        if (get(CLUSTER_ENABLED)) {
+            return Form.SHARDED;
+        }
+        return get(JOIN).isEmpty() ? Form.SINGLE : Form.REPLICATED;
     }
 
     /** Whether the node saves its keys at save points and when it stops. */

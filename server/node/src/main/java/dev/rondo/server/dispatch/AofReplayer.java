@@ -38,8 +38,13 @@ public final class AofReplayer implements Storage.Replay {
     private long failed;
 
     public AofReplayer(Node node) {
+        this(node, node.databases());
+    }
+
+    /** Fills other databases than those of the node. The node still gets the function libraries. */
+    public AofReplayer(Node node, Databases databases) {
         this.commands = node.commands();
-        this.databases = node.databases();
+        this.databases = databases;
         this.scripts = node.scripts();
         this.call = new Call(
                 databases,

@@ -16,7 +16,13 @@ public interface BackupCluster {
     /** Opens a link over the transport, to one of {@link #peers}. */
     SnapshotLink open(String peer) throws IOException;
 
+    /** Whether this node takes the scheduled backups. */
     boolean isCoordinator();
+
+    /** Whether this node belongs to a replicated server, and is not its primary. */
+    default boolean isReplica() {
+        return false;
+    }
 
     /** Null if the commit mode has no transactions over several slots. */
     @Nullable CommonCut commonCut();

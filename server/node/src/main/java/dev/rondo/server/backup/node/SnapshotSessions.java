@@ -11,6 +11,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
@@ -133,10 +134,11 @@ public final class SnapshotSessions {
 
     /** Whether other nodes may have replaced this one. */
     boolean isInDoubt() {
-        return node.get()
-                .ownership()
-                .lease()
-                .isOver(System.nanoTime(), node.get().clock().nowMs());
+        return cluster != null && cluster.isReplica()
+                || node.get()
+                        .ownership()
+                        .lease()
+                        .isOver(System.nanoTime(), node.get().clock().nowMs());
     }
 
     BackupSourceStatus status(boolean withTls) {
@@ -156,7 +158,7 @@ public final class SnapshotSessions {
                 cluster != null && cluster.commonCut() != null,
                 served,
                 held,
-                cluster == null ? databases.count() : 1,
+                config.form() == Form.SHARDED ? 1 : databases.count(),
                 databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum(),
                 Math.max(0, roomBytes),
                 node.get().commandStats().sum(shard -> shard.evicted));

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.directives;
 
+import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.BusConfig;
@@ -7,10 +8,12 @@ import dev.rondo.membership.placement.failover.LostSlotPolicy;
 import dev.rondo.server.bootstrap.process.KnownPeers;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
  * The addresses and ports at which other nodes and clients reach this node. They come from the directives, which are
@@ -92,6 +95,14 @@ public final class ClusterAddress {
     public BusConfig bus(KnownPeers peers, long startNs) throws StartException {
         BusConfig open = peers.addTo(BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
         BusConfig bus = BusSecret.of(config, open);
+        Map<String, String> settings = new HashMap<>();
+        Config.directives().stream()
+                .filter(Directive::isInTable)
+                .forEach(each -> settings.put(each.name(), config.text(each)));
+        if (config.form() == Form.REPLICATED) {
+            settings.put(ClusterSettings.SHARDED, config.text(Config.CLUSTER_ENABLED));
+            bus = bus.withSecurity(bus.security().unsharded());
+        }
         // Nodes that start together become ready at different times, up to about the duration of one start apart.
         int startedInMs = (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
         return bus.withJoinTimeout(Math.max(bus.joinTimeoutMs(), startedInMs))
@@ -103,8 +114,6 @@ public final class ClusterAddress {
                         config.get(Config.APPEND_ONLY)
                                 ? TimeUnit.SECONDS.toMillis(config.get(Config.RESTART_TIMEOUT))
                                 : 0)
-                .withOthers(Config.directives().stream()
-                        .filter(Directive::isInTable)
-                        .collect(Collectors.toMap(Directive::name, config::text)));
+                .withOthers(settings);
     }
 }

@@ -4,10 +4,12 @@ import dev.rondo.server.cluster.raft.group.GroupPlanner;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.Form;
 
 /** The rules for commits, as the directives define them at present. Thread-safe. */
 public final class ConfiguredCommits implements CommitRules {
     private static final String REPLICA = "replica";
+    private static final String NEEDS_JOIN = "; --join makes it a replicated server";
 
     private final Config config;
     // Every command reads these, and finding a directive takes longer than a field.
@@ -26,7 +28,7 @@ public final class ConfiguredCommits implements CommitRules {
         waits = config.get(Config.COMMIT_MODE).equals(REPLICA);
         continues = config.get(Config.COMMIT_WITHOUT_REPLICAS).equals("continue");
         minReplicas = config.get(Config.MIN_REPLICAS_TO_WRITE);
-        crossesSlots = config.get(Config.CROSS_SLOT_TRANSACTIONS);
+        crossesSlots = config.form() == Form.SHARDED && config.get(Config.CROSS_SLOT_TRANSACTIONS);
     }
 
     /**
@@ -35,6 +37,9 @@ public final class ConfiguredCommits implements CommitRules {
      * @throws ConfigException with a sentence that says why
      */
     public static void check(Config config) throws ConfigException {
+        if (config.form() == Form.REPLICATED) {
+            return; // the other rules are about slots
+        }
         if (isRaft(config)) {
             checkRaft(config);
         } else if (config.get(Config.CROSS_SLOT_TRANSACTIONS)) {
@@ -46,7 +51,7 @@ public final class ConfiguredCommits implements CommitRules {
         }
         if (!config.get(Config.CLUSTER_ENABLED)) {
             throw new ConfigException(
-                    "commit-mode replica: a node with cluster-enabled no has no replicas to wait for");
+                    "commit-mode replica: a node with cluster-enabled no has no replicas to wait for" + NEEDS_JOIN);
         }
         if (config.get(Config.REPLICAS) == 0
                 && config.get(Config.COMMIT_WITHOUT_REPLICAS).equals("refuse")) {
@@ -55,14 +60,20 @@ public final class ConfiguredCommits implements CommitRules {
         }
     }
 
-    /** Whether the Raft log decides about the slots. This can't change while a node runs. */
+    /** Whether Raft groups have the keys. This can't change while a node runs. */
+    public static boolean usesRaft(Config config) {
+        return config.form() == Form.REPLICATED || isRaft(config);
+    }
+
+    /** Whether the commit mode is {@code raft}. */
     public static boolean isRaft(Config config) {
         return config.get(Config.COMMIT_MODE).equals("raft");
     }
 
     private static void checkRaft(Config config) throws ConfigException {
         if (!config.get(Config.CLUSTER_ENABLED)) {
-            throw new ConfigException("commit-mode raft: a node with cluster-enabled no has no majority to wait for");
+            throw new ConfigException(
+                    "commit-mode raft: a node with cluster-enabled no has no majority to wait for" + NEEDS_JOIN);
         }
         if (config.get(Config.APPEND_ONLY)) {
             throw new ConfigException("commit-mode raft keeps the data in a log of its own; leave out appendonly yes");

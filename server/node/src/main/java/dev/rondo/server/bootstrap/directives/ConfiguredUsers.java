@@ -134,7 +134,7 @@ public final class ConfiguredUsers {
      */
     private boolean isAsRequirePassHasIt(User user) {
         // A cluster keeps the user anyway, and a new line would override the password file for ever.
-        boolean isKept = user.isDefault() && config.get(Config.CLUSTER_ENABLED) && !config.hasRulesForDefault();
+        boolean isKept = user.isDefault() && config.form().hasPeers() && !config.hasRulesForDefault();
         return isKept
                 || User.defaultWith(config.get(Config.REQUIRE_PASS)).toString().equals(user.toString());
     }

@@ -6,6 +6,7 @@ import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Observers;
 import dev.rondo.server.dispatch.OutputPolicy;
 import dev.rondo.server.encoding.Limits;
@@ -118,7 +119,7 @@ public final class LiveConfig {
                 config.get(Config.LARGE_REPLY_MAX_LEN));
         observers.recordLatency(config.get(Config.LATENCY_THRESHOLD_MS));
         observers.timeCommands(config.get(Config.LATENCY_TRACKING));
-        observers.load().measureSlots(config.get(Config.SLOT_STATS) && config.get(Config.CLUSTER_ENABLED));
+        observers.load().measureSlots(config.get(Config.SLOT_STATS) && config.form() == Form.SHARDED);
     }
 
     private EvictionRules evictionRules() {

@@ -3,10 +3,11 @@ package dev.rondo.server.bootstrap.recovery;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.ClusterVersion;
+import dev.rondo.membership.NodeId;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
-import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.persistence.snapshot.SlotsFile;
 import dev.rondo.server.rdb.RdbFileWriter;
@@ -16,7 +17,6 @@ import dev.rondo.server.state.StateKind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -97,13 +97,13 @@ public final class Recovery {
     }
 
     private void fill(Path folder) throws IOException {
-        RaftFolder raft = new RaftFolder(folder.resolve(RaftCluster.FOLDER + ".part"));
-        raft.found(
-                NodeIdFile.create(folder, ClusterVersion.NEWEST),
-                (group, file) -> groups.recover(group, slots -> SlotsFile.write(slots, file)));
         StateFile.of(state()).write(folder);
-        Files.move(raft.path(), folder.resolve(RaftCluster.FOLDER));
-        Folders.force(folder);
+        NodeId node = NodeIdFile.create(folder, ClusterVersion.NEWEST);
+        RaftFolder.in(folder, Form.SHARDED)
+                .found(
+                        node,
+                        SlotGroups.GROUPS,
+                        (group, file) -> groups.recover(group, slots -> SlotsFile.write(slots, file)));
         Folders.forceParentOf(folder);
     }
 
@@ -131,10 +131,7 @@ public final class Recovery {
 
     private static void deleteContent(Path folder) throws IOException {
         for (Path each : contentOf(folder)) {
-            if (Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS)) {
-                deleteContent(each);
-            }
-            Files.delete(each);
+            Folders.delete(each);
         }
     }
 }

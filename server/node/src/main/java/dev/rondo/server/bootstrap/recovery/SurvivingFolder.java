@@ -3,9 +3,9 @@ package dev.rondo.server.bootstrap.recovery;
 import com.google.protobuf.ByteString;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
-import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import dev.rondo.server.state.StateDocument;
@@ -30,7 +30,7 @@ record SurvivingFolder(Path path, RaftFolder.Contents raft, StateDocument state)
         if (DataDirectory.isInUse(path)) {
             throw new IOException("a node runs on " + path + "; stop it first");
         }
-        Path raft = path.resolve(RaftCluster.FOLDER);
+        Path raft = RaftFolder.in(path, Form.SHARDED).path();
         if (!Files.isDirectory(raft)) {
             throw new IOException(path + " has no data of commit mode raft" + adviceFor(path));
         }

@@ -126,6 +126,15 @@ public final class ClusterState implements SharedState, AutoCloseable {
         thread.start();
     }
 
+    /** Adds the libraries that this node has loaded since {@link #joined}. Returns when they are on disk. */
+    public void keepLoadedLibraries() throws IOException {
+        code.adoptLoadedLibraries();
+        String failure = thread.confirm(new Requirement.OneDisk()).join();
+        if (!failure.isEmpty()) {
+            throw new IOException("the function libraries can't be kept: " + failure);
+        }
+    }
+
     /** Waits for the state of the other members. Then adds what this node's configuration changes. */
     public void catchUp() throws IOException, InterruptedException {
         thread.catchUp();

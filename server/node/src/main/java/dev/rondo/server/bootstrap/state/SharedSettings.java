@@ -7,6 +7,7 @@ import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.state.StateChange;
 import dev.rondo.server.state.StateEntry;
 import dev.rondo.server.state.StateKind;
@@ -42,7 +43,10 @@ final class SharedSettings {
         this.config = config;
         this.toTable = toTable;
         Config.directives().stream().filter(Directive::isOfCluster).forEach(each -> shared.put(each.name(), each));
-        if (ConfiguredCommits.isRaft(config)) {
+        if (config.form() == Form.REPLICATED) {
+            shared.put(Config.MAX_MEMORY.name(), Config.MAX_MEMORY); // a failover must not change the limit
+        }
+        if (ConfiguredCommits.usesRaft(config)) {
             shared.remove(Config.COMMIT_MODE.name()); // it can't change, and must not follow the folder to another mode
         }
     }

@@ -2,7 +2,6 @@ package dev.rondo.server.cluster.commands;
 
 import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.command.CommandSpec.subcommand;
-import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.LinkStats;
@@ -42,7 +41,7 @@ public final class ClusterCommands {
     private final SlotStatsCommand statistics;
 
     /**
-     * Creates the commands. On a plain server, the first two arguments are null.
+     * Creates the commands. Only a sharded node has a {@code cluster}, and a single server has no {@code safety}.
      *
      * @param load returns the load of the slots; null while it is not measured
      */
@@ -58,13 +57,10 @@ public final class ClusterCommands {
                 command("cluster", -2)
                         .subcommands(reading().toArray(new CommandSpec[0]))
                         .subcommands(byHand().toArray(new CommandSpec[0]))
-                        .subcommands(sub(
-                                "leave",
-                                -2,
-                                call -> requireNonNull(safety).leave(call),
-                                Flag.ADMIN,
-                                Flag.NOSCRIPT,
-                                Flag.NO_MULTI))
+                        .subcommands(subcommand("cluster", "leave", -2)
+                                .flags(Flag.STALE, Flag.LOADING, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI)
+                                .routing(Routing.CLUSTER_ONLY)
+                                .runs(this::leave))
                         .container(),
                 command("readonly", 1)
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE)
@@ -146,6 +142,13 @@ public final class ClusterCommands {
                     service();
                     body.run(call);
                 });
+    }
+
+    private void leave(Call call) {
+        if (safety == null) {
+            throw new CommandException(Errors.CLUSTER_DISABLED);
+        }
+        safety.leave(call);
     }
 
     private ClusterService service() {

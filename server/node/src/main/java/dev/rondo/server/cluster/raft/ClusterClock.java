@@ -90,7 +90,7 @@ public final class ClusterClock implements Clock {
     }
 
     /** Called before this node serves a group. If it has needed no vote for that, it is a majority by itself. */
-    synchronized void leads() {
+    public synchronized void leads() {
         if (!hasLed) {
             hasLed = true;
             tick();

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The file has a line with the id, and at the founder a second one that begins with "founders" and has the members.
  */
 final class ClusterFile {
+    static final String NAME = "cluster";
     private static final String FOUNDERS = "founders";
 
     private final Path folder;
@@ -33,7 +34,12 @@ final class ClusterFile {
     /** Creates the folder if it is missing. */
     ClusterFile(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder);
-        this.file = folder.resolve("cluster");
+        this.file = folder.resolve(NAME);
+        load();
+    }
+
+    /** Reads the file, if it exists. */
+    void load() throws IOException {
         if (Files.exists(file)) {
             try {
                 read(Ascii.string(FileFormat.RAFT_CLUSTER.read(file)));

@@ -29,9 +29,17 @@ final class Founding {
     private final PlanGossip plans;
     private final ClusterFile file;
     private final Seeds seeds;
+    private final RaftFolder.@Nullable CheckpointSource firstKeys; // null unless the node was a single server
     private volatile List<String> missingSeeds;
 
-    Founding(ClusterService service, PeerTable peerTable, PlanGossip plans, ClusterFile file, Seeds seeds) {
+    Founding(
+            ClusterService service,
+            PeerTable peerTable,
+            PlanGossip plans,
+            ClusterFile file,
+            Seeds seeds,
+            RaftFolder.@Nullable CheckpointSource firstKeys) {
+        this.firstKeys = firstKeys;
         this.service = service;
         this.peerTable = peerTable;
         this.plans = plans;
@@ -40,13 +48,17 @@ final class Founding {
         this.missingSeeds = seeds.addresses();
     }
 
+    boolean bringsData() {
+        return firstKeys != null;
+    }
+
     List<String> missingSeeds() {
         return missingSeeds;
     }
 
     /**
-     * Takes the id of the others' cluster. If nobody has one, the coordinator begins a new cluster. Returns whether the
-     * file has an id now.
+     * Takes the id of the others' cluster. If nobody has one, the node with the data of a single server begins a new
+     * cluster, or else the coordinator. Returns whether the file has an id now.
      */
     boolean enterCluster() throws IOException {
         List<NodeId> others = reachableOthers();
@@ -56,13 +68,24 @@ final class Founding {
                 .map(Heartbeat::cluster)
                 .findFirst()
                 .orElse(null);
+        boolean othersBringData = others.stream().anyMatch(plans::bringsData);
+        if (firstKeys != null && (theirs != null || othersBringData)) {
+            throw new IOException(
+                    "this node has the data of a single server, but "
+                            + (theirs != null ? "its group exists already" : "so has another one")
+                            + ", and data is never merged; give an empty folder to each node except the one with the right data");
+        }
         if (theirs != null) {
             file.join(theirs);
         } else if (areAllSeedsHere(others)
                 && !heard.contains(null)
-                && service.transport().nanosWithoutCallForPredecessor() > QUIET_NS
-                && service.bus().isCoordinator()) {
-            file.found();
+                && service.transport().nanosWithoutCallForPredecessor() > QUIET_NS) {
+            if (firstKeys != null) {
+                new RaftFolder(file.folder()).found(service.self().id(), peerTable.groupCount(), firstKeys);
+                file.load();
+            } else if (!othersBringData && service.bus().isCoordinator()) {
+                file.found();
+            }
         }
         return file.cluster() != null;
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft;
 
+import dev.rondo.membership.group.RateLimitedWarning;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
@@ -11,12 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reserves memory for the groups that the plan gives this node. A leader adds the node only after that. The planner
  * knows the sizes too, but not the data that this node has yet to drop. For one thread at a time.
  */
 final class GroupAdmission {
+    private final RateLimitedWarning refusals = new RateLimitedWarning(
+            LoggerFactory.getLogger(GroupAdmission.class), "refusals to become a replica; raise this node's memory");
     private final long self;
     private final Keyspace keyspace;
     private final Map<Integer, SyncBudget.Reservation> reservations = new HashMap<>();
@@ -47,6 +51,16 @@ final class GroupAdmission {
             admitted |= isVoter || reservations.containsKey(group) ? 1L << group : 0;
         }
         return admitted;
+    }
+
+    /** Like {@link #admit}, for a replicated server. It reserves nothing, because the node has no other keys. */
+    long admitAllKeys(GroupStatus status) {
+        long roomBytes = keyspace.memory().toleratedBytes();
+        if (status.has(self) || status.bytes() <= roomBytes) {
+            return status.isKnown() ? 1 : 0;
+        }
+        refusals.happened("the keys take " + status.bytes() + " bytes, and there is room for " + roomBytes);
+        return 0;
     }
 
     private void reserve(int group, long missingBytes, boolean isRefill) {

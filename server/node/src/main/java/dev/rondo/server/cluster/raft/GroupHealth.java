@@ -46,7 +46,7 @@ final class GroupHealth {
     int movingGroups() {
         List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
         GroupPlan plan = plans.plan();
-        return (int) IntStream.range(0, SlotGroups.GROUPS)
+        return (int) IntStream.range(0, statuses.size())
                 .filter(group ->
                         statuses.get(group).isKnown() && !statuses.get(group).matches(plan.voters(group)))
                 .count();
@@ -57,7 +57,7 @@ final class GroupHealth {
         List<List<NodeId>> groups = peerTable.groups(SILENT_NS);
         long withoutLeader = groups.stream().filter(List::isEmpty).count();
         if (withoutLeader > 0) {
-            return sentence(withoutLeader, "have no leader");
+            return sentence(withoutLeader, "have no leader", "The group has no primary.");
         }
         long loading = IntStream.range(0, groups.size())
                 .filter(group -> peerTable.ready(group, SILENT_NS).size()
@@ -65,14 +65,16 @@ final class GroupHealth {
                 .count();
         long incomplete = Math.max(loading, incompleteGroups());
         if (incomplete > 0) {
-            return sentence(incomplete, "lack members");
+            return sentence(incomplete, "lack members", "A replica is absent or catches up.");
         }
         int moving = movingGroups();
-        return moving == 0 ? null : sentence(moving, "move to other nodes");
+        return moving == 0 ? null : sentence(moving, "move to other nodes", "A node joins or leaves the group.");
     }
 
-    private static String sentence(long groups, String predicate) {
-        return groups + " of " + SlotGroups.GROUPS + " Raft groups " + predicate + ".";
+    private String sentence(long groups, String predicate, String ofOneGroup) {
+        return plans.isUnsharded()
+                ? ofOneGroup
+                : groups + " of " + SlotGroups.GROUPS + " Raft groups " + predicate + ".";
     }
 
     /** The voters that no node hears. */
@@ -99,7 +101,7 @@ final class GroupHealth {
                         .filter(Objects::nonNull)
                         .collect(Collectors.toSet());
                 BitSet slots = new BitSet();
-                slots.set(SlotGroups.first(group), SlotGroups.first(group) + SlotGroups.SLOTS_PER_GROUP);
+                slots.set(group * peerTable.slotsPerGroup(), (group + 1) * peerTable.slotsPerGroup());
                 sets.add(new ReplicaSet(slots, inSync, status.voters().size()));
             }
         }
@@ -113,6 +115,9 @@ final class GroupHealth {
 
     /** The number of groups that would lack a voter for want of memory, if some nodes were gone. */
     int groupsWithoutRoom(Set<NodeId> lost) {
+        if (plans.isUnsharded()) {
+            return 0; // the others have all keys already
+        }
         List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
         GroupPlan plan = plans.plan();
         List<Long> numbers = lost.stream().map(PeerTable::number).toList();

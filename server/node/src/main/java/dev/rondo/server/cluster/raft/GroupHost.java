@@ -8,11 +8,9 @@ import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.raft.node.Environment;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.raft.node.Network;
-import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.node.RaftThread;
 import dev.rondo.raft.wal.WriteAheadLog;
-import dev.rondo.server.cluster.raft.checkpoint.Checkpointer;
 import dev.rondo.server.cluster.raft.group.GroupPlacement;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.HashedPlan;
@@ -72,9 +70,10 @@ final class GroupHost implements AutoCloseable {
     private final RaftThread thread;
     private final ExecutorService writer;
     private volatile boolean isStuck;
-    private final Checkpointer checkpointer;
+    private final int groupCount;
     private final ServedGroups served;
-    private final SlotStateMachine slots;
+    private final GroupData data;
+    private volatile @Nullable Runnable orderlySwitch; // null in a sharded cluster
     /** By group; changed by the raft thread. */
     private final AtomicReferenceArray<@Nullable Roster> rosters = new AtomicReferenceArray<>(SlotGroups.GROUPS);
     /** The sizes of the groups that this node leads, at the last look. */
@@ -92,10 +91,8 @@ final class GroupHost implements AutoCloseable {
             String cluster,
             WriteAheadLog store,
             MemberIdFile identities,
-            NodeOptions options,
             Network network,
-            SlotStateMachine slots,
-            Checkpointer checkpointer,
+            GroupData data,
             ServedGroups served,
             LongSupplier nanoTime) {
         this.identities = identities;
@@ -103,9 +100,9 @@ final class GroupHost implements AutoCloseable {
         this.lookedAtNs = nanoTime.getAsLong();
         this.cluster = cluster;
         this.store = store;
-        this.checkpointer = checkpointer;
+        this.groupCount = data.options().groups();
         this.served = served;
-        this.slots = slots;
+        this.data = data;
         this.writer = Executors.newSingleThreadExecutor(task -> {
             Thread created = new Thread(task, "raft-log");
             created.setDaemon(true);
@@ -113,9 +110,9 @@ final class GroupHost implements AutoCloseable {
         });
         this.node = new RaftNode(
                 identities::in,
-                options,
+                data.options(),
                 new Environment(store, writer, network, System::nanoTime, new SplittableRandom()),
-                slots);
+                data.stateMachine());
         this.thread = new RaftThread(node);
     }
 
@@ -124,17 +121,16 @@ final class GroupHost implements AutoCloseable {
             RaftFolder folder,
             String cluster,
             long number,
-            NodeOptions options,
             Network network,
-            SlotStateMachine slots,
-            Checkpointer checkpointer,
+            GroupData data,
             ServedGroups served,
             LongSupplier nanoTime)
             throws IOException {
-        WriteAheadLog store = WriteAheadLog.open(folder.wal(), cluster, number);
+        WriteAheadLog store =
+                WriteAheadLog.open(folder.wal(), cluster, number, data.options().isLogOnDisk());
         try {
             MemberIdFile identities = new MemberIdFile(folder.departures(), store.self(), store.isEmpty());
-            return new GroupHost(cluster, store, identities, options, network, slots, checkpointer, served, nanoTime);
+            return new GroupHost(cluster, store, identities, network, data, served, nanoTime);
         } catch (IOException | RuntimeException | Error e) {
             try {
                 store.close();
@@ -157,10 +153,10 @@ final class GroupHost implements AutoCloseable {
     void found(List<MemberId> founders) {
         GroupPlan firstPlan =
                 HashedPlan.of(founders.stream().map(MemberId::node).toList());
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+        for (int group = 0; group < groupCount; group++) {
             List<Long> nodes = firstPlan.voters(group);
             List<MemberId> first = founders.stream()
-                    .filter(each -> nodes.contains(each.node()))
+                    .filter(each -> groupCount == 1 || nodes.contains(each.node()))
                     .sorted(Comparator.comparingLong(MemberId::node))
                     .toList();
             if (first.contains(identities.in(group))) {
@@ -186,7 +182,7 @@ final class GroupHost implements AutoCloseable {
     /** The number of other nodes that have every committed change: the least of all groups that this node serves. */
     int replicasOfWrites() {
         int least = Integer.MAX_VALUE;
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+        for (int group = 0; group < groupCount; group++) {
             Roster known = rosters.get(group);
             if (served.of(group) != null && known != null) {
                 least = Math.min(least, known.members.voters().size() / 2);
@@ -199,20 +195,24 @@ final class GroupHost implements AutoCloseable {
     void describe(InfoText text) {
         text.field(
                 "raft_groups_led",
-                IntStream.range(0, SlotGroups.GROUPS)
+                IntStream.range(0, groupCount)
                         .filter(group -> served.of(group) != null)
                         .count());
         text.field("raft_leaderships_ended", served.endedTerms());
         text.field("raft_refused_log_full", served.refusals());
-        text.field("raft_checkpoints_failed", checkpointer.failures());
+        text.field("raft_checkpoints_failed", data.failedCheckpoints());
+        data.describe(text);
         stats.describe(text);
     }
 
     /** Adds the metrics of the groups that this node is a member of. */
     void addTo(Metrics metrics) {
         stats.addTo(metrics);
+        data.addTo(metrics);
         metrics.counter(
-                "rondo_raft_checkpoints_failed_total", "Checkpoints that ended with an error", checkpointer.failures());
+                "rondo_raft_checkpoints_failed_total",
+                "Checkpoints that ended with an error",
+                data.failedCheckpoints());
         metrics.times(
                 "rondo_raft_fsync_duration_seconds",
                 "Time until the disk has confirmed writes of the Raft log",
@@ -234,7 +234,7 @@ final class GroupHost implements AutoCloseable {
      */
     Heartbeat heartbeat(List<MemberId> founders, List<Heartbeat.Led> heard, List<Heartbeat.Seen> seen) {
         List<Heartbeat.Led> led = new ArrayList<>(heard);
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+        for (int group = 0; group < groupCount; group++) {
             LeaderTerm term = served.of(group);
             if (term != null) {
                 Roster roster = rosters.get(group);
@@ -249,7 +249,7 @@ final class GroupHost implements AutoCloseable {
                 cluster,
                 store.self(),
                 founders,
-                isLeaving || isStuck || isDiskFailing() ? 0 : slots.loaded(),
+                isLeaving || isStuck || isDiskFailing() ? 0 : data.loaded(),
                 identities.departures(),
                 led,
                 seen);
@@ -272,19 +272,19 @@ final class GroupHost implements AutoCloseable {
     }
 
     void tick(PeerTable peerTable, PlanGossip plans) {
-        slots.tick();
+        data.tick(node, plans::awaitsVoter);
 
         long nowNs = nanoTime.getAsLong();
         boolean isLookDue = nowNs - lookedAtNs > LOOK_NS;
         GroupPlan plan = plans.plan();
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+        for (int group = 0; group < groupCount; group++) {
             LeaderTerm term = served.of(group);
             if (term != terms[group]) {
                 terms[group] = term;
                 servedSinceNs[group] = nowNs;
             }
             if (term != null && (isLookDue || !isSettled(group, term, plan.voters(group)))) {
-                bytes[group] = slots.bytes(group);
+                bytes[group] = data.bytes(group);
                 arrange(term, placement(group, peerTable, plans));
             }
         }
@@ -292,18 +292,17 @@ final class GroupHost implements AutoCloseable {
             lookedAtNs = nowNs;
             look(peerTable);
         }
-        checkpointer.tick(node, plans::awaitsVoter);
     }
 
     /** Whether the disk refuses checkpoints. Then this node passes its leaderships on, and gets none. */
     boolean isDiskFailing() {
-        return checkpointer.isDiskFailing();
+        return data.isDiskFailing();
     }
 
     /** Reads the stats of all groups. Leaves a group if its leader does not count on this node any more. */
     private void look(PeerTable peerTable) {
         List<List<NodeId>> groups = peerTable.groups(FRESH_NS);
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+        for (int group = 0; group < groupCount; group++) {
             int number = group;
             if (stats.isLeader(group) && (served.of(group) == null || isDiskFailing())) {
                 decline(group, peerTable.ready(group, FRESH_NS));
@@ -340,9 +339,23 @@ final class GroupHost implements AutoCloseable {
                         .orElse(null))
                 .thenAccept(successor -> {
                     if (successor != null) {
-                        node.transfer(group, successor);
+                        transfer(group, successor);
                     }
                 });
+    }
+
+    /** Leaves the transfers of a served group to an action, which must not block. It ends in {@link #passOnAll}. */
+    void switchBy(Runnable action) {
+        orderlySwitch = action;
+    }
+
+    private void transfer(int group, MemberId successor) {
+        Runnable inOrder = orderlySwitch;
+        if (inOrder != null && served.of(group) != null) {
+            inOrder.run();
+        } else {
+            node.transfer(group, successor);
+        }
     }
 
     /** Leaves a group as this member. With a slow disk, it can be asked twice, and must not leave as the next one. */
@@ -406,19 +419,23 @@ final class GroupHost implements AutoCloseable {
             case ADD -> raft.addLearner(change.member());
             case PROMOTE -> raft.promote(change.member());
             case REMOVE -> raft.remove(change.member());
-            case HAND_OVER -> node.transfer(group, change.member());
+            case HAND_OVER -> transfer(group, change.member());
         }
     }
 
     // ---- the end ----
 
+    /** Tells the other nodes to hand no group to this one any more. */
+    void markLeaving() {
+        isLeaving = true;
+    }
+
     /**
      * Hands the leaderships to other voters, if there are any. Returns when they have taken over, or after some time.
      */
-    void handOver(PeerTable peerTable) {
-        isLeaving = true;
+    void passOnAll(PeerTable peerTable) {
         long deadlineNs = nanoTime.getAsLong() + CLOSE_NS;
-        List<Integer> led = IntStream.range(0, SlotGroups.GROUPS)
+        List<Integer> led = IntStream.range(0, groupCount)
                 .filter(group -> served.of(group) != null)
                 .boxed()
                 .toList();

@@ -8,7 +8,7 @@ import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.HashedPlan;
 import dev.rondo.server.cluster.raft.group.NodeProfile;
 import dev.rondo.server.cluster.raft.group.PlannedNode;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.group.ReplicaPlanner;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
@@ -83,11 +83,22 @@ final class PlanGossip {
 
     /** The plan that the leaders follow. */
     GroupPlan plan() {
+        if (isUnsharded()) {
+            return newest.ledBy(self); // so the primary stays where it is
+        }
         return settings.get().isPlanned() ? newest : hashed;
+    }
+
+    /** Whether there is one group, which every node belongs to. */
+    boolean isUnsharded() {
+        return peerTable.groupCount() == 1;
     }
 
     /** The number of voters that a group has if there are enough nodes. */
     int wantedVoters() {
+        if (isUnsharded()) {
+            return newest.voters(0).size();
+        }
         PlacementSettings now = settings.get();
         return now.isPlanned() ? GroupPlanner.votersFor(now.replicas()) : HashedPlan.VOTERS;
     }
@@ -116,6 +127,12 @@ final class PlanGossip {
     boolean awaitsSeeds(NodeId node) {
         Heard last = heard.get(PeerTable.number(node));
         return last != null && last.status.getAwaitsSeeds();
+    }
+
+    /** Whether a node without a cluster has the data of a single server. */
+    boolean bringsData(NodeId node) {
+        Heard last = heard.get(PeerTable.number(node));
+        return last != null && last.status.getBringsData();
     }
 
     /** Takes a dead node out of its groups. */
@@ -192,13 +209,13 @@ final class PlanGossip {
         removed.removeIf(
                 node -> alive.contains(node) || areAllKnown && statuses.stream().noneMatch(each -> each.has(node)));
         if (alive.contains(self) && (areAllKnown || nowNs - startedNs > MAX_SURVEY_NS)) {
-            if (!settings.get().isPlanned()) {
+            if (!isUnsharded() && !settings.get().isPlanned()) {
                 hashed = HashedPlan.of(peerTable.counted(HASHED_AWAY_NS));
             } else if (alive.get(0) == self) {
                 replan(statuses);
             }
         }
-        admitted = admission.admit(plan(), statuses);
+        admitted = isUnsharded() ? admission.admitAllKeys(statuses.get(0)) : admission.admit(plan(), statuses);
         awaitingGroups = awaitingGroups(statuses);
     }
 
@@ -207,10 +224,12 @@ final class PlanGossip {
         if (fresh().anyMatch(each -> each.getPlanEpoch() > last.epoch())) {
             return; // that plan comes with the next heartbeat
         }
-        GroupPlan next = GroupPlanner.plan(last, statuses, nodes(last, statuses), wantedVoters());
+        GroupPlan next = isUnsharded()
+                ? ReplicaPlanner.plan(last, statuses.get(0), nodes(last, statuses))
+                : GroupPlanner.plan(last, statuses, nodes(last, statuses), wantedVoters());
         if (next.epoch() != last.epoch()) {
             adopt(next);
-            long moving = IntStream.range(0, SlotGroups.GROUPS)
+            long moving = IntStream.range(0, statuses.size())
                     .filter(group -> !statuses.get(group).matches(next.voters(group)))
                     .count();
             log.info("The Raft groups have a new plan, in which {} of them get other members", moving);
@@ -219,7 +238,7 @@ final class PlanGossip {
 
     private long awaitingGroups(List<GroupStatus> statuses) {
         long groups = 0;
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+        for (int group = 0; group < statuses.size(); group++) {
             GroupStatus status = statuses.get(group);
             for (long voter : status.voters()) {
                 boolean isAwaited = !status.inSync().contains(voter) && peerTable.silenceNs(voter) <= awayNs();

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.raft;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
@@ -15,8 +16,6 @@ import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
-import dev.rondo.server.cluster.raft.checkpoint.Checkpointer;
-import dev.rondo.server.cluster.raft.checkpoint.RaftLogBudget;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
@@ -25,10 +24,9 @@ import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.routing.SlotAuthority;
-import dev.rondo.server.cluster.transaction.MetadataEffects;
-import dev.rondo.server.cluster.transaction.Transactions;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.config.Form;
+import dev.rondo.server.group.Group;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
@@ -38,10 +36,7 @@ import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.persistence.snapshot.LoadException;
-import dev.rondo.server.persistence.snapshot.SlotsFile;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
-import dev.rondo.server.replication.protocol.EffectApplier;
-import dev.rondo.server.replication.protocol.SlotChangeCodec;
 import dev.rondo.server.transport.Purpose;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,21 +59,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in a cluster with commit mode {@code raft}. It finds the other members of the Raft groups, or founds
- * the groups, and tells clients who leads them. Thread-safe.
+ * A node's part in a replicated server, or in a sharded cluster with commit mode {@code raft}. It finds the other
+ * members of the Raft groups, or founds the groups, and tells who leads them. {@link GroupData} has their keys.
+ * Thread-safe.
  *
- * <p>The class is long because it creates and connects all parts of this commit mode.
+ * <p>The class is long because it creates and connects all parts of this package.
  */
 public final class RaftCluster implements SlotAuthority, AutoCloseable {
-    /** Has everything that a node keeps, inside its data folder. */
-    public static final String FOLDER = "raft";
-
     private static final Logger log = LoggerFactory.getLogger(RaftCluster.class);
     private static final long TICK_MS = 100;
     private static final long LAST_TICK_S = 2;
@@ -91,8 +85,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     static final long SILENT_NS = TimeUnit.SECONDS.toNanos(2);
     /** Clients must wait before further writes while more bytes than this wait for a majority. */
     private static final long MAX_WAITING_BYTES = 64L << 20;
-    /** A larger write or transaction is refused. The log and the network handle each change as a whole. */
-    private static final long MAX_REQUEST_BYTES = 64L << 20;
 
     private static final int LOADERS = 2;
     /** The number of groups whose changes can be applied at the same time. */
@@ -112,9 +104,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final ServedGroups served = new ServedGroups();
     private final LeaderWaitTimeout leaderWaitTimeout = new LeaderWaitTimeout(System::nanoTime);
     private final LeaderlessSlots leaderless;
-    private final RaftCommits commits;
-    private final SlotStateMachine slots;
-    private final CheckpointFolder checkpoints;
+    private final GroupData data;
+    private final @Nullable ReplicatedGroup replicated; // null in a sharded cluster
     private final CheckpointTransfers transfers;
     private final Databases databases;
     private final Consumer<String> stop;
@@ -125,9 +116,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final ExecutorService replayer = Executors.newFixedThreadPool(REPLAYERS, daemon("raft-replayer"));
     private final ExecutorService files = Executors.newSingleThreadExecutor(daemon("raft-copies"));
     private final ExecutorService libraryThread = Executors.newSingleThreadExecutor(daemon("raft-libraries"));
-    private final ExecutorService transactionThread = Executors.newSingleThreadExecutor(daemon("slot-transactions"));
     private final ExecutorService lookups = Executors.newSingleThreadExecutor(daemon("raft-seeds"));
-    private final Transactions transactions;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon("raft-members"));
     private final Consumer<Boolean> holdBack;
     /** The members that the nodes of the bus agree on. */
@@ -160,7 +149,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      *
      * @param folder the node's data folder
      * @param seeds the bus addresses that this node was told to join
-     * @param slotLeft called, under the slot's lock, when this node no longer serves the slot
+     * @param firstKeys writes the data of the single server that this node was; null if it has none
      * @param holdBack called with true when too many writes wait for a majority, and with false when there is room
      *     again
      * @param stop stops the node with a sentence for the user
@@ -168,66 +157,54 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     public RaftCluster(
             ClusterService service,
             Databases databases,
-            EffectApplier applier,
-            CommitRules rules,
+            Form form,
+            Function<GroupParts, GroupData> newData,
             ClusterClock clock,
             Path folder,
             List<String> seeds,
             Supplier<PlacementSettings> settings,
-            Consumer<Slot> slotLeft,
+            RaftFolder.@Nullable CheckpointSource firstKeys,
             Consumer<Boolean> holdBack,
             Consumer<String> stop)
             throws IOException {
         this.holdBack = holdBack;
         this.service = service;
-        this.peerTable = new PeerTable(service.self().id(), System::nanoTime);
+        this.peerTable = new PeerTable(service.self().id(), SlotGroups.count(form), System::nanoTime);
         this.plans = new PlanGossip(service.self(), peerTable, databases.get(0), settings, System::nanoTime);
         this.health = new GroupHealth(peerTable, plans);
         this.databases = databases;
         this.stop = stop;
         this.leaderless = new LeaderlessSlots(databases.get(0), service::isServedElsewhere, leaderWaitTimeout::mayWait);
-        RaftFolder raft = new RaftFolder(folder.resolve(FOLDER));
-        this.checkpoints = new CheckpointFolder(raft.checkpoints());
+        RaftFolder raft = RaftFolder.in(folder, form);
+        CheckpointFolder checkpoints = new CheckpointFolder(raft.checkpoints());
         this.file = new ClusterFile(raft.path());
-        this.founding = new Founding(service, peerTable, plans, file, new Seeds(seeds, lookups));
+        this.founding = new Founding(service, peerTable, plans, file, new Seeds(seeds, lookups), firstKeys);
         this.libraries = new LegacyLibraries(raft.libraryFile(), this::send, libraryThread);
         this.clock = clock;
         databases.expireOnlyAt(clock::isAgreed);
         this.transfers = new CheckpointTransfers(
                 checkpoints, this::send, peerTable::node, System::nanoTime, files, this::isSound);
-        EffectApplier effects = new MetadataEffects(applier);
-        SlotChangeCodec changes = new SlotChangeCodec(effects, databases.types());
-        this.commits = new RaftCommits(
-                served, changes, rules, this::replicas, new Leaders(), System::nanoTime, MAX_REQUEST_BYTES);
-        this.transactions = new Transactions(
-                new TransactionGroups(served, service.self().id(), peerTable::leader, this::sendOfTransaction),
+        this.replicated = form == Form.REPLICATED
+                ? new ReplicatedGroup(service.self(), peerTable, served, met, this::passOn)
+                : null;
+        this.data = newData.apply(new GroupParts(
                 databases,
-                commits,
-                effects,
-                System::nanoTime,
-                clock::nowMs,
-                transactionThread);
-        commits.transactions(transactions);
-        this.slots = new SlotStateMachine(
-                databases,
-                service.replication().states(),
-                changes,
                 served,
                 checkpoints,
                 transfers,
-                peerTable::node,
-                slotLeft,
-                commits::progressed,
+                peerTable,
+                this::send,
+                clock,
                 loader,
                 replayer,
-                clock::nowMs,
-                new SlotEvents());
+                this::replicas,
+                new SlotEvents()));
         if (file.cluster() != null) {
             host = open(file.cluster());
         }
     }
 
-    private static ThreadFactory daemon(String name) {
+    static ThreadFactory daemon(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
@@ -237,17 +214,27 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private GroupHost open(String cluster) throws IOException {
         clusterMark = Long.parseUnsignedLong(cluster.substring(0, MARK_DIGITS), 16);
-        RaftLogBudget budget = RaftLogBudget.ofHeap();
-        return GroupHost.open(
+        GroupHost opened = GroupHost.open(
                 new RaftFolder(file.folder()),
                 cluster,
                 PeerTable.number(service.self().id()),
-                budget.options(),
                 this::send,
-                slots,
-                new Checkpointer(checkpoints, transfers, databases, loader, budget, served, System::nanoTime),
+                data,
                 served,
                 System::nanoTime);
+        if (replicated != null) {
+            opened.switchBy(replicated::resign);
+        }
+        return opened;
+    }
+
+    /** Null in a sharded cluster. */
+    public @Nullable Group group() {
+        return replicated;
+    }
+
+    public GroupData data() {
+        return data;
     }
 
     /** Adds the threads of the groups to the watchdog. Call this after {@link #start}. */
@@ -265,6 +252,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             GroupHost running = host;
             if (running != null) {
                 text.field("raft_absent_voters", String.join(",", absentVoters()));
+                if (replicated != null) {
+                    replicated.describe(text);
+                    text.field("raft_node_id", service.self().id().hex())
+                            .field("raft_pending", requireNonNullElse(pendingWork(), ""));
+                }
                 running.describe(text);
             }
         }));
@@ -275,6 +267,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         GroupHost running = host;
         if (running != null) {
             running.addTo(metrics);
+            if (replicated != null) {
+                replicated.addTo(metrics);
+            }
             SyncProgress progress = syncProgress();
             metrics.gauge(
                             "rondo_raft_slots_incomplete",
@@ -295,7 +290,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Why this node does not serve all commands, as a sentence; null if it does. */
     public @Nullable String outage() {
         if (peerTable.groups(SILENT_NS).stream().allMatch(List::isEmpty)) {
-            return "The node knows no leader of any Raft group.";
+            return replicated == null ? "The node knows no leader of any Raft group." : "The node knows no primary.";
         }
         GroupHost running = host;
         if (running != null && running.isDiskFailing() && served.any() < 0) { // it has given its leaderships away
@@ -311,15 +306,15 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     /** The number of slots that would lack a voter for want of memory, if some nodes were gone. Runs the planner. */
     public int slotsWithoutRoom(Set<NodeId> lost) {
-        return health.groupsWithoutRoom(lost) * SlotGroups.SLOTS_PER_GROUP;
+        return health.groupsWithoutRoom(lost) * peerTable.slotsPerGroup();
     }
 
     @Override
     public SyncProgress syncProgress() {
         int loading = databases.get(0).tally().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
         return new SyncProgress(
-                Math.max(loading, health.incompleteGroups() * SlotGroups.SLOTS_PER_GROUP),
-                (long) health.movingGroups() * SlotGroups.SLOTS_PER_GROUP,
+                Math.max(loading, health.incompleteGroups() * peerTable.slotsPerGroup()),
+                (long) health.movingGroups() * peerTable.slotsPerGroup(),
                 transfers.sentBytes());
     }
 
@@ -348,7 +343,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     /** Decides when the clients' replies may leave. */
     public CommitMode commitMode() {
-        return commits;
+        return data.commitMode();
     }
 
     /** The beginning of the cluster's id; 0 while this node belongs to no cluster. */
@@ -356,8 +351,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         return clusterMark;
     }
 
-    public CommonCut commonCut() {
-        return transactions.commonCut();
+    public @Nullable CommonCut commonCut() {
+        return data.commonCut();
     }
 
     /**
@@ -384,8 +379,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             if (System.nanoTime() - remindAtNs > 0) {
                 remindAtNs = System.nanoTime() + REMINDER_NS;
                 if (host != null) {
-                    log.warn("Not all slots have a leader: a majority of the nodes with their data must be there."
-                            + " If their folders are lost, see rondo recover");
+                    log.warn(
+                            "{}: a majority of the nodes with their data must be there."
+                                    + " If their folders are lost, see rondo recover",
+                            replicated == null ? "Not all slots have a leader" : "The group has no primary");
                     return; // this node may be able to serve the others
                 }
                 List<String> missingSeeds = founding.missingSeeds();
@@ -412,7 +409,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Ends the wait of requests for groups that can't elect a leader on this node's side of a split. */
     private void lookForMajorities() {
         boolean isCutOff = false;
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+        for (int group = 0; group < peerTable.groupCount(); group++) {
             isCutOff |= leaderWaitTimeout.looked(group, peerTable.mayHearMajority(group, FRESH_NS));
         }
         if (isCutOff) {
@@ -428,8 +425,12 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                         founding.chosen(), peerTable.heardOf(SILENT_NS), peerTable.seen(plans.rememberNs()));
         peerTable.heard(service.self().id(), own);
         clock.tick();
-        NodeStatus status = own.toMessage(clock.reading()).toBuilder()
-                .setPlacement(plans.status()
+        NodeStatus.Builder message = own.toMessage(clock.reading()).toBuilder();
+        if (replicated != null) {
+            message.setReplica(replicated.report(data.offset()));
+        }
+        NodeStatus status = message.setPlacement(plans.status()
+                        .setBringsData(running == null && founding.bringsData())
                         .setAwaitsSeeds(
                                 running == null && !founding.missingSeeds().isEmpty()))
                 .build();
@@ -459,7 +460,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             plans.tick();
             running.tick(peerTable, plans);
             transfers.tick();
-            transactions.tick();
         }
         publishTable();
         limitWaitingBytes();
@@ -493,7 +493,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Checks a checkpoint before another node gets it. Stops this node if it is damaged: a restart would fail too. */
     private boolean isSound(Path checkpoint) {
         try {
-            SlotsFile.check(checkpoint, databases.types());
+            data.check(checkpoint);
             return true;
         } catch (LoadException e) {
             fail(CheckpointFolder.damaged(checkpoint, e));
@@ -518,6 +518,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     /** Shows clients the present leaders, and lets requests go on that wait for one. */
     private void publishTable() {
+        if (replicated != null) {
+            replicated.look();
+        }
         List<Member> present = members();
         List<List<NodeId>> groups = peerTable.groups(SILENT_NS);
         if (!present.equals(shownMembers) || !groups.equals(shownGroups)) {
@@ -570,14 +573,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
-    private void sendOfTransaction(NodeId to, byte[] body) {
-        if (to.equals(service.self().id())) {
-            transactions.received(to, body);
-        } else {
-            send(to, PeerSender.Kind.TRANSACTION, body);
-        }
-    }
-
     /** Sends messages of Raft groups. */
     private void send(MemberId to, List<GroupMessage> messages) {
         NodeId node = peerTable.node(to);
@@ -623,6 +618,12 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                     clock.heard(from, status.getClock()); // only now, because a malformed message must not set the time
                     plans.heard(from, status);
                     peerTable.heard(from, heartbeat);
+                    if (replicated != null) {
+                        replicated.heard(from, status.getReplica());
+                        if (replicated.hasNews()) {
+                            announceSoon(); // clients wait for the new primary
+                        }
+                    }
                 }
                 case RAFT -> {
                     GroupHost running = host;
@@ -633,7 +634,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 }
                 case CHECKPOINT_REQUEST -> transfers.requested(from, body.get());
                 case CHECKPOINT_PART -> transfers.received(from, body.get());
-                case TRANSACTION -> transactions.received(from, body.get());
+                case TRANSACTION, ROLLBACK -> data.received(from, body.get());
                 case LIBRARIES -> libraries.received(from, body.get());
                 case LIBRARIES_KEPT -> {} // only nodes of cluster version 1 wait for it
                 case RETIRING -> peerTable.retires(PeerTable.number(from));
@@ -738,41 +739,25 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         return members;
     }
 
-    private int replicas(Slot slot) {
+    private int replicas(int ofGroup) {
         GroupHost running = host;
-        return running == null ? 0 : running.replicas(SlotGroups.of(slot.index()));
+        return running == null ? 0 : running.replicas(ofGroup);
     }
 
-    /** Where clients find the slots that this node does not serve any more. */
-    private final class Leaders implements RaftCommits.Whereabouts {
-        @Override
-        public boolean isElsewhere(int slot) {
-            return service.isServedElsewhere(slot);
-        }
-
-        @Override
-        public String redirection(int slot, boolean withTls) {
-            return service.ownership().refusal(slot, withTls);
+    private void announceSoon() {
+        if (!isAnnouncementDue.getAndSet(true)) {
+            try {
+                timer.execute(() -> Guard.run(log, "The new leader can't be announced", this::announceLeaders));
+            } catch (RejectedExecutionException e) {
+                log.debug("The node stops", e);
+            }
         }
     }
 
     private final class SlotEvents implements SlotStateMachine.Listener {
         @Override
         public void leaderChanged() {
-            if (!isAnnouncementDue.getAndSet(true)) {
-                try {
-                    timer.execute(() ->
-                            Guard.run(log, "The new leader can't be announced", RaftCluster.this::announceLeaders));
-                } catch (RejectedExecutionException e) {
-                    log.debug("The node stops", e);
-                }
-            }
-        }
-
-        @Override
-        public void serves(Slot slot) {
-            clock.leads();
-            transactions.serves(slot);
+            announceSoon();
         }
 
         @Override
@@ -826,9 +811,19 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Hands the leadership of all groups to other nodes, if there are any. Meanwhile, clients are still served. */
     public void handOver() {
         GroupHost running = host;
-        if (running != null) {
-            running.handOver(peerTable);
+        if (running == null) {
+            return;
         }
+        running.markLeaving();
+        if (replicated == null) {
+            passOn();
+        } else {
+            replicated.handOver();
+        }
+    }
+
+    private void passOn() {
+        requireNonNull(host).passOnAll(peerTable);
     }
 
     @Override
@@ -845,7 +840,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         if (running != null) {
             running.close();
         }
-        transactionThread.shutdown();
+        data.close();
         files.shutdown();
         lookups.shutdown();
         libraryThread.shutdown();

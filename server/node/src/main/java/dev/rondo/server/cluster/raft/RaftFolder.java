@@ -12,17 +12,18 @@ import dev.rondo.raft.wal.GroupStore;
 import dev.rondo.raft.wal.WalContents;
 import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** The layout of the folder {@value RaftCluster#FOLDER}. Reads and writes such a folder while no node runs on it. */
+/** The layout of the folder with a node's Raft groups. Reads and writes such a folder while no group runs on it. */
 public record RaftFolder(Path path) {
     /** Writes the first checkpoint of a group, and returns when it is on disk. */
     @FunctionalInterface
@@ -32,6 +33,16 @@ public record RaftFolder(Path path) {
 
     /** The id of a cluster, and the groups of which a folder has a state. */
     public record Contents(String cluster, List<StoredGroup> groups) {}
+
+    /** The forms have different folders, because neither can read the log of the other. */
+    public static RaftFolder in(Path dataFolder, Form form) {
+        return new RaftFolder(dataFolder.resolve(form == Form.REPLICATED ? "replicated" : "raft"));
+    }
+
+    /** Whether the node has ever belonged to a cluster. Before that, the folder has no data. */
+    public boolean hasCluster() {
+        return Files.exists(path.resolve(ClusterFile.NAME)) || Files.exists(wal());
+    }
 
     Path wal() {
         return path.resolve("log");
@@ -76,8 +87,27 @@ public record RaftFolder(Path path) {
         }
     }
 
-    /** Writes the folder of a new cluster with a new id. The node is the only member of all groups. */
-    public void found(NodeId node, CheckpointSource source) throws IOException {
+    /**
+     * Writes the folder of a new cluster with a new id. The node is the only member of all groups. After a crash, the
+     * folder is complete or has no cluster.
+     */
+    public void found(NodeId node, int groups, CheckpointSource source) throws IOException {
+        if (hasCluster()) {
+            throw new IOException(path + " has the data of a cluster already");
+        }
+        Path unfinished = path.resolveSibling(path.getFileName() + ".part");
+        Folders.delete(unfinished);
+        try {
+            new RaftFolder(unfinished).fill(node, groups, source);
+            Folders.delete(path);
+            Files.move(unfinished, path);
+            Folders.forceParentOf(path);
+        } finally {
+            Folders.delete(unfinished);
+        }
+    }
+
+    private void fill(NodeId node, int groups, CheckpointSource source) throws IOException {
         ClusterFile cluster = new ClusterFile(path);
         cluster.found();
         CheckpointFolder files = new CheckpointFolder(checkpoints());
@@ -87,7 +117,7 @@ public record RaftFolder(Path path) {
             Output start = new Output(
                     1, 1, new HardState(1, null), first, List.of(), List.of(), List.of(), List.of(), 0, null, null);
             List<GroupStore.Change> changes = new ArrayList<>();
-            for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            for (int group = 0; group < groups; group++) {
                 source.write(group, files.file(group, first));
                 changes.add(new GroupStore.Step(group, start));
             }

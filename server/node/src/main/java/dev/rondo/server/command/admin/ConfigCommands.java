@@ -199,7 +199,8 @@ public final class ConfigCommands {
         parts.shared().settingsChanged(client, values.keySet());
         String password = values.get(Config.REQUIRE_PASS.name());
         // Redis ignores an unchanged value. But a cluster node does not know a password that was set on another one.
-        if (password != null && (!password.equals(oldPassword) || parts.config().get(Config.CLUSTER_ENABLED))) {
+        if (password != null
+                && (!password.equals(oldPassword) || parts.config().form().hasPeers())) {
             AclFileCommands.setPassword(parts, client, password);
         }
         if (!effectless.isEmpty()) {

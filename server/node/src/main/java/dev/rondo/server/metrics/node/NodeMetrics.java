@@ -47,7 +47,7 @@ public final class NodeMetrics {
                 "redis_version",
                 Version.REDIS,
                 "commit_mode",
-                node.ownership().isCluster() ? config.get(Config.COMMIT_MODE) : "none");
+                config.form().hasPeers() ? config.get(Config.COMMIT_MODE) : "none");
         commands(metrics);
         clients(metrics);
         memory(metrics);

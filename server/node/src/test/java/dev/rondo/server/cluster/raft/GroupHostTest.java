@@ -10,17 +10,15 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.node.LeaderTerm;
-import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
-import dev.rondo.server.cluster.raft.checkpoint.Checkpointer;
-import dev.rondo.server.cluster.raft.checkpoint.RaftLogBudget;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.HashedPlan;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.InfoText;
@@ -71,7 +69,7 @@ class GroupHostTest {
         return System.nanoTime() + skippedNs;
     }
 
-    private final class Node implements SlotStateMachine.Listener {
+    private final class Node implements SlotStateMachine.Listener, RaftCommits.Whereabouts {
         final NodeId id;
         final PeerTable peerTable;
         final ServedGroups served = new ServedGroups();
@@ -80,11 +78,12 @@ class GroupHostTest {
         final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
         final SlotChangeCodec changes = new SlotChangeCodec((slot, version, nowMs, command) -> false, BuiltIns.TYPES);
         final PlanGossip plans;
+        final GroupData data;
         final GroupHost host;
 
         Node(int number) throws IOException {
             id = new NodeId(Integer.toHexString(number).repeat(40));
-            peerTable = new PeerTable(id, GroupHostTest.this::nanoTime);
+            peerTable = new PeerTable(id, SlotGroups.GROUPS, GroupHostTest.this::nanoTime);
             Member member = new Member(id, 1, "127.0.0.1", 7000 + number, 17_000 + number, "", 1);
             plans = new PlanGossip(
                     member,
@@ -96,30 +95,33 @@ class GroupHostTest {
             CheckpointFolder checkpoints = new CheckpointFolder(folder.resolve("checkpoints"));
             CheckpointTransfers copies = new CheckpointTransfers(
                     checkpoints, (to, kind, body) -> {}, peerTable::node, System::nanoTime, loader, file -> true);
-            SlotStateMachine slots = new SlotStateMachine(
+            ClusterClock clock = new ClusterClock(Clock.system(), System::nanoTime);
+            GroupParts parts = new GroupParts(
                     databases,
-                    PlainStates.of(databases.get(0)),
-                    changes,
                     served,
                     checkpoints,
                     copies,
-                    peerTable::node,
-                    slot -> {},
-                    () -> {},
+                    peerTable,
+                    (to, kind, body) -> {},
+                    clock,
                     loader,
                     replayer,
-                    System::currentTimeMillis,
+                    group -> 0,
                     this);
-            Checkpointer checkpointer = new Checkpointer(
-                    checkpoints, copies, databases, loader, RaftLogBudget.ofHeap(), served, System::nanoTime);
+            data = new ShardedData(
+                    parts,
+                    id,
+                    PlainStates.of(databases.get(0)),
+                    this,
+                    (slot, version, nowMs, command) -> false,
+                    RaftCommitsTest.RULES,
+                    slot -> {});
             host = GroupHost.open(
                     new RaftFolder(folder),
                     "cluster",
                     PeerTable.number(id),
-                    NodeOptions.DEFAULT,
                     GroupHostTest.this::deliver,
-                    slots,
-                    checkpointer,
+                    data,
                     served,
                     GroupHostTest.this::nanoTime);
             host.start();
@@ -161,12 +163,23 @@ class GroupHostTest {
 
         void close() {
             host.close();
+            data.close();
             loader.shutdown();
             replayer.shutdown();
         }
 
         @Override
         public void leaderChanged() {}
+
+        @Override
+        public boolean isElsewhere(int slot) {
+            return false;
+        }
+
+        @Override
+        public String redirection(int slot, boolean withTls) {
+            throw new AssertionError("there are no clients");
+        }
 
         @Override
         public void failed(Throwable cause) {
@@ -242,7 +255,8 @@ class GroupHostTest {
         mayChange = false;
         Node stopping = nodes.get(0);
         List<Integer> handedOver = stopping.led();
-        stopping.host.handOver(stopping.peerTable);
+        stopping.host.markLeaving();
+        stopping.host.passOnAll(stopping.peerTable);
         assertEquals(List.of(), stopping.led());
         for (int group : handedOver) {
             assertEquals(
@@ -298,7 +312,8 @@ class GroupHostTest {
             LeaderTerm term = stopping.change(group);
             await().until(() -> term.committed() == 1);
             await().until(() -> Stream.of(nodes.get(1), nodes.get(2)).noneMatch(each -> each.isCurrent(group)));
-            stopping.host.handOver(stopping.peerTable);
+            stopping.host.markLeaving();
+            stopping.host.passOnAll(stopping.peerTable);
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> leads(nodes.get(1), group) || leads(nodes.get(2), group));
             Node other = nodes.get(leads(nodes.get(1), group) ? 2 : 1);
@@ -353,7 +368,7 @@ class GroupHostTest {
         start(1);
         await().until(this::isSettled);
         Node only = nodes.get(0);
-        assertTimeout(Duration.ofSeconds(1), () -> only.host.handOver(only.peerTable));
+        assertTimeout(Duration.ofSeconds(1), () -> only.host.passOnAll(only.peerTable));
         assertEquals(SlotGroups.GROUPS, only.led().size(), "it serves until its end");
     }
 }

@@ -19,6 +19,7 @@ import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.command.Clock;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
@@ -97,13 +98,13 @@ class RaftClusterTest {
         cluster = new RaftCluster(
                 service,
                 databases,
-                NO_EFFECTS,
-                RaftCommitsTest.RULES,
+                Form.SHARDED,
+                parts -> new ShardedData(parts, service, NO_EFFECTS, RaftCommitsTest.RULES, slot -> {}),
                 clock,
                 folder,
                 List.of(),
                 () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5), true),
-                slot -> {},
+                null,
                 isBehind -> {},
                 failures::add);
         service.governBy(cluster);

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.raft.group;
 
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -18,7 +19,7 @@ public record GroupPlan(long epoch, List<List<Long>> groups) {
 
     public GroupPlan {
         groups = groups.stream().map(List::copyOf).toList();
-        if (groups.size() != SlotGroups.GROUPS) {
+        if (groups.size() != SlotGroups.GROUPS && groups.size() != 1) {
             throw new IllegalArgumentException("a plan for " + groups.size() + " groups");
         }
     }
@@ -26,6 +27,16 @@ public record GroupPlan(long epoch, List<List<Long>> groups) {
     /** The planned voters of a group, the leader first. */
     public List<Long> voters(int group) {
         return groups.get(group);
+    }
+
+    /** The same voters, with a node as the leader wherever it is one of them. */
+    public GroupPlan ledBy(long node) {
+        Comparator<Long> leaderFirst = Comparator.comparing(each -> each != node);
+        return new GroupPlan(
+                epoch,
+                groups.stream()
+                        .map(voters -> voters.stream().sorted(leaderFirst).toList())
+                        .toList());
     }
 
     /** Whether groups may shrink to this plan. A {@link HashedPlan} also lacks the nodes that may still return. */

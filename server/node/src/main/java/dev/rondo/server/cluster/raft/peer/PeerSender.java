@@ -22,7 +22,9 @@ public interface PeerSender {
         /** Says that the libraries are on disk. */
         LIBRARIES_KEPT,
         /** Says that the sender leaves the cluster for good. */
-        RETIRING;
+        RETIRING,
+        /** A former primary of a replicated server takes back the writes that were not committed. */
+        ROLLBACK;
 
         private static final Kind[] ALL = values();
 

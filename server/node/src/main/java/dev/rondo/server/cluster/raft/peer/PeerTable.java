@@ -6,7 +6,6 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.HashedPlan;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -57,12 +56,21 @@ public final class PeerTable {
     private final Map<NodeId, Long> raftMessageNs = new HashMap<>();
 
     private final long startedNs;
-    private final @Nullable Leader[] leaders = new Leader[SlotGroups.GROUPS];
+    private final @Nullable Leader[] leaders;
 
-    public PeerTable(NodeId self, LongSupplier nanoTime) {
+    public PeerTable(NodeId self, int groups, LongSupplier nanoTime) {
+        this.leaders = new Leader[groups];
         this.self = number(self);
         this.nanoTime = nanoTime;
         this.startedNs = nanoTime.getAsLong();
+    }
+
+    public int groupCount() {
+        return leaders.length;
+    }
+
+    public int slotsPerGroup() {
+        return SlotTable.SLOTS / leaders.length;
     }
 
     /** The number of a node in the Raft groups: the first half of its id, about. */
@@ -342,6 +350,12 @@ public final class PeerTable {
         return nodes.get(member.node());
     }
 
+    /** The term of the last known leader of a group; 0 if there is none. */
+    public synchronized long term(int group) {
+        Leader known = leaders[group];
+        return known == null ? 0 : known.term;
+    }
+
     /** The last known leader of a group; null if there is none. */
     public synchronized @Nullable NodeId leader(int group) {
         Leader known = leaders[group];
@@ -374,6 +388,7 @@ public final class PeerTable {
 
     /** Makes a slot table in which the leaders are the primaries. Slots of groups without a leader have no owners. */
     public static SlotTable table(long epoch, List<Member> members, List<List<NodeId>> groups) {
+        int slots = SlotTable.SLOTS / groups.size();
         SlotTable.Builder table = SlotTable.builder(epoch, members);
         Set<NodeId> ids = members.stream().map(Member::id).collect(Collectors.toSet());
         for (int group = 0; group < groups.size(); group++) {
@@ -381,8 +396,8 @@ public final class PeerTable {
             if (!owners.isEmpty() && ids.contains(owners.get(0))) {
                 List<NodeId> present =
                         owners.stream().filter(ids::contains).distinct().toList();
-                for (int i = 0; i < SlotGroups.SLOTS_PER_GROUP; i++) {
-                    table.owners(SlotGroups.first(group) + i, present);
+                for (int i = 0; i < slots; i++) {
+                    table.owners(group * slots + i, present);
                 }
             }
         }

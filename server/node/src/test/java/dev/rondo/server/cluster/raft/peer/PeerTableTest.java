@@ -29,7 +29,7 @@ class PeerTableTest {
     private static final NodeId THREE = new NodeId("3".repeat(40));
 
     private long nowNs = -500;
-    private final PeerTable peerTable = new PeerTable(SELF, () -> nowNs);
+    private final PeerTable peerTable = new PeerTable(SELF, SlotGroups.GROUPS, () -> nowNs);
 
     private static MemberId member(NodeId node) {
         return new MemberId(PeerTable.number(node), 1);
@@ -141,7 +141,7 @@ class PeerTableTest {
 
     @Test
     void aNodeTellsOfLeadersThatOthersCannotHear() {
-        PeerTable between = new PeerTable(TWO, () -> nowNs);
+        PeerTable between = new PeerTable(TWO, SlotGroups.GROUPS, () -> nowNs);
         between.heard(ONE, heartbeat(ONE, led(0, 5, ONE, TWO, SELF)));
         between.heard(TWO, heartbeat(TWO, led(1, 5, TWO)));
         tell(between, TWO, peerTable);
@@ -161,7 +161,7 @@ class PeerTableTest {
     /** Otherwise two nodes could remind each other of a dead leader for ever. */
     @Test
     void hearsayDoesNotMakeALeaderYounger() {
-        PeerTable other = new PeerTable(TWO, () -> nowNs);
+        PeerTable other = new PeerTable(TWO, SlotGroups.GROUPS, () -> nowNs);
         peerTable.met(ONE);
         other.met(ONE);
         peerTable.heard(ONE, heartbeat(ONE, led(0, 5, ONE)));
@@ -203,10 +203,10 @@ class PeerTableTest {
     /** With another set of nodes than the others, it would move their groups, and they would move them back. */
     @Test
     void aNodeThatStartsLaterCountsTheSameNodesAsTheOthers() {
-        PeerTable other = new PeerTable(TWO, () -> nowNs);
+        PeerTable other = new PeerTable(TWO, SlotGroups.GROUPS, () -> nowNs);
         other.heard(THREE, heartbeat(THREE));
         nowNs += MAX_AGE_NS / 2;
-        PeerTable restarted = new PeerTable(SELF, () -> nowNs);
+        PeerTable restarted = new PeerTable(SELF, SlotGroups.GROUPS, () -> nowNs);
         restarted.heard(SELF, heartbeat(SELF));
         tellWhomItHasSeen(other, TWO, restarted);
         assertEquals(numbers(SELF, TWO, THREE), restarted.counted(MAX_AGE_NS), "the dead node may return");
@@ -232,7 +232,7 @@ class PeerTableTest {
 
     @Test
     void nodesDoNotRemindEachOtherOfADeadOne() {
-        PeerTable other = new PeerTable(TWO, () -> nowNs);
+        PeerTable other = new PeerTable(TWO, SlotGroups.GROUPS, () -> nowNs);
         other.heard(THREE, heartbeat(THREE));
         tellWhomItHasSeen(other, TWO, peerTable);
         assertEquals(List.of(new Heartbeat.Seen(PeerTable.number(TWO), 1)), peerTable.seen(MAX_AGE_NS));

@@ -1,0 +1,81 @@
+package dev.rondo.server.cluster.raft;
+
+import dev.rondo.membership.Member;
+import dev.rondo.server.group.Group;
+import dev.rondo.server.jvm.Guard;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one orderly switch at a time, on a thread of its own: first the drains, then the transfer. Thread-safe. */
+final class PrimarySwitch {
+    private static final Logger log = LoggerFactory.getLogger(PrimarySwitch.class);
+    private static final long DRAIN_TIMEOUT_MS = 2000;
+
+    /** Each attempt disturbs the clients, so the node waits before it tries again by itself. */
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final List<Group.Drain> drains = new CopyOnWriteArrayList<>();
+    private final Supplier<Member> transfer;
+    private @Nullable CompletableFuture<Member> last; // guarded by this, like the field below
+    private long beganAtNs;
+
+    /** @param transfer waits for the new primary and returns it, or throws */
+    PrimarySwitch(Supplier<Member> transfer) {
+        this.transfer = transfer;
+    }
+
+    void add(Group.Drain drain) {
+        drains.add(drain);
+    }
+
+    synchronized boolean isUnderWay() {
+        return last != null && !last.isDone();
+    }
+
+    /** Begins a switch, or returns the one that is under way. */
+    synchronized CompletableFuture<Member> begin() {
+        if (last == null || last.isDone()) {
+            beganAtNs = System.nanoTime();
+            last = CompletableFuture.supplyAsync(
+                    this::run,
+                    task -> RaftCluster.daemon("primary-switch").newThread(task).start());
+        }
+        return last.copy();
+    }
+
+    /** Begins a switch, unless one has just failed. */
+    synchronized void beginWhenRested() {
+        if (last == null || !last.isCompletedExceptionally() || System.nanoTime() - beganAtNs > PAUSE_NS) {
+            begin();
+        }
+    }
+
+    private Member run() {
+        try {
+            drain();
+            return transfer.get();
+        } catch (RuntimeException e) {
+            log.warn("The switch of the primary has failed: {}", e.getMessage());
+            throw e;
+        } finally {
+            drains.forEach(each -> Guard.run(log, "Clients can't go on after a switch", each::end));
+        }
+    }
+
+    private void drain() {
+        try {
+            CompletableFuture.allOf(drains.stream().map(Group.Drain::begin).toArray(CompletableFuture<?>[]::new))
+                    .orTimeout(DRAIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            log.warn("The primary changes before all clients have their replies: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,274 @@
+package dev.rondo.server.cluster.raft;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.raft.core.MemberId;
+import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.server.cluster.raft.group.GroupStatus;
+import dev.rondo.server.cluster.raft.group.ReplicaPlanner;
+import dev.rondo.server.cluster.raft.group.ServedGroups;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.group.Group;
+import dev.rondo.server.group.GroupMember;
+import dev.rondo.server.jvm.Guard;
+import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.metrics.Metrics;
+import dev.rondo.server.proto.RaftProtos.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Shows the Raft group of a replicated server as a primary with replicas. Thread-safe, except for {@link #look}. */
+final class ReplicatedGroup implements Group {
+    private static final Logger log = LoggerFactory.getLogger(ReplicatedGroup.class);
+    private static final int GROUP = 0;
+    private static final long SILENT_NS = RaftCluster.SILENT_NS;
+
+    /** A group passes through unfit sizes while nodes join. The log warns only of one that lasts. */
+    private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private record Leadership(@Nullable Member primary, long term) {}
+
+    private final Member self;
+    private final PeerTable peers;
+    private final ServedGroups served;
+    private final Map<NodeId, Member> met;
+    private final Runnable passOn;
+    private final PrimarySwitch primarySwitch = new PrimarySwitch(this::transfer);
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final Map<NodeId, ReplicaStatus> replicas = new ConcurrentHashMap<>();
+    private volatile int sentinelPort;
+
+    /** The last report of a primary. It outlasts that primary. */
+    private volatile GroupStatus status = GroupStatus.UNKNOWN;
+
+    private volatile Leadership announced = new Leadership(null, 0);
+    private long resizedAtNs;
+    private boolean hasWarned;
+
+    /**
+     * @param met all nodes that this one has met; the caller keeps it current
+     * @param passOn transfers the leadership, and waits for some time until another node has it
+     */
+    ReplicatedGroup(Member self, PeerTable peers, ServedGroups served, Map<NodeId, Member> met, Runnable passOn) {
+        this.self = self;
+        this.peers = peers;
+        this.served = served;
+        this.met = met;
+        this.passOn = passOn;
+    }
+
+    @Override
+    public Member self() {
+        return self;
+    }
+
+    @Override
+    public boolean isPrimary() {
+        return served.of(GROUP) != null;
+    }
+
+    @Override
+    public @Nullable Member primary() {
+        if (isPrimary()) {
+            return self;
+        }
+        List<NodeId> nodes = peers.groups(SILENT_NS).get(GROUP);
+        return nodes.isEmpty() || nodes.get(0).equals(self.id()) ? null : met.get(nodes.get(0));
+    }
+
+    @Override
+    public long term() {
+        LeaderTerm own = served.of(GROUP);
+        return own == null ? peers.term(GROUP) : own.term();
+    }
+
+    @Override
+    public List<GroupMember> members() {
+        GroupStatus known = status;
+        List<Long> alive = peers.alive(SILENT_NS);
+        List<Long> loaded =
+                peers.ready(GROUP, SILENT_NS).stream().map(MemberId::node).toList();
+        List<GroupMember> members = new ArrayList<>();
+        new TreeMap<>(met).forEach((id, member) -> {
+            long node = PeerTable.number(id);
+            boolean isUp = id.equals(self.id()) || alive.contains(node);
+            if (isUp || known.has(node)) {
+                ReplicaStatus own = replicas.getOrDefault(id, ReplicaStatus.getDefaultInstance());
+                boolean isVoter = known.voters().contains(node);
+                boolean isInSync = known.inSync().contains(node) && loaded.contains(node);
+                members.add(new GroupMember(member, own.getSentinelPort(), isVoter, isUp, isInSync, own.getOffset()));
+            }
+        });
+        return members;
+    }
+
+    @Override
+    public int quorum() {
+        return status.voters().size() / 2 + 1;
+    }
+
+    @Override
+    public boolean hasQuorum() {
+        return peers.alive(SILENT_NS).stream().filter(status.voters()::contains).count() >= quorum();
+    }
+
+    private long inSyncReplicas() {
+        Member primary = primary();
+        return members().stream()
+                .filter(each -> primary != null
+                        && each.isInSync()
+                        && !each.member().id().equals(primary.id()))
+                .count();
+    }
+
+    // ---- news ----
+
+    @Override
+    public void announceSentinelPort(int port) {
+        sentinelPort = port;
+    }
+
+    /** This node's part of its next heartbeat. */
+    ReplicaStatus report(long offset) {
+        ReplicaStatus own = ReplicaStatus.newBuilder()
+                .setSentinelPort(sentinelPort)
+                .setOffset(offset)
+                .build();
+        heard(self.id(), own);
+        return own;
+    }
+
+    void heard(NodeId from, ReplicaStatus report) {
+        replicas.put(from, report);
+    }
+
+    @Override
+    public void whenChanged(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** Whether {@link #look} would call the listeners. */
+    boolean hasNews() {
+        return !new Leadership(primary(), term()).equals(announced);
+    }
+
+    /** Notes the members, and announces a new primary. Called regularly, by one thread. */
+    void look() {
+        GroupStatus reported = peers.statuses(SILENT_NS).get(GROUP);
+        if (reported.isKnown()) {
+            watchSize(reported.voters().size());
+            status = reported;
+        }
+        Member primary = primary();
+        Leadership now = new Leadership(primary, term());
+        if (!now.equals(announced)) {
+            announced = now;
+            if (primary == null) {
+                log.info("The group has no primary");
+            } else {
+                log.info(
+                        "The primary is {}, in term {}",
+                        primary.equals(self) ? "this node" : primary.address(),
+                        now.term);
+            }
+            listeners.forEach(each -> Guard.run(log, "A part of the node has missed the new primary", each));
+        }
+    }
+
+    private void watchSize(int voters) {
+        String warning = ReplicaPlanner.sizeWarning(voters);
+        if (voters != status.voters().size()) {
+            resizedAtNs = System.nanoTime();
+            hasWarned = false;
+        } else if (warning != null && !hasWarned && System.nanoTime() - resizedAtNs > SETTLED_NS) {
+            hasWarned = true;
+            log.warn(warning);
+        }
+    }
+
+    // ---- switches ----
+
+    @Override
+    public void drainBy(Drain drain) {
+        primarySwitch.add(drain);
+    }
+
+    @Override
+    public boolean canSwitch() {
+        return switchRefusal() == null;
+    }
+
+    private @Nullable String switchRefusal() {
+        if (!isPrimary()) {
+            return "This node is not the primary.";
+        }
+        if (primarySwitch.isUnderWay()) {
+            return "A switch is under way.";
+        }
+        return inSyncReplicas() == 0 ? "No replica is in sync." : null;
+    }
+
+    @Override
+    public CompletableFuture<Member> switchPrimary() {
+        String refusal = switchRefusal();
+        return refusal == null
+                ? primarySwitch.begin()
+                : CompletableFuture.failedFuture(new IllegalStateException(refusal));
+    }
+
+    /** Begins a switch because this node leaves, or its disk fails. */
+    void resign() {
+        primarySwitch.beginWhenRested();
+    }
+
+    /** Switches before a stop, and waits for that. The node stops after a failure too. */
+    void handOver() {
+        if (isPrimary() && quorum() > 1 || primarySwitch.isUnderWay()) {
+            primarySwitch.begin().exceptionally(failure -> self).join();
+        }
+    }
+
+    private Member transfer() {
+        passOn.run();
+        Member primary = primary();
+        if (primary == null || primary.equals(self)) {
+            throw new IllegalStateException("No replica has taken over in time.");
+        }
+        return primary;
+    }
+
+    // ---- stats ----
+
+    void describe(InfoText text) {
+        Member primary = primary();
+        int voters = status.voters().size();
+        text.field("raft_role", isPrimary() ? "primary" : "replica")
+                .field("raft_primary", primary == null ? "" : primary.address())
+                .field("raft_voters", voters)
+                .field("raft_replicas_in_sync", inSyncReplicas())
+                .field("raft_warning", requireNonNullElse(ReplicaPlanner.sizeWarning(voters), ""));
+    }
+
+    void addTo(Metrics metrics) {
+        metrics.gauge(
+                        "rondo_group_primary",
+                        "1 if this node is the primary of a replicated server",
+                        isPrimary() ? 1 : 0)
+                .gauge(
+                        "rondo_group_voters",
+                        "Voting nodes of a replicated server",
+                        status.voters().size())
+                .gauge("rondo_group_replicas_in_sync", "Replicas that could become its primary now", inSyncReplicas());
+    }
+}

@@ -18,6 +18,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
+import dev.rondo.server.keyspace.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -161,6 +162,14 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.jgroups..");
+
+    @ArchTest
+    static final ArchRule commandsKnowKeysOnlyByTheirNames = noClasses()
+            .that()
+            .resideInAPackage(SERVER + "types..")
+            .should()
+            .callMethod(Entry.class, "key")
+            .because("a stored key includes its database; Entry.name is for replies and effects");
 
     /** Anybody can open connections without end. The listener logs only when the node stops. */
     @ArchTest

@@ -9,6 +9,7 @@ import dev.rondo.server.bootstrap.process.NodeIdFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,9 +49,13 @@ class OlderFoldersTest {
             nodes.awaitWhole(0, 1, 2);
             OlderFolders.assertData(command -> nodes.route(0, command));
             assertEquals(Set.of(ClusterVersion.V1), versionsOnDisk());
+            for (String command : List.of("SELECT 1", "MOVE key:1 1", "COPY key:1 key:1 DB 1")) {
+                assertTrue(nodes.route(0, command.split(" ")).toString().contains("only database 0 until"), command);
+            }
 
             assertEquals("OK", nodes.ask(1, "RONDO", "UPGRADE", "FINISH"));
             eventually(() -> versionsOnDisk().equals(Set.of(ClusterVersion.NEWEST)));
+            eventually(() -> nodes.ask(0, "SELECT", "1").equals("OK"));
         }
     }
 

@@ -45,6 +45,7 @@ class RecoveryTest {
         try (RondoServer node = PlainNode.on(folder.resolve("new"));
                 WireClient client = WireClient.to(node.port())) {
             for (int i = 0; i < CLIENTS; i++) {
+                client.call("SELECT", Integer.toString(i % 2));
                 String left = (String) client.call("GET", "left" + i);
                 assertEquals(left, client.call("GET", "right" + i));
                 assertTrue(Long.parseLong(left) >= acknowledged.get(i), left + " of " + acknowledged);
@@ -54,6 +55,7 @@ class RecoveryTest {
 
     private void countUntilTheCrash(int number, int port) {
         try (WireClient client = WireClient.to(port)) {
+            client.call("SELECT", Integer.toString(number % 2));
             while ("OK".equals(client.call("MULTI"))) {
                 client.call("INCR", "left" + number);
                 client.call("INCR", "right" + number);

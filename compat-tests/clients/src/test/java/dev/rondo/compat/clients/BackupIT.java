@@ -86,6 +86,22 @@ class BackupIT {
     }
 
     @Test
+    void aBackupOfAClusterHasAllDatabases() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1);
+                UnifiedJedis client = connect(cluster)) {
+            client.eval("for n = 0, 2 do redis.call('SELECT', n) redis.call('SET', KEYS[1], n) end", 1, "key");
+            BackupTool.run("backup", folder, "--name", "all", "--from", cluster.address())
+                    .succeeds();
+            client.flushAll();
+            BackupTool.run("restore", folder, "--to", cluster.address()).succeeds();
+            for (String database : List.of("0", "1", "2")) {
+                String read = "redis.call('SELECT', ARGV[1]) return redis.call('GET', KEYS[1])";
+                assertEquals(database, client.eval(read, 1, "key", database));
+            }
+        }
+    }
+
+    @Test
     void redisServerOpensTheSlotsOfANodeFromBgsaveRedisCliAndABackup() throws Exception {
         try (RondoCluster cluster = RondoCluster.shared();
                 UnifiedJedis client = BusyBank.connect(cluster.anyNode().port())) {

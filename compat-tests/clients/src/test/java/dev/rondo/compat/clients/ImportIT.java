@@ -113,12 +113,13 @@ class ImportIT {
     }
 
     @Test
-    void databasesStayApartOnAPlainServerAndAreRefusedByACluster() {
+    void databasesStayApartAndAMissingOneIsRefused() {
         try (ServerProcess source = RedisServers.plain();
                 RespConnection connection = source.connect();
                 ServerProcess plain = RondoNodes.plain();
                 RespConnection target = plain.connect();
-                ServerProcess node = RondoNodes.clusterOfOne()) {
+                ServerProcess node = RondoNodes.clusterOfOne("--databases", "4");
+                RespConnection cluster = node.connect()) {
             connection.command("SELECT", "3");
             connection.command("SET", "third", "yes");
             connection.command("SAVE");
@@ -127,12 +128,17 @@ class ImportIT {
             target.command("SELECT", "3");
             assertEquals(Reply.bulk("yes"), target.command("GET", "third"));
 
+            run(source, node);
+            cluster.command("SELECT", "3");
+            assertEquals(Reply.bulk("yes"), cluster.command("GET", "third"));
+
+            connection.command("COPY", "third", "first", "DB", "0");
+            connection.command("MOVE", "third", "4");
+            connection.command("SAVE");
             String refusal = String.valueOf(assertThrows(IllegalStateException.class, () -> run(source, node))
                     .getMessage());
             assertTrue(
-                    refusal.contains(
-                            "rondo: the file has keys in the databases [3], and a cluster has only database 0"),
-                    refusal);
+                    refusal.contains("keys in database 4, and the target says: ERR DB index is out of range"), refusal);
             assertEquals(Reply.integer(0), node.ask("DBSIZE"));
         }
     }

@@ -70,10 +70,17 @@ class UsersIT {
                 run("configuration", "Settings of the whole cluster", folder));
     }
 
+    @Test
+    void theManualEmptiesOneDatabaseAndKeepsAnother(@TempDir Path folder) throws IOException {
+        assertEquals(List.of("OK", "OK", "1", "cached"), run("databases", "Use a database", folder));
+        assertEquals(List.of("OK", "OK", "OK", "0", "session"), run("databases", "Empty a database", folder));
+    }
+
     private static List<String> run(String page, String heading, Path folder) throws IOException {
         return new ManualPage("operating/" + page + ".md", folder)
                 .replacing("-p 7001", "-p " + cluster.nodes().get(0).port())
                 .replacing("-p 7002", "-p " + cluster.nodes().get(1).port())
+                .replacing("-p 7003", "-p " + cluster.nodes().get(2).port())
                 .run(heading)
                 .lines()
                 .toList();

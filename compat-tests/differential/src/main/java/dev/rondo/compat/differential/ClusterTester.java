@@ -233,6 +233,6 @@ public final class ClusterTester {
         for (int i = 0; i < tags.size(); i++) {
             places.add(KeyNames.tagged(tags.get(i), tags.get((i + 1) % tags.size())));
         }
-        return new EpisodeGenerator(families, places, ClusterTester::readsCopies);
+        return new EpisodeGenerator(families, places, command -> readsCopies(command) || command.namesOtherDatabase());
     }
 }

@@ -39,4 +39,16 @@ public record Command(List<String> args, ReplyRule rule) {
                 .map(arg -> arg.matches("[!#-\\[\\]-~]+") ? arg : Escaped.quoted(arg))
                 .collect(Collectors.joining(" "));
     }
+
+    /**
+     * Whether the command may use another database than 0. A cluster of Rondo allows that, and one of Redis does not.
+     */
+    boolean namesOtherDatabase() {
+        return switch (name()) {
+            case "MOVE" -> true;
+            case "SELECT" -> args.size() == 2 && !args.get(1).equals("0");
+            case "COPY" -> args.stream().anyMatch("DB"::equalsIgnoreCase);
+            default -> false;
+        };
+    }
 }

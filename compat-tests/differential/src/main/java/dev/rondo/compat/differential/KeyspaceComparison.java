@@ -23,12 +23,13 @@ import java.util.function.Function;
 final class KeyspaceComparison {
     private static final ReplyRule CLOSE_IN_TIME = ReplyRule.within(2000);
 
-    /** The databases that random commands use. A cluster has only the first. */
+    /** The databases that random commands use. A cluster of Redis has only the first. */
     private static final List<String> DATABASES = List.of("0", "1");
 
     private static final long REMOVAL_NS = 5_000_000_000L;
     private static final long LOOK_NS = 5_000_000;
     private static final Reply OK = Reply.status("OK");
+    private static final Reply NOT_IN_CLUSTER = Reply.error("ERR SELECT is not allowed in cluster mode");
 
     /** Where the candidate has its keys from. */
     private enum Origin {
@@ -75,6 +76,9 @@ final class KeyspaceComparison {
     private Optional<Mismatch> inEachDatabase(int steps, Function<Set<String>, Optional<Mismatch>> comparison) {
         for (String database : DATABASES) {
             Reply selected = model.inspect("SELECT", database);
+            if (selected.equals(NOT_IN_CLUSTER)) {
+                continue;
+            }
             Optional<Mismatch> mismatch = differenceIn(
                             steps, "SELECT " + database, selected, candidate.inspect("SELECT", database))
                     .or(() -> selected.isError() ? Optional.empty() : comparison.apply(keysOf(model)));

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.rondo.compat.testkit.RedisServers;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
+import dev.rondo.compat.testkit.resp.Reply;
+import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -62,6 +64,31 @@ class DifferentialIT {
     void aClusterOfOneAnswersAsARedisCluster(@ForAll("onOneHashTag") List<Step> episode) {
         new EpisodeRunner(clusterOfOneRedis.port(), clusterOfOneRondo.port(), Differences.ofRondo())
                 .assertSame(episode);
+    }
+
+    @Property(tries = EPISODES_OF_ONE_FAMILY, shrinking = ShrinkingMode.OFF)
+    void theDatabasesOfAClusterAreThoseOfAPlainRedis(@ForAll("inAnyDatabase") List<Step> episode) {
+        List<Step> steps = new ArrayList<>(List.of(step(0, "SELECT", "1")));
+        try (RespConnection model = plainRedis.connect()) {
+            episode.stream()
+                    .filter(step -> isTheSameInACluster(step.command(), model))
+                    .forEach(steps::add);
+        }
+        new EpisodeRunner(plainRedis.port(), clusterOfOneRondo.port(), Differences.ofRondo())
+                .comparingEvents()
+                .assertSame(steps);
+    }
+
+    private static boolean isTheSameInACluster(Command command, RespConnection model) {
+        if (command.name().matches("MULTI|EXEC|DISCARD|FLUSHDB|FLUSHALL|DBSIZE|KEYS|SCAN|RANDOMKEY")) {
+            return true;
+        }
+        List<String> question = new ArrayList<>(List.of("COMMAND", "GETKEYS"));
+        question.addAll(command.args());
+        Reply keys = model.command(question.toArray(String[]::new));
+        return !command.name().matches("(SORT|EVAL|FCALL).*")
+                && !keys.isError()
+                && keys.asList().stream().allMatch(key -> key.asText().startsWith("{tag}"));
     }
 
     @Property(tries = EPISODES_WITH_RAFT, shrinking = ShrinkingMode.OFF)
@@ -155,6 +182,13 @@ class DifferentialIT {
 
     @Provide
     Arbitrary<List<Step>> onOneHashTag() {
+        return episodes(KeyNames.ONE_HASH_TAG).map(steps -> steps.stream()
+                .filter(step -> !step.command().namesOtherDatabase())
+                .toList());
+    }
+
+    @Provide
+    Arbitrary<List<Step>> inAnyDatabase() {
         return episodes(KeyNames.ONE_HASH_TAG);
     }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.datatype.Value;
@@ -16,6 +17,7 @@ import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.MemoryBudget;
@@ -43,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command that has changed data is propagated as the client sent it, unless the command named other effects with
  * {@link #propagate}.
+ *
+ * <p>Commands know keys by their names. This class adds the selected database, to keys and to effects.
  *
  * <p>The class is long because commands must have no other way to change a key.
  */
@@ -251,7 +255,10 @@ public final class Call extends Invocation {
         }
         if (dirty && !explicitEffects && !isApplying()) {
             changes.of(Objects.requireNonNull(effectSlot))
-                    .add(0, arguments(), keyspace().database());
+                    .add(
+                            0,
+                            DatabaseEffects.of(prefix(), arguments()),
+                            keyspace().database());
         }
     }
 
@@ -276,7 +283,7 @@ public final class Call extends Invocation {
 
     /** Adds an effect that is not part of the client's command. It keeps the version of the entry. */
     void addMaintenance(Slot home, Entry entry, byte[]... command) {
-        changes.of(home).add(entry.version(), command, home.database());
+        changes.of(home).add(entry.version(), DatabaseEffects.of(entry.prefix(), command), home.database());
     }
 
     /** Notes that the reply depends on the keys of all slots. */
@@ -362,6 +369,18 @@ public final class Call extends Invocation {
         dirty = true;
     }
 
+    /** Like {@link #clear}, in a sharded cluster and with the effect: for all databases, or for the selected one. */
+    public void flush(Slot each, boolean allDatabases) {
+        if (allDatabases) {
+            clear(each);
+        } else {
+            SelectiveRemoval.flush(each, prefix(), stamp(each), true);
+            dirty = true;
+        }
+        explicitEffects = true;
+        changes.of(each).add(allDatabases ? DatabaseEffects.flushAll() : DatabaseEffects.flush(prefix()));
+    }
+
     /** Notifies clients that cache keys that every key is gone. */
     public void flushed() {
         if (!isApplying()) {
@@ -381,7 +400,7 @@ public final class Call extends Invocation {
 
     /** The slot of an entry. It must be locked. */
     public Slot slotOf(Entry entry) {
-        return slot != null ? slot : keyspace().slotOf(entry.key());
+        return slot != null ? slot : keyspace().slotOf(entry.name());
     }
 
     // ---- keys ----
@@ -446,9 +465,10 @@ public final class Call extends Invocation {
         return peek(slotOf(key), key);
     }
 
-    /** Like {@link #peek(byte[])}, but in the given slot, which must be locked. It can belong to any database. */
+    /** Like {@link #peek(byte[])}, but in the given slot, which must be locked. */
     public @Nullable Entry peek(Slot home, byte[] key) {
-        Entry entry = home.find(key, hashOf(key));
+        byte[] stored = stored(key);
+        Entry entry = home.find(stored, hashOf(stored));
         if (entry == null || isApplying()) {
             return entry;
         }
@@ -551,7 +571,8 @@ public final class Call extends Invocation {
     }
 
     private Entry add(Slot home, byte[] key, Object value) {
-        Entry entry = home.add(key, hashOf(key), value);
+        byte[] stored = stored(key);
+        Entry entry = home.add(stored, hashOf(stored), value);
         databases().memory().isNew(entry, nowMs());
         event(EventClass.NEW, "new", home, key);
         return entry;
@@ -581,27 +602,27 @@ public final class Call extends Invocation {
     }
 
     /**
-     * Like {@link #delete(byte[])}, but in the given slot, which must be locked, and without an event. The slot can
-     * belong to any database.
+     * Like {@link #delete(byte[])}, but in the given slot, which must be locked, and without an event.
      *
      * <p>A command that leaves a key without a value must always call this method, even for a missing key. While
      * another node may hold keys that are unknown here, the deletion of a missing key is an effect too. Otherwise a
      * node that comes back could restore an older value.
      */
     public boolean remove(Slot home, byte[] key) {
+        byte[] stored = stored(key);
         Entry entry = peek(home, key);
         if (entry == null) {
             if (isApplying()) {
-                home.remove(key, stamp(home)); // it may be missing because the copy is not complete yet
+                home.remove(stored, stamp(home)); // it may be missing because the copy is not complete yet
             } else if (home.deletions().mayOthersHaveMore()) {
-                home.remove(key, stamp(home));
-                changes.of(home).add(0, new byte[][] {KeyExpiry.DEL, key}, home.database());
+                home.remove(stored, stamp(home));
+                changes.of(home).add(0, DatabaseEffects.of(prefix(), KeyExpiry.DEL, key), home.database());
             }
             return false;
         }
         long at = stamp(home);
-        home.remove(key, at);
-        home.listeners().touched(key, callerOrNull());
+        home.remove(stored, at);
+        home.listeners().touched(stored, callerOrNull());
         dirty = true;
         return true;
     }
@@ -640,7 +661,7 @@ public final class Call extends Invocation {
     public void changedOrEmptied(Entry entry, EventClass of, String event) {
         if (((Value) entry.value()).isEmpty()) {
             event(of, event, entry);
-            delete(entry.key());
+            delete(entry.name());
         } else {
             changed(entry, of, event);
         }
@@ -649,6 +670,11 @@ public final class Call extends Invocation {
     /** Notifies clients that watch a key, although the command has not changed the value. */
     public void touched(Entry entry) {
         slotOf(entry).listeners().touched(entry, callerOrNull());
+    }
+
+    /** Lets the clients that wait for a key look at it again. */
+    public void wakeWaiting(Entry entry) {
+        slotOf(entry).listeners().touchQueue(entry.key());
     }
 
     /** Sets the version of a changed entry and sends all notifications. The slot already contains the change. */
@@ -679,14 +705,21 @@ public final class Call extends Invocation {
     /** Like {@link #event(EventClass, String, byte[])}, for the key of an entry. */
     public void event(EventClass of, String event, Entry entry) {
         if (events.isChosen(of)) {
-            event(of, event, entry.key());
+            event(of, event, slotOf(entry), entry);
         }
     }
 
-    /** Like {@link #event(EventClass, String, byte[])}, for a key of any database. Replays publish no events. */
-    public void event(EventClass of, String event, Slot home, byte[] key) {
+    /** Like {@link #event(EventClass, String, byte[])}, for a key of the given slot. Replays publish no events. */
+    private void event(EventClass of, String event, Slot home, byte[] key) {
         if (events.isChosen(of) && !isApplying()) {
-            events.publish(event, home.database(), key);
+            events.publish(event, home.database() + prefix(), key);
+        }
+    }
+
+    /** The same for an entry of any database. */
+    public void event(EventClass of, String event, Slot home, Entry entry) {
+        if (events.isChosen(of) && !isApplying()) {
+            events.publish(event, home.database() + entry.prefix(), entry.name());
         }
     }
 
@@ -733,7 +766,7 @@ public final class Call extends Invocation {
     private void propagate(Slot home, int database, byte[]... command) {
         explicitEffects = true;
         if (!isApplying()) {
-            changes.of(home).add(0, command, database);
+            changes.of(home).add(0, DatabaseEffects.of(prefix(), command), database);
         }
     }
 

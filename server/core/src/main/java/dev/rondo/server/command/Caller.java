@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Confined to the thread that runs the client's command.
  */
 public interface Caller {
+    /** The selected database. */
+    int database();
+
     /** Selects the database of the next requests. */
     void database(int number);
 

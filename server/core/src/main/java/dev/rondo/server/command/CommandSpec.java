@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.keyspace.StoredKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -502,6 +504,23 @@ public final class CommandSpec {
     /** The number of the other database that the command uses. It may be invalid. */
     public int otherDatabase(byte[][] arguments) {
         return otherDatabase == null ? -1 : otherDatabase.applyAsInt(arguments);
+    }
+
+    /**
+     * The {@linkplain StoredKey stored keys} that a request may use in a sharded cluster.
+     *
+     * @param isValid whether the command would accept its {@link #otherDatabase}
+     */
+    public List<byte[]> storedKeys(int database, byte[][] arguments, IntPredicate isValid) {
+        int other = otherDatabase(arguments);
+        List<byte[]> keys = new ArrayList<>();
+        for (byte[] name : keysOrNone(arguments)) {
+            keys.add(StoredKey.of(database, name));
+            if (other >= 0 && other != database && isValid.test(other)) {
+                keys.add(StoredKey.of(other, name));
+            }
+        }
+        return keys;
     }
 
     /** The indexes of the arguments that are numbers of databases. */

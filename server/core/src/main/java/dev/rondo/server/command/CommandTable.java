@@ -1,5 +1,7 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.commit.DatabaseEffects;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,6 +78,19 @@ public final class CommandTable {
         CommandSpec spec = named(arguments);
         byte[][] keys = spec == null || !spec.hasKeys() ? null : spec.keys(arguments);
         return keys == null ? new byte[0][] : keys;
+    }
+
+    /** The {@linkplain StoredKey stored keys} of an effect in a sharded cluster; none if it empties the whole slot. */
+    public byte[][] storedKeysOf(byte[][] effect) {
+        int database = DatabaseEffects.databaseOf(effect);
+        if (DatabaseEffects.isFlush(effect)) {
+            return new byte[][] {StoredKey.wildcard(database)};
+        }
+        byte[][] command = DatabaseEffects.commandOf(effect);
+        CommandSpec spec = named(command);
+        return spec == null
+                ? new byte[0][]
+                : spec.storedKeys(database, command, other -> true).toArray(byte[][]::new);
     }
 
     /** The commands, without subcommands. */

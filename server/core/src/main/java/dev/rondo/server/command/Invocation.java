@@ -1,9 +1,12 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,7 @@ public abstract sealed class Invocation permits Call {
     private byte[][] arguments;
     private ReplyWriter reply;
     private Keyspace keyspace;
+    private int prefix; // the selected database if all share the keyspace; otherwise 0
     private long nowMs;
     private long expiryTimeMs;
     private long micros; // 0 until first used
@@ -59,7 +63,7 @@ public abstract sealed class Invocation permits Call {
     void askedBy(
             @Nullable Caller newCaller, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
         caller = newCaller;
-        keyspace = newKeyspace;
+        keyspace(newKeyspace);
         reply = newReply;
         nowMs = newNowMs;
         expiryTimeMs = isReplay ? newNowMs : databases.expiryTimeMs(newNowMs);
@@ -84,14 +88,46 @@ public abstract sealed class Invocation permits Call {
         reply = newReply;
     }
 
-    /** Sets the database for the next command of a transaction. */
+    /** Sets the keyspace for the next command. If all databases share it, the command runs in that of the client. */
     public void keyspace(Keyspace newKeyspace) {
         keyspace = newKeyspace;
+        prefix = caller != null && databases.isSharded() ? caller.database() : 0;
+    }
+
+    /** Sets the database for the next command, but not for the client. */
+    public void use(int number) {
+        if (databases.isSharded()) {
+            prefix = number;
+        } else if (keyspace.database() != number) {
+            keyspace = databases.get(number);
+        }
+    }
+
+    /** Runs a part of a command in another database. Its slots must be locked. */
+    public <T> T inDatabase(int number, Supplier<T> part) {
+        int before = database().number();
+        use(number);
+        try {
+            return part.get();
+        } finally {
+            use(before);
+        }
+    }
+
+    /** Rejects the command unless it may use the database. A replay may, because the primary has accepted it. */
+    public int requireDatabase(int number) {
+        if (number < 0 || number >= (applying ? databases.capacity() : databases.count())) {
+            throw new CommandException("ERR DB index is out of range");
+        }
+        if (!applying && !databases.isSelectable(number)) {
+            throw new CommandException("ERR This cluster has only database 0 until 'rondo admin upgrade finish'");
+        }
+        return number;
     }
 
     /** SELECT: sets the database for the next commands of the client, or of its script. */
     public void select(int number) {
-        keyspace = keyspace.database() == number ? keyspace : databases.get(number); // it may have copies of keys
+        use(number);
         if (!isInScript()) {
             caller().database(number);
         }
@@ -211,8 +247,22 @@ public abstract sealed class Invocation permits Call {
         return databases;
     }
 
+    /** The slots that have the selected {@link #database}. They may have the keys of other databases too. */
     public Keyspace keyspace() {
         return keyspace;
+    }
+
+    public Database database() {
+        return new Database(keyspace, keyspace.database() + prefix);
+    }
+
+    int prefix() {
+        return prefix;
+    }
+
+    /** The {@link StoredKey} for a name in the selected database. */
+    public byte[] stored(byte[] name) {
+        return StoredKey.of(prefix, name);
     }
 
     /** The script, or the transaction with scripts, that the command belongs to; null if there is none. */

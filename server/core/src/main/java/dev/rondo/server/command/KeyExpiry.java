@@ -18,7 +18,7 @@ public final class KeyExpiry {
     public static void set(Call call, Entry entry, long atMs) {
         call.expireAt(entry, atMs);
         call.event(EventClass.GENERIC, "expire", entry);
-        call.propagate(PEXPIREAT, entry.key(), Ascii.decimal(atMs));
+        call.propagate(PEXPIREAT, entry.name(), Ascii.decimal(atMs));
     }
 
     /** Removes the expiry; false if there is none. */
@@ -28,7 +28,7 @@ public final class KeyExpiry {
         }
         call.expireAt(entry, Entry.NO_EXPIRY);
         call.event(EventClass.GENERIC, "persist", entry);
-        call.propagate(PERSIST, entry.key());
+        call.propagate(PERSIST, entry.name());
         return true;
     }
 

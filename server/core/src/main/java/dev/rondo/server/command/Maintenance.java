@@ -42,8 +42,8 @@ public final class Maintenance {
         home.remove(key, entry.version());
         home.listeners().expired(key, call.callerOrNull());
         call.stats().expired++;
-        call.event(EventClass.EXPIRED, "expired", home, key);
-        call.addMaintenance(home, entry, DEL, key);
+        call.event(EventClass.EXPIRED, "expired", home, entry);
+        call.addMaintenance(home, entry, DEL, entry.name());
     }
 
     /** Evicts an entry to make room for others. This node must be the primary of the slot. */
@@ -53,8 +53,8 @@ public final class Maintenance {
         home.remove(key, entry.version());
         home.listeners().touched(key);
         call.stats().evicted++;
-        call.event(EventClass.EVICTED, "evicted", home, key);
-        call.addMaintenance(home, entry, DEL, key);
+        call.event(EventClass.EVICTED, "evicted", home, entry);
+        call.addMaintenance(home, entry, DEL, entry.name());
     }
 
     /**
@@ -87,10 +87,10 @@ public final class Maintenance {
     public void removedParts(Slot home, Entry entry, EventClass of, String event, byte[][] effect) {
         call.addMaintenance(home, entry, effect);
         home.changed(entry);
-        call.event(of, event, home, entry.key());
+        call.event(of, event, home, entry);
         if (((Value) entry.value()).isEmpty()) {
             home.remove(entry.key(), entry.version());
-            call.event(EventClass.GENERIC, "del", home, entry.key());
+            call.event(EventClass.GENERIC, "del", home, entry);
         }
         home.listeners().touched(entry.key(), call.callerOrNull());
     }

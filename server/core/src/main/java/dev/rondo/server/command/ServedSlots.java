@@ -1,5 +1,7 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.keyspace.Database;
+import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
@@ -22,7 +24,7 @@ public final class ServedSlots {
     }
 
     /**
-     * Visits each slot of the database that holds keys, and commits the changes. The slot is locked during the visit.
+     * Visits each slot of the keyspace that holds keys, and commits the changes. The slot is locked during the visit.
      */
     public void each(Keyspace of, Consumer<Slot> visitor) {
         SlotScope scope = SlotScope.of(call);
@@ -36,6 +38,11 @@ public final class ServedSlots {
             visitOne(each, visitor);
         }
         call.seenAll();
+    }
+
+    /** Visits each entry of a database, like {@link #each}. */
+    public void eachEntry(Database of, Consumer<Entry> visitor) {
+        each(of.keyspace(), slot -> of.forEach(slot, visitor));
     }
 
     /** Changes each slot that matches {@code wanted} once. The predicate runs without the lock of the slot. */
@@ -57,7 +64,7 @@ public final class ServedSlots {
     }
 
     /** The number of keys. A transaction or script sees its own changes, and a single command only finished ones. */
-    public long countKeys(Keyspace of) {
+    public long countKeys(Database of) {
         SlotScope scope = SlotScope.of(call);
         if (scope != null) {
             return countKeys(of, scope);
@@ -68,12 +75,12 @@ public final class ServedSlots {
         return keys;
     }
 
-    private long countKeys(Keyspace of, SlotScope scope) {
+    private long countKeys(Database of, SlotScope scope) {
         long[] sum = {0};
         scope.restart();
-        cover(scope, of, slot -> {
+        cover(scope, of.keyspace(), slot -> {
             boolean wasPrimary = slot.isPrimary();
-            int keys = of.tally().publishedKeys(slot.index());
+            int keys = of.publishedSize(slot);
             boolean counts = wasPrimary && isStillPrimary(slot);
             sum[0] += counts ? keys : 0;
             return counts;

@@ -121,7 +121,10 @@ public final class Effects {
         return index == 0 ? Objects.requireNonNull(firstCommand) : commands[index];
     }
 
-    /** The number of the database that the command runs in. It can differ from that of {@link #slot}. */
+    /**
+     * The number of the database that the command runs in. It can differ from that of {@link #slot}. It is 0 in a
+     * sharded cluster, which has {@link DatabaseEffects} instead.
+     */
     public int database(int index) {
         return index == 0 ? firstDatabase : databases[index];
     }

@@ -38,6 +38,7 @@ public interface Journal {
      * Called after keys have got new values or were removed. The slot shows their present state.
      *
      * @param flushedUpTo all other keys written before this version were removed; 0 if none were
+     * @param keys stored keys. A wildcard among them means a FLUSHDB, with the version of its deletion
      */
     void replaced(Slot slot, long flushedUpTo, List<byte[]> keys);
 

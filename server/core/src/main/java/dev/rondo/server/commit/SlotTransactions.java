@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public interface SlotTransactions {
     /** A request with keys in several slots. */
     interface Work {
-        /** All keys that the request may read or change. */
+        /** All stored keys that the request may read or change. */
         Set<Key> keys();
 
         /** Whether the request notes or compares the versions of keys, for WATCH. */

@@ -6,19 +6,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbered databases of a node. A cluster uses only database 0, although CONFIG GET reports as many databases as on
- * a plain server. A plain server creates the others when they are first selected. Thread-safe.
+ * The numbered databases of a node. In a sharded cluster, all of them share one {@link Keyspace}; see {@link
+ * StoredKey}. Otherwise each gets its own when it is first selected. Thread-safe.
  */
 public final class Databases {
     private final AtomicReferenceArray<@Nullable Keyspace> keyspaces;
     private final Slot.Role roleOfNewSlots;
     private final DataTypes types;
+    private final boolean isSharded;
+    private final BooleanSupplier allowsOthers;
     private final TrackingTable tracking = new TrackingTable();
     private final MemoryUse memory = new MemoryUse();
     private final AtomicInteger flushes = new AtomicInteger();
@@ -33,6 +36,23 @@ public final class Databases {
      * @param roleOfNewSlots PRIMARY on a plain server; ABSENT in a cluster, where the slot table assigns the roles
      */
     public Databases(int count, Slot.Role roleOfNewSlots, DataTypes types) {
+        this(count, roleOfNewSlots, types, false, () -> true);
+    }
+
+    /**
+     * Creates the databases of a node in a sharded cluster.
+     *
+     * @param count limits only the clients of this node. The slots take the keys of any database from other nodes
+     * @param allowsOthers whether all nodes can take keys of other databases than 0
+     */
+    public static Databases sharded(int count, DataTypes types, BooleanSupplier allowsOthers) {
+        return new Databases(count, Slot.Role.ABSENT, types, true, allowsOthers);
+    }
+
+    private Databases(
+            int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded, BooleanSupplier allowsOthers) {
+        this.isSharded = isSharded;
+        this.allowsOthers = allowsOthers;
         this.keyspaces = new AtomicReferenceArray<>(count);
         this.roleOfNewSlots = roleOfNewSlots;
         this.types = types;
@@ -95,9 +115,34 @@ public final class Databases {
         return keyspaces.length();
     }
 
-    /** Database {@code number}, created on first use. */
+    /** Whether all databases share one keyspace. */
+    public boolean isSharded() {
+        return isSharded;
+    }
+
+    /** False while the cluster may have nodes that know only database 0. */
+    public boolean allowsOthers() {
+        return allowsOthers.getAsBoolean();
+    }
+
+    /** Whether clients may use a database. */
+    public boolean isSelectable(long number) {
+        return number == 0 || number > 0 && number < count() && allowsOthers();
+    }
+
+    /** The number of databases that can take keys from files and from other nodes. */
+    public int capacity() {
+        return isSharded ? StoredKey.MAX_DATABASES : count();
+    }
+
+    /** The databases that may have keys, in ascending order. */
+    public List<Database> used() {
+        return existing.stream().flatMap(each -> each.databases().stream()).toList();
+    }
+
+    /** The keyspace that has database {@code number}, created on first use. */
     public Keyspace get(int number) {
-        Keyspace present = keyspaces.get(number);
+        Keyspace present = keyspaces.get(isSharded ? 0 : number);
         if (present != null) {
             return present;
         }
@@ -128,7 +173,7 @@ public final class Databases {
         action.accept(existing());
     }
 
-    /** The databases that were created so far, in ascending order. The list never changes. */
+    /** The keyspaces that were created so far, in ascending order. The list never changes. */
     public List<Keyspace> existing() {
         return existing;
     }

@@ -52,7 +52,7 @@ public final class Entry extends HashTable.Node<Entry> {
 
     // ---- key ----
 
-    /** A copy of the key. */
+    /** A copy of the {@link StoredKey}. Clients, effects and files need the {@link #name} instead. */
     @Override
     public byte[] key() {
         return Arrays.copyOfRange(bytes, KEY_START, keyEnd());
@@ -61,6 +61,21 @@ public final class Entry extends HashTable.Node<Entry> {
     @Override
     protected boolean hasKey(byte[] key) {
         return Arrays.equals(bytes, KEY_START, keyEnd(), key, 0, key.length);
+    }
+
+    /** A copy of the key as clients know it. */
+    public byte[] name() {
+        return Arrays.copyOfRange(bytes, nameStart(), keyEnd());
+    }
+
+    /** The offset of the {@link #name} in {@link #array}. */
+    public int nameStart() {
+        return StoredKey.nameStart(bytes, KEY_START, keyEnd());
+    }
+
+    /** The database that the {@link StoredKey} names. It is 0 if the slot has only one database. */
+    public int prefix() {
+        return StoredKey.databaseOf(bytes, KEY_START, keyEnd());
     }
 
     private boolean hasLongKey() {

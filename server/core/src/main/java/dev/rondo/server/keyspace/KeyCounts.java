@@ -1,5 +1,9 @@
 package dev.rondo.server.keyspace;
 
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * The role and the numbers of keys of each slot, in dense arrays. Adding them up takes microseconds. Asking the 16384
  * slots themselves would stop an event loop for a millisecond, for each DBSIZE and several times for each INFO.
@@ -21,12 +25,40 @@ public final class KeyCounts {
         INCOMPLETE_REPLICA
     }
 
+    /** The numbers of keys that one database has in each slot. */
+    public static final class OfDatabase {
+        private final int prefix;
+        final int[] keys = new int[KeySlot.SLOTS];
+        final int[] publishedKeys = new int[KeySlot.SLOTS]; // without the changes of unfinished requests
+        final int[] expiring = new int[KeySlot.SLOTS];
+
+        private OfDatabase(int prefix) {
+            this.prefix = prefix;
+        }
+
+        /** The {@link Entry#prefix} of the keys. */
+        public int prefix() {
+            return prefix;
+        }
+
+        public int keys(int slot) {
+            return keys[slot];
+        }
+
+        public int expiring(int slot) {
+            return expiring[slot];
+        }
+    }
+
+    /** The counts of every database that has never had a key. Nobody changes them. */
+    private static final OfDatabase UNUSED = new OfDatabase(-1);
+
     private static final byte SERVED = (byte) Holding.SERVED.ordinal();
 
     private final byte[] holdings = new byte[KeySlot.SLOTS];
-    private final int[] keys = new int[KeySlot.SLOTS];
-    private final int[] publishedKeys = new int[KeySlot.SLOTS]; // without the changes of unfinished requests
-    private final int[] expiring = new int[KeySlot.SLOTS];
+    private final OfDatabase first = new OfDatabase(0);
+    private volatile OfDatabase[] byPrefix = {first}; // both are replaced when a database gets its first key
+    private volatile List<OfDatabase> used = List.of(first);
 
     KeyCounts() {}
 
@@ -42,33 +74,73 @@ public final class KeyCounts {
         };
     }
 
-    void noteKeys(Slot slot) {
-        keys[slot.index()] = slot.size();
+    /** Database 0 and all that have ever had a key, in ascending order. */
+    public List<OfDatabase> used() {
+        return used;
     }
 
-    void publishKeys(Slot slot) {
-        publishedKeys[slot.index()] = slot.size();
+    /** The counts of a database, only for reading. */
+    public OfDatabase of(int prefix) {
+        OfDatabase[] present = byPrefix;
+        return prefix < present.length ? present[prefix] : UNUSED;
     }
 
-    /** The number of keys of a slot, without the changes of unfinished requests. */
-    public int publishedKeys(int slot) {
-        return publishedKeys[slot];
+    /** The counts of a database, for a slot that changes them. */
+    OfDatabase changing(int prefix) {
+        OfDatabase present = prefix == 0 ? first : of(prefix);
+        return present == UNUSED ? create(prefix) : present;
     }
 
-    long servedPublishedKeys() {
-        return sumOfServed(publishedKeys);
+    private synchronized OfDatabase create(int prefix) {
+        if (of(prefix) == UNUSED) {
+            OfDatabase[] next = new OfDatabase[Math.max(byPrefix.length, prefix + 1)];
+            Arrays.setAll(next, each -> each == prefix ? new OfDatabase(prefix) : of(each));
+            used = Stream.of(next).filter(each -> each != UNUSED).toList();
+            byPrefix = next; // last, so that nobody counts in a database that the list lacks
+        }
+        return of(prefix);
     }
 
-    void noteExpiring(Slot slot) {
-        expiring[slot.index()] = slot.expiring();
+    /** Counts a locked slot again after it was emptied or swapped. All its keys have the prefix 0 then. */
+    void recount(Slot slot) {
+        for (OfDatabase each : used) {
+            each.keys[slot.index()] = each == first ? slot.size() : 0;
+            each.expiring[slot.index()] = each == first ? slot.expiring() : 0;
+        }
+    }
+
+    /** @param changed has the bit {@code 1L << prefix} for each database to publish. Some databases share a bit */
+    void publishKeys(int slot, long changed) {
+        List<OfDatabase> all = used;
+        for (int i = 0; i < all.size(); i++) {
+            OfDatabase each = all.get(i);
+            if ((changed & 1L << each.prefix) != 0) {
+                each.publishedKeys[slot] = each.keys[slot];
+            }
+        }
+    }
+
+    /** Whether a slot has keys, if the changes of unfinished requests don't count. */
+    boolean hasPublishedKeys(int slot) {
+        for (OfDatabase each : used) {
+            if (each.publishedKeys[slot] > 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the locked slot has reported everything. */
     boolean knows(Slot slot) {
         int index = slot.index();
-        return holdings[index] == holdingOf(slot).ordinal()
-                && keys[index] == slot.size()
-                && expiring[index] == slot.expiring();
+        int keys = 0;
+        int expiring = 0;
+        List<OfDatabase> all = used;
+        for (int i = 0; i < all.size(); i++) {
+            keys += all.get(i).keys[index];
+            expiring += all.get(i).expiring[index];
+        }
+        return holdings[index] == holdingOf(slot).ordinal() && keys == slot.size() && expiring == slot.expiring();
     }
 
     /** The number of slots that this node holds in this way. */
@@ -85,26 +157,11 @@ public final class KeyCounts {
         return holdings[slot] == SERVED;
     }
 
-    /** The number of keys of a slot; 0 if this node does not serve it. */
-    int servedKeys(int slot) {
-        return isServed(slot) ? keys[slot] : 0;
-    }
-
     long servedKeys() {
-        return sumOfServed(keys);
+        return used.stream().mapToLong(each -> sumOfServed(each.keys)).sum();
     }
 
-    /** The number of keys with an expiry in a slot; 0 if this node does not serve it. */
-    public int servedExpiring(int slot) {
-        return isServed(slot) ? expiring[slot] : 0;
-    }
-
-    /** The number of keys with an expiry in all slots that this node serves. */
-    public long servedExpiring() {
-        return sumOfServed(expiring);
-    }
-
-    private long sumOfServed(int[] counts) {
+    long sumOfServed(int[] counts) {
         long sum = 0;
         for (int slot = 0; slot < KeySlot.SLOTS; slot++) {
             sum += holdings[slot] == SERVED ? counts[slot] : 0;
@@ -114,8 +171,10 @@ public final class KeyCounts {
 
     long allKeys() {
         long sum = 0;
-        for (int count : keys) {
-            sum += count;
+        for (OfDatabase each : used) {
+            for (int count : each.keys) {
+                sum += count;
+            }
         }
         return sum;
     }

@@ -4,11 +4,13 @@ import dev.rondo.server.datatype.DataTypes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The 16384 slots of one database of a node. Thread-safe: each slot is guarded by its own lock. */
+/**
+ * The 16384 slots of a node. In a sharded cluster they have the keys of all databases, and otherwise those of one.
+ * Thread-safe: each slot is guarded by its own lock.
+ */
 public final class Keyspace {
     private final MemoryUse memory;
     private final Slot[] byIndex = new Slot[KeySlot.SLOTS];
@@ -40,6 +42,7 @@ public final class Keyspace {
         return new Keyspace(0, types, indexes, new TrackingTable(), new MemoryUse());
     }
 
+    /** The database that owns the slots; 0 if all databases share them. */
     public int database() {
         return database;
     }
@@ -58,8 +61,20 @@ public final class Keyspace {
         return byIndex[index];
     }
 
-    public Slot slotOf(byte[] key) {
-        return byIndex[KeySlot.of(key)];
+    public Slot slotOf(byte[] name) {
+        return byIndex[KeySlot.of(name)];
+    }
+
+    /** The slot of a {@link StoredKey}. */
+    public Slot slotOfStored(byte[] key) {
+        return byIndex[StoredKey.slotOf(key)];
+    }
+
+    /** The databases that may have keys in these slots, in ascending order. */
+    public List<Database> databases() {
+        return contents.tally.used().stream()
+                .map(each -> new Database(this, database + each.prefix()))
+                .toList();
     }
 
     /** The first slot from {@code from} on that {@link Slot#mayHaveKeys}, served or not; null if there is none. */
@@ -164,30 +179,9 @@ public final class Keyspace {
         return contents.tally.servedKeys();
     }
 
-    /** Like {@link #primaryKeys}, without what unfinished transactions and scripts have changed so far. */
-    public long publishedKeys() {
-        return contents.tally.servedPublishedKeys();
-    }
-
     /** The number of keys in all slots, including replicas of slots that other nodes serve. */
     public long keysAndCopies() {
         return contents.tally.allKeys();
-    }
-
-    /** A random slot among those of {@link #primaryKeys}, weighted by its number of keys; null if there are no keys. */
-    public @Nullable Slot randomSlot(RandomGenerator random) {
-        long keys = primaryKeys();
-        if (keys == 0) {
-            return null;
-        }
-        long skip = random.nextLong(keys);
-        int last = -1;
-        for (int index = 0; index < KeySlot.SLOTS && skip >= 0; index++) {
-            int size = contents.tally.servedKeys(index);
-            last = size > 0 ? index : last;
-            skip -= size;
-        }
-        return last < 0 ? null : byIndex[last];
     }
 
     /** The account of the node. */

@@ -6,23 +6,58 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Removes a selection of keys from a slot, to bring the slot in line with the replica of another node. The keys leave
- * no tombstones. The caller must hold the slot's lock.
+ * Removes a selection of keys from a slot: those of one database, or those that the replica of another node lacks. The
+ * keys leave no tombstones. The caller must hold the slot's lock.
  */
 public final class SelectiveRemoval {
     private SelectiveRemoval() {}
 
+    /** Like {@link Slot#flush}, for one of the databases that share the slot. */
+    public static void flush(Slot slot, int database, long version, boolean told) {
+        assert slot.isLockedByMe();
+        slot.listeners().endTracking(told);
+        if (slot.tally().of(database).keys(slot.index()) == slot.size()) {
+            slot.removeAll();
+        } else {
+            slot.listeners().clearing(key -> StoredKey.databaseOf(key) == database);
+            Entry[] leaving = entriesOf(slot, database);
+            slot.deletions().noteRemoved(() -> leaving);
+            for (Entry entry : leaving) {
+                slot.takeOut(entry.key());
+            }
+        }
+        slot.deletions().noteFlush(database, version);
+    }
+
+    private static Entry[] entriesOf(Slot slot, int database) {
+        if (slot.tally().of(database).keys(slot.index()) == 0) {
+            return new Entry[0];
+        }
+        return Arrays.stream(slot.snapshot())
+                .filter(entry -> entry.prefix() == database)
+                .toArray(Entry[]::new);
+    }
+
     /** Removes the entries that were written before {@code version}, after the other side of a split was flushed. */
     public static void flushUpTo(Slot slot, long version) {
+        removeOlder(slot, slot.snapshot(), version);
+        slot.deletions().noteFlush(version);
+    }
+
+    /** The same for one database. */
+    public static void flushUpTo(Slot slot, int database, long version) {
+        removeOlder(slot, entriesOf(slot, database), version);
+        slot.deletions().noteFlush(database, version);
+    }
+
+    private static void removeOlder(Slot slot, Entry[] entries, long version) {
         assert slot.isLockedByMe();
-        Entry[] older = Arrays.stream(slot.snapshot())
-                .filter(entry -> entry.version < version)
-                .toArray(Entry[]::new);
+        Entry[] older =
+                Arrays.stream(entries).filter(entry -> entry.version < version).toArray(Entry[]::new);
         slot.deletions().noteRemoved(() -> older);
         for (Entry entry : older) {
             remove(slot, entry.key());
         }
-        slot.deletions().noteFlush(version);
         slot.listeners().doubt(); // the flush also concerns keys that are not here
     }
 

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  *       {@link #slotReservation}, {@link #size}, {@link #expiring} and those that say so.
  *   <li>The lock is held for microseconds, and never during I/O.
  *   <li>A thread that locks several slots takes them in ascending order of database and index.
+ *   <li>Keys are {@linkplain StoredKey stored keys}. In a sharded cluster, the slot has those of all databases.
  * </ul>
  *
  * <p>The slot has the lock, the ownership and the entries. Its lock also guards its {@link #position}, {@link
@@ -55,7 +56,7 @@ public final class Slot {
     private volatile Role role = Role.ABSENT;
     private boolean inSync;
     private boolean whole;
-    private boolean hasUnpublishedSize;
+    private long unpublishedSizes; // see KeyCounts.publishKeys
     private volatile @Nullable SlotReservation slotReservation; // written under the lock
     private @Nullable Runnable whenReleased; // null unless a change waits for the occupant
     private @Nullable Waitlist parked;
@@ -78,7 +79,7 @@ public final class Slot {
         this.deletions = new SlotDeletions(this, contents.deletions);
     }
 
-    /** The database of the slot; 0 in cluster mode. */
+    /** The database of the slot; 0 if all databases share it. */
     public int database() {
         return database;
     }
@@ -124,7 +125,7 @@ public final class Slot {
     public void unlock() {
         try {
             assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
-            if (hasUnpublishedSize && lock.getHoldCount() == 1 && slotReservation == null) {
+            if (unpublishedSizes != 0 && lock.getHoldCount() == 1 && slotReservation == null) {
                 publishSize();
             }
             listeners.announceTouchedQueues();
@@ -361,12 +362,22 @@ public final class Slot {
      * the only key and writes it again does not hide the slot. Requires no lock.
      */
     public boolean mayHaveKeys() {
-        return entries.size() > 0 || contents.tally.publishedKeys(index) > 0;
+        return entries.size() > 0 || contents.tally.hasPublishedKeys(index);
     }
 
-    private void noteSize() {
-        contents.tally.noteKeys(this);
-        hasUnpublishedSize = true;
+    /** The counts of all slots of the keyspace. Requires no lock. */
+    public KeyCounts tally() {
+        return contents.tally;
+    }
+
+    private void countKeys(KeyCounts.OfDatabase counts, int more) {
+        counts.keys[index] += more;
+        unpublishedSizes |= 1L << counts.prefix();
+    }
+
+    private void recount() {
+        contents.tally.recount(this);
+        unpublishedSizes = -1L;
     }
 
     /**
@@ -375,9 +386,9 @@ public final class Slot {
      */
     public void publishSize() {
         assert isLockedByMe();
-        if (hasUnpublishedSize) {
-            hasUnpublishedSize = false;
-            contents.tally.publishKeys(this);
+        if (unpublishedSizes != 0) {
+            contents.tally.publishKeys(index, unpublishedSizes);
+            unpublishedSizes = 0;
         }
     }
 
@@ -448,9 +459,10 @@ public final class Slot {
         assert isLockedByMe();
         announceMove(value);
         Entry entry = new Entry(key, hash, value);
+        KeyCounts.OfDatabase counts = contents.tally.changing(entry.prefix()); // first, because it may need memory
         views.adding(key);
         entries.add(entry);
-        noteSize();
+        countKeys(counts, 1);
         contents.keys.add(index);
         noteValue(entry, 0);
         return entry;
@@ -548,11 +560,9 @@ public final class Slot {
         }
     }
 
-    private void countExpiring(int more) {
-        if (more != 0) {
-            expiry.count(more);
-            contents.tally.noteExpiring(this);
-        }
+    private void countExpiring(Entry entry, int more) {
+        expiry.count(more);
+        contents.tally.changing(entry.prefix()).expiring[index] += more;
     }
 
     /** The account of the node. */
@@ -575,7 +585,7 @@ public final class Slot {
         keepInViews(entry);
         int more = (atMs == Entry.NO_EXPIRY ? 0 : 1) - (entry.hasExpiry() ? 1 : 0);
         if (more != 0) {
-            countExpiring(more);
+            countExpiring(entry, more);
             resizedExpiring(more * Footprint.accounted(entry));
         }
         if (atMs != Entry.NO_EXPIRY) {
@@ -604,11 +614,11 @@ public final class Slot {
         assert isLockedByMe();
         Entry removed = entries.remove(key, HashTable.hash(key));
         if (removed != null) {
-            noteSize();
+            countKeys(contents.tally.changing(removed.prefix()), -1);
             keepInViews(removed);
             resized(removed, -Footprint.accounted(removed));
             if (removed.hasExpiry()) {
-                countExpiring(-1);
+                countExpiring(removed, -1);
             }
         }
         return removed;
@@ -621,11 +631,8 @@ public final class Slot {
      */
     public void flush(long version, boolean told) {
         assert isLockedByMe();
-        if (told) {
-            listeners.forgetReaders();
-        } else {
-            listeners.untrack();
-        }
+        listeners.endTracking(told);
+        deletions.forgetAll();
         removeAll();
         deletions.noteFlush(version);
     }
@@ -663,8 +670,7 @@ public final class Slot {
     }
 
     private void noteContents() {
-        noteSize();
-        contents.tally.noteExpiring(this);
+        recount();
         if (entries.size() > 0) {
             contents.keys.add(index);
         }
@@ -689,20 +695,19 @@ public final class Slot {
         if (mayHaveReaders()) {
             listeners.untrack();
         }
+        deletions.forgetAll();
         removeAll();
     }
 
-    private void removeAll() {
-        deletions.forgetAll();
-        listeners.clearing();
+    void removeAll() {
+        listeners.clearing(key -> true);
         deletions.noteRemoved(this::snapshot);
         views.clearing(this);
         entries.clear();
-        noteSize();
         resized(-bytes);
         resizedExpiring(-expiringBytes);
-        countExpiring(-expiry.expiring());
         expiry.clear();
+        recount();
     }
 
     // ---- snapshots ----

@@ -2,6 +2,8 @@ package dev.rondo.server.keyspace;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ public final class SlotDeletions {
     private final SlotSet slotsWithTombstones;
     private @Nullable Tombstones tombstones; // null if no other node can have a copy of a deleted key
     private long flushedAt;
+    private Map<Integer, Long> flushedDatabases = Map.of();
     private @Nullable BooleanSupplier keepsRemoved; // null if nobody calls takeRemoved
     private @Nullable List<byte[]> removed; // since the last takeRemoved; null if the slot was not emptied since then
 
@@ -44,14 +47,29 @@ public final class SlotDeletions {
         flushedAt = Math.max(flushedAt, version);
     }
 
+    /** The version of the last FLUSHDB of each database that had one. The caller must not change the map. */
+    public Map<Integer, Long> flushedDatabases() {
+        return flushedDatabases;
+    }
+
+    /** Remembers that the entries of a database that were written before {@code version} were removed. */
+    void noteFlush(int database, long version) {
+        assert slot.isLockedByMe();
+        if (flushedDatabases.isEmpty()) {
+            flushedDatabases = new TreeMap<>();
+        }
+        flushedDatabases.merge(database, version, Math::max);
+    }
+
     /** The version of the last known write that deleted {@code key}; 0 if there was none. */
     public long deletedAt(byte[] key) {
-        return tombstones == null ? flushedAt : Math.max(flushedAt, tombstones.deletedAt(key));
+        long flushed = Math.max(flushedAt, flushedDatabases.getOrDefault(StoredKey.databaseOf(key), 0L));
+        return tombstones == null ? flushed : Math.max(flushed, tombstones.deletedAt(key));
     }
 
     /** Whether this slot remembers any deletion. */
     public boolean hasAny() {
-        return flushedAt != 0 || hasTombstones();
+        return flushedAt != 0 || !flushedDatabases.isEmpty() || hasTombstones();
     }
 
     /** Whether there may be deletions to forget. Without the lock, the result may be outdated. */
@@ -78,6 +96,7 @@ public final class SlotDeletions {
     public void forgetAll() {
         assert slot.isLockedByMe();
         flushedAt = 0;
+        flushedDatabases = Map.of();
         if (tombstones != null) {
             tombstones.dropAll();
         }

@@ -77,12 +77,12 @@ public final class SlotListeners {
 
     private void touched(byte[] key, @Nullable Object by, @Nullable Object changedBy) {
         if (tracked != null) {
-            tracked.changed(key, by);
+            tracked.changed(StoredKey.nameOf(key), by);
             tracked = tracked.isEmpty() ? null : tracked;
         }
         ChangeListener listener = tracking.listener();
         if (listener != null) {
-            listener.changed(key, changedBy);
+            listener.changed(StoredKey.nameOf(key), changedBy);
         }
         touchedQuietly(key);
         if (watchers != null) {
@@ -105,10 +105,10 @@ public final class SlotListeners {
         }
     }
 
-    /** Must be called before all keys are removed. The caller takes care of the clients that cache keys. */
-    void clearing() {
+    /** Must be called before the chosen keys are flushed. The caller takes care of the clients that cache keys. */
+    void clearing(Predicate<byte[]> chosen) {
         doubt();
-        tellWatchers(key -> slot.find(key) != null);
+        tellWatchers(key -> chosen.test(key) && slot.find(key) != null);
         if (queues != null) {
             queues.cleared();
         }
@@ -161,14 +161,17 @@ public final class SlotListeners {
 
     // ---- clients that cache ----
 
-    /** Remembers that a client has read a key, until the key changes or is no longer served here. */
-    public void track(byte[] key, KeyTracker tracker) {
+    /**
+     * Remembers that a client has read a key, until the key changes or is no longer served here. As in Redis, a change
+     * of the same name in another database counts too.
+     */
+    public void track(byte[] name, KeyTracker tracker) {
         assert slot.isLockedByMe();
         trackedSlots.add(slot.index());
         if (tracked == null) {
             tracked = new TrackedKeys(tracking);
         }
-        tracked.add(key, tracker);
+        tracked.add(name, tracker);
     }
 
     /** Notifies clients that changes of keys in this slot are no longer reported. */
@@ -183,9 +186,11 @@ public final class SlotListeners {
         }
     }
 
-    /** Forgets the clients that cache keys, without notifying them. */
-    void forgetReaders() {
-        if (tracked != null) {
+    /** Forgets the clients that cache keys. Notifies them, unless they are {@code told} by the caller. */
+    void endTracking(boolean told) {
+        if (!told) {
+            untrack();
+        } else if (tracked != null) {
             tracked.detached();
             tracked = null;
         }

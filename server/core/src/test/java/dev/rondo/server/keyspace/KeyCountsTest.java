@@ -21,7 +21,7 @@ class KeyCountsTest {
 
     private void assertKeys(long served, long expiring, long all) {
         assertEquals(served, keyspace.primaryKeys());
-        assertEquals(expiring, tally.servedExpiring());
+        assertEquals(expiring, new Database(keyspace, 0).primaryExpiring());
         assertEquals(all, keyspace.keysAndCopies());
     }
 
@@ -40,7 +40,7 @@ class KeyCountsTest {
         assertKeys(1, 1, 3);
         assertEquals(1, tally.slots(Holding.COMPLETE_REPLICA));
         assertEquals(1, tally.slots(Holding.SERVED));
-        assertSame(second, keyspace.randomSlot(new Random(1)));
+        assertSame(second, new Database(keyspace, 0).randomSlot(new Random(1)));
     }
 
     @Test

@@ -159,10 +159,10 @@ final class NodeAssembly {
         this.clock = ofRaft == null ? hooks.clock() : ofRaft;
         Observers observers = new Observers(clock);
 
-        Databases databases = new Databases(
-                config.get(Config.DATABASES),
-                isSharded() ? Slot.Role.ABSENT : Slot.Role.PRIMARY,
-                new DataTypes(hooks.types()));
+        DataTypes types = new DataTypes(hooks.types());
+        Databases databases = isSharded()
+                ? Databases.sharded(config.get(Config.DATABASES), types, this::allNodesKnowDatabases)
+                : new Databases(config.get(Config.DATABASES), Slot.Role.PRIMARY, types);
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
         if (config.form().hasPeers()) {
@@ -591,12 +591,16 @@ final class NodeAssembly {
                 this::slotLeft);
     }
 
+    private boolean allNodesKnowDatabases() {
+        return requireNonNull(cluster).version().allows(ClusterVersion.V3);
+    }
+
     private ClusterService clusterService(Databases databases) throws StartException {
         // The service gives roles to slots. Those of a replicated server have none, so it gets slots without keys.
         Databases placed = isSharded() ? databases : new Databases(1, Slot.Role.ABSENT, databases.types());
         Journal journal = ConfiguredCommits.usesRaft(config)
                 ? Journal.NONE
-                : storage.aofJournal(command -> node().commands().keysOf(command), history);
+                : storage.aofJournal(command -> node().commands().storedKeysOf(command), history);
         NodeIdFile idFile = NodeIdFile.open(directory.path(), config.get(Config.NODE_NAME));
         return new ClusterService(
                 address.member(idFile.id()),
@@ -606,7 +610,7 @@ final class NodeAssembly {
                 () -> config.get(Config.OUTPUT_LIMITS)
                         .of(OutputLimits.ClientClass.REPLICA)
                         .hardBytes(),
-                command -> node().commands().keysOf(command),
+                command -> node().commands().storedKeysOf(command),
                 hooks.effects().apply(replayer::apply),
                 new ClusterMessages(
                         broker,

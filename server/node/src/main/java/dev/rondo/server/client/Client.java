@@ -194,6 +194,7 @@ public final class Client implements Caller, Receiver {
         protocol = version;
     }
 
+    @Override
     public int database() {
         return database;
     }

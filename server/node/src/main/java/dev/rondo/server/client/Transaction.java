@@ -1,10 +1,12 @@
 package dev.rondo.server.client;
 
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.KeySlot;
@@ -102,6 +104,18 @@ public final class Transaction implements KeyWatcher {
         return keys;
     }
 
+    /** The stored keys that the queued commands use in a sharded cluster, if they begin in database {@code first}. */
+    public List<byte[]> storedKeys(int first, Databases databases) {
+        List<byte[]> keys = new ArrayList<>();
+        int database = first;
+        for (Queued queued : queue) {
+            Long selected = queued.spec.is(Flag.SELECTS_DATABASE) ? Arguments.longOrNull(queued.arguments[1]) : null;
+            database = selected != null && databases.isSelectable(selected) ? selected.intValue() : database;
+            keys.addAll(queued.spec.storedKeys(database, queued.arguments, databases::isSelectable));
+        }
+        return keys;
+    }
+
     /** The slots of the {@link #keys}, each once, in the same order. */
     public List<Integer> slots() {
         return keys().stream().map(KeySlot::of).distinct().toList();
@@ -162,7 +176,7 @@ public final class Transaction implements KeyWatcher {
         unwatch();
     }
 
-    /** Watches a key. Its slot must be locked. */
+    /** Watches a stored key. Its slot must be locked. */
     public void watch(Slot slot, byte[] key, long nowMs) {
         Entry entry = slot.find(key);
         if (watched.putIfAbsent(new Watched(slot, new Key(key)), entry != null && entry.isExpired(nowMs)) == null) {
@@ -213,6 +227,7 @@ public final class Transaction implements KeyWatcher {
         return watched.keySet().stream().map(Watched::slot).distinct().toList();
     }
 
+    /** The stored keys that the client watches. */
     public List<byte[]> watchedKeys() {
         return Stream.concat(watched.keySet().stream().map(Watched::key), versions.keySet().stream())
                 .map(Key::bytes)

@@ -17,6 +17,7 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.config.Directive.Kind;
 import dev.rondo.server.config.Directive.Trait;
+import dev.rondo.server.keyspace.StoredKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,8 +92,9 @@ public final class Config {
 
     /** Runs per second of periodic tasks, such as expiry. */
     public static final Directive<Integer> HZ = add(live("hz", 10, integerWithin(1, 500)));
-    /** The number of databases without a cluster. */
-    public static final Directive<Integer> DATABASES = add(atStart("databases", 16, integer(1, 1024)));
+    /** The number of databases that clients can select. */
+    public static final Directive<Integer> DATABASES =
+            add(atStart("databases", 16, integer(1, StoredKey.MAX_DATABASES)));
 
     // ---- clients ----
 

@@ -20,14 +20,21 @@ final class CommandFilter {
         this.commands = commands;
     }
 
-    /** Why the console does not send a request, as a sentence; null if it does. */
-    @Nullable String refusal(byte[][] request) {
+    /**
+     * Why the console does not send a request, as a sentence; null if it does.
+     *
+     * @param isInGroup whether other requests share the connection, so that SELECT has a use
+     */
+    @Nullable String refusal(byte[][] request, boolean isInGroup) {
         CommandSpec spec = commands.named(request);
         if (LinkHeaders.isHeader(request)) { // on a link, a node would believe it
             return "Only the gateway of a node may send this.";
         }
         if (spec == null) {
             return null; // the node says so
+        }
+        if (isInGroup && spec.is(Flag.SELECTS_DATABASE)) {
+            return null;
         }
         String shown = spec.fullName().replace('|', ' ').toUpperCase(Locale.ROOT);
         if (spec.is(Flag.ENDLESS_REPLY)) {

@@ -246,7 +246,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             throws RefusedException {
         List<byte[][]> requests = requests(request);
         for (byte[][] each : requests) {
-            String refusal = console.refusals().refusal(each);
+            String refusal = console.refusals().refusal(each, requests.size() > 1);
             if (refusal != null) {
                 throw new RefusedException(HttpResponseStatus.UNPROCESSABLE_ENTITY, refusal);
             }

@@ -5,6 +5,7 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.KeyWait;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.KeyWaiter;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -31,16 +32,16 @@ final class BlockedClient implements KeyWaiter, Blocked {
     private final KeyWaits home;
     private final DeferredCommand late;
     private final Client client;
-    private final Keyspace keyspace;
+    private final Database database;
     private final KeyWait wait;
     private final AtomicBoolean over = new AtomicBoolean();
     private @Nullable Future<?> alarm; // confined to the client's event loop
 
-    BlockedClient(KeyWaits home, DeferredCommand late, Keyspace keyspace, KeyWait wait) {
+    BlockedClient(KeyWaits home, DeferredCommand late, Database database, KeyWait wait) {
         this.home = home;
         this.late = late;
         this.client = Client.of(late.caller());
-        this.keyspace = keyspace;
+        this.database = database;
         this.wait = wait;
     }
 
@@ -58,7 +59,11 @@ final class BlockedClient implements KeyWaiter, Blocked {
     }
 
     Keyspace keyspace() {
-        return keyspace;
+        return database.keyspace();
+    }
+
+    Database database() {
+        return database;
     }
 
     CommandSpec spec() {
@@ -110,10 +115,10 @@ final class BlockedClient implements KeyWaiter, Blocked {
         }
         client.blocked(null);
         for (byte[] key : wait.keys()) {
-            Slot slot = keyspace.slotOf(key);
+            Slot slot = keyspace().slotOf(key);
             slot.lock();
             try {
-                slot.listeners().leave(key, this);
+                slot.listeners().leave(database.keyOf(key), this);
             } finally {
                 slot.unlock();
             }

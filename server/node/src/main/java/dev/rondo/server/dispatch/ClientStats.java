@@ -52,7 +52,7 @@ public record ClientStats(
     private static void addKeys(Blocked wait, Set<Awaited> keys, Set<Awaited> keysOnDeletion) {
         if (wait instanceof BlockedClient client) {
             for (byte[] name : client.keyWait().keys()) {
-                Awaited key = new Awaited(client.keyspace().database(), new Key(name));
+                Awaited key = new Awaited(client.database().number(), new Key(name));
                 keys.add(key);
                 if (client.waitsForDeletion()) {
                     keysOnDeletion.add(key);

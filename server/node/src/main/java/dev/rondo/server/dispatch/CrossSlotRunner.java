@@ -19,8 +19,8 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,7 +89,8 @@ final class CrossSlotRunner {
         if (!admission.isServed(client, SlotUse.ofGroup(true, false), first)) {
             reply.error(node.ownership().refusal(first, client));
         } else if (admission.admitGrowth(client, spec, spec.is(Flag.DENYOOM), reply) == Verdict.RUNS) {
-            begin(transactions, new Request(client, spec, arguments, spec.runsOn(), List.of(keys)), reply);
+            List<byte[]> stored = spec.storedKeys(client.database(), arguments, node.databases()::isSelectable);
+            begin(transactions, new Request(client, spec, arguments, spec.runsOn(), stored), reply);
         }
         return true;
     }
@@ -131,7 +132,7 @@ final class CrossSlotRunner {
         if (transactions == null || transaction.isBroken() || !isSuitable(transaction)) {
             return false;
         }
-        List<byte[]> keys = new ArrayList<>(transaction.keys());
+        List<byte[]> keys = transaction.storedKeys(client.database(), node.databases());
         boolean isUsual = isForWatches
                 ? forAnyKeys == null && !isForOneSlot(client, keys, true) // it gets CROSSSLOT or MOVED
                 : transaction.watchedVersions().isEmpty() && isForOneSlot(client, keys, transactions.mayBegin());
@@ -150,9 +151,9 @@ final class CrossSlotRunner {
         if (keys.isEmpty()) {
             return true;
         }
-        int first = KeySlot.of(keys.get(0));
+        int first = StoredKey.slotOf(keys.get(0));
         SlotUse use = SlotUse.ofGroup(client.transaction().writes(), false);
-        return keys.stream().allMatch(key -> KeySlot.of(key) == first)
+        return keys.stream().allMatch(key -> StoredKey.slotOf(key) == first)
                 && (!mayBegin || admission.isServed(client, use, first));
     }
 
@@ -175,7 +176,7 @@ final class CrossSlotRunner {
     }
 
     private static boolean isFenced(Client client, Key key) {
-        return client.fence().error(KeySlot.of(key.bytes())) != null;
+        return client.fence().error(StoredKey.slotOf(key.bytes())) != null;
     }
 
     // ---- a request ----
@@ -186,6 +187,7 @@ final class CrossSlotRunner {
         final CommandSpec spec;
         final byte[][] arguments;
         final CommandSpec.RunsOn runsOn;
+        private final int database;
         private final Set<Key> keys;
         private final boolean isWatching;
         private volatile Map<Key, Long> versions = Map.of(); // of the keys, once they are copied
@@ -196,6 +198,7 @@ final class CrossSlotRunner {
             this.spec = spec;
             this.arguments = arguments;
             this.runsOn = runsOn;
+            this.database = client.database();
             this.keys = keys.stream().map(Key::new).collect(Collectors.toCollection(LinkedHashSet::new));
             this.isWatching = spec.is(TransactionRole.WATCH)
                     || isExec() && !client.transaction().watchedVersions().isEmpty();
@@ -262,6 +265,7 @@ final class CrossSlotRunner {
         void refuse(String error, ReplyWriter reply) {
             if (isExec()) {
                 client.transaction().close();
+                client.database(database); // a SELECT may have run on the copies
             }
             reply.error(error);
         }
@@ -324,11 +328,12 @@ final class CrossSlotRunner {
             if (isTouched) {
                 reply.nullArray();
             } else if (request.isExec()) {
-                runner.runQueued(request.client, reply, queued -> run(copies, queued.spec(), queued.arguments()));
+                runner.runQueued(
+                        request.client, reply, queued -> run(request, copies, queued.spec(), queued.arguments()));
             } else if (request.spec.is(TransactionRole.WATCH)) {
                 watch(request, copies, reply);
             } else {
-                run(copies, request.spec, request.arguments);
+                run(request, copies, request.spec, request.arguments);
             }
         } finally {
             all.unlock();
@@ -351,7 +356,7 @@ final class CrossSlotRunner {
 
     /** A number that changes with every write to the key, and when the key expires. */
     private long version(Request request, Keyspace copies, Key key) {
-        Entry entry = copies.slotOf(key.bytes()).find(key.bytes());
+        Entry entry = copies.slotOfStored(key.bytes()).find(key.bytes());
         long version = requireNonNull(request.versions.get(key));
         return entry != null && entry.isExpired(node.databases().expiryTimeMs(execution.nowMs())) ? -version : version;
     }
@@ -374,14 +379,25 @@ final class CrossSlotRunner {
                 .anyMatch(watch -> version(request, copies, watch.getKey()) != watch.getValue());
     }
 
-    private void run(Keyspace copies, CommandSpec spec, byte[][] arguments) {
+    private void run(Request request, Keyspace copies, CommandSpec spec, byte[][] arguments) {
         byte[][] keys = spec.hasKeys() ? spec.keys(arguments) : null;
         locks.clear();
         if (keys != null) {
             locks.add(copies, keys, null);
         }
         call.keyspace(copies); // an earlier command may be SELECT
+        if (!isCopied(
+                request.keys, call, spec, arguments)) { // the user has lost the right to SELECT since it was queued
+            execution.refuse(call.reply(), "ERR The transaction has not reserved this key in the selected database");
+            return;
+        }
         call.locked(locks.only(), locks.count() == 0 ? copies.slots().get(0) : locks.first());
         execution.run(spec, arguments, System.nanoTime());
+    }
+
+    /** Whether all keys that a command would use in the selected database are among the copied ones. */
+    static boolean isCopied(Set<Key> copied, Call call, CommandSpec spec, byte[][] arguments) {
+        return spec.storedKeys(call.database().number(), arguments, call.databases()::isSelectable).stream()
+                .allMatch(key -> copied.contains(new Key(key)));
     }
 }

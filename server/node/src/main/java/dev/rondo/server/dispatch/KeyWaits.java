@@ -17,6 +17,7 @@ import dev.rondo.server.keyspace.ServingOrder;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SlotReservation;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,11 +82,11 @@ final class KeyWaits {
     /** Blocks the client of the present call. The slots of all its keys are locked. */
     void block(KeyWait wait) {
         Client client = Client.of(call);
-        BlockedClient blocked = new BlockedClient(this, call.deferReply(), call.keyspace(), wait);
+        BlockedClient blocked = new BlockedClient(this, call.deferReply(), call.database(), wait);
         client.connection().block(blocked::leave);
         client.blocked(blocked);
         for (byte[] key : wait.keys()) {
-            call.slotOf(key).listeners().join(key, blocked);
+            call.slotOf(key).listeners().join(call.stored(key), blocked);
         }
         if (wait.timeoutMs() > 0) {
             blocked.alarm(client.connection()
@@ -310,7 +311,7 @@ final class KeyWaits {
     private void takeOrRefuse(BlockedClient blocked, byte[] key, long nowMs) {
         try {
             checkAgain(blocked, nowMs);
-            blocked.keyWait().taker().take(call, key);
+            blocked.keyWait().taker().take(call, StoredKey.nameOf(key));
         } catch (CommandException e) {
             reply.reset();
             reply.error(e.getMessage());

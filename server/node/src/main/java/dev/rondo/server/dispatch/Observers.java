@@ -149,7 +149,7 @@ public final class Observers {
         Client client = Client.orNull(call);
         if (monitors.isPresent() && client != null && !spec.is(Flag.ADMIN)) {
             String origin = inScript ? "lua" : client.originAddress();
-            int database = inScript ? call.keyspace().database() : client.database();
+            int database = inScript ? call.database().number() : client.database();
             try {
                 monitors.show(clock.nowMicros(), database, origin, spec.redacted(arguments));
             } catch (RuntimeException | Error e) {

@@ -7,7 +7,9 @@ import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
@@ -48,7 +50,13 @@ public final class Replayer {
      * @param nowMs time at which the primary ran the command
      * @return false if the command failed, for example because the replica does not have the key yet
      */
-    public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
+    public boolean apply(Slot slot, long version, long nowMs, byte[][] effect) {
+        int database = DatabaseEffects.databaseOf(effect);
+        if (DatabaseEffects.isFlush(effect)) {
+            SelectiveRemoval.flush(slot, database, version, false);
+            return true;
+        }
+        byte[][] command = DatabaseEffects.commandOf(effect);
         Tools own = tools.get();
         CommandSpec spec = own.commands.named(command);
         if (spec == null) {
@@ -59,6 +67,7 @@ public final class Replayer {
         reply.clearError();
         Call call = own.call;
         call.beginApplying(slot, version, reply, nowMs);
+        call.use(slot.database() + database);
         call.command(spec, command);
         try {
             spec.body().run(call);

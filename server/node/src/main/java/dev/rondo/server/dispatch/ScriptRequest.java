@@ -1,6 +1,7 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.server.client.Client;
+import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandSpec.ScriptArgument;
 import dev.rondo.server.commit.CommitLedger;
@@ -12,7 +13,6 @@ import dev.rondo.server.scripting.Script;
 import dev.rondo.server.scripting.ScriptCache;
 import dev.rondo.server.scripting.ScriptException;
 import dev.rondo.server.scripting.ScriptFlag;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -96,9 +96,9 @@ public final class ScriptRequest implements LaneTask {
         return copies == null ? databases.get(client.database()) : copies.keyspace;
     }
 
-    /** Whether the request may use these keys. If it runs on copies, it has only the keys that it has named. */
-    boolean mayUse(byte[][] keys) {
-        return copies == null || Arrays.stream(keys).allMatch(key -> copies.keys.contains(new Key(key)));
+    /** Whether the request may use the keys of a command. If it runs on copies, it has only those that it has named. */
+    boolean mayUse(Call call, CommandSpec command, byte[][] words) {
+        return copies == null || CrossSlotRunner.isCopied(copies.keys, call, command, words);
     }
 
     /** Returns the script that the request names by digest or text; null if the cache does not have it. */

@@ -376,7 +376,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
                         runner.execute(spec, command, reply);
                         return null;
                     }
-                } else if (!request.mayUse(keys)) {
+                } else if (!runner.mayUse(request, spec, command)) {
                     return NOT_NAMED;
                 } else {
                     locks.clear();

@@ -601,6 +601,10 @@ public final class ScriptRunner {
         return node.commitMode().refusesWrite(slot);
     }
 
+    boolean mayUse(ScriptRequest request, CommandSpec spec, byte[][] arguments) {
+        return request.mayUse(call, spec, arguments);
+    }
+
     void addSlots(SlotLocks to, byte[][] keys, CommandSpec spec, byte[][] arguments) {
         transactions.addSlots(to, call.keyspace(), keys, spec, arguments);
     }

@@ -334,8 +334,8 @@ final class TransactionRunner {
     }
 
     /**
-     * Returns the database with this number; null if there is none. In a cluster this is always null, because a cluster
-     * refuses all commands that name a database.
+     * Returns the database with this number; null if there is none. In a cluster this is always null, because all
+     * databases share their slots.
      */
     private @Nullable Keyspace database(byte[] text) {
         Long number = Arguments.longOrNull(text);
@@ -345,7 +345,7 @@ final class TransactionRunner {
         return databases.get(number.intValue());
     }
 
-    /** Returns a slot of database 0 that is being handed over; null if there is none. All slots are locked. */
+    /** Returns a slot that is being handed over; null if there is none. All slots are locked. */
     private @Nullable Slot parkedSlot() {
         for (int i = 0; i < KeySlot.SLOTS; i++) {
             Slot slot = databases.get(0).slot(i);

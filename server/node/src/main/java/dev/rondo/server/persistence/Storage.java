@@ -163,7 +163,7 @@ public final class Storage {
     /**
      * Creates the journal that keeps the slots of a cluster node on disk.
      *
-     * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
+     * @param keysOf returns the stored keys of an effect; none for a command on the whole slot
      */
     public Journal aofJournal(UnaryOperator<byte[][]> keysOf, SlotHistory history) {
         return new AofJournal(aof, databases.get(0), keysOf, history);

@@ -106,7 +106,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
      * @param firstStreamId this node's incarnation, which is larger than all stream ids of its earlier incarnations
      * @param limitBytes maximum number of bytes that may wait for one peer; above it, the peer's slots are synced again
      * @param table supplies the newest slot table
-     * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
+     * @param keysOf returns the stored keys of an effect; none for a command on the whole slot
      */
     public Replication(
             ReplicationSettings settings,

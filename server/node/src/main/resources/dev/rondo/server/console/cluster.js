@@ -69,7 +69,7 @@ function tell(text, key = text) {
 const topics = {
   info(of, reply) {
     of.info = Object.fromEntries(reply.split('\r\n').map((line) => line.split(/:(.*)/).slice(0, 2)));
-    of.keys = Number(/keys=(\d+)/.exec(of.info.db0)?.[1] ?? 0);
+    of.keys = [...reply.matchAll(/^db\d+:keys=(\d+)/gm)].reduce((sum, [, keys]) => sum + Number(keys), 0);
   },
 
   /** Rate and 99th percentile since the last reply. Histograms count from the start of the node. */

@@ -2,7 +2,7 @@
 
 import { sorted } from './cluster.js';
 import { count, duration, element, find, many, size } from './dom.js';
-import { ReplyError, ask, bytesOf, pairs, send, shown } from './resp.js';
+import { ReplyError, askIn, bytesOf, pairs, sendIn, shown } from './resp.js';
 
 const KEYS_ON_PAGE = 50;
 const KEYS_IN_STEP = 1000;
@@ -15,13 +15,13 @@ const expiry = (ms) => (ms < 0 ? 'never' : `in ${duration(ms)}`);
 // ---- the search ----
 
 /** The keys of all nodes, one node after the other. */
-async function* scan(pattern, type) {
+async function* scan(database, pattern, type) {
   for (const { name, primarySlots } of sorted()) {
     if (primarySlots === 0) continue;
     let cursor = '0';
     do {
       const words = ['SCAN', cursor, 'MATCH', bytesOf(pattern), 'COUNT', KEYS_IN_STEP, ...(type ? ['TYPE', type] : [])];
-      const [next, keys] = await ask(name, ...words);
+      const [next, keys] = await askIn(database, name, ...words);
       cursor = next;
       yield { name, keys };
     } while (cursor !== '0');
@@ -42,7 +42,7 @@ async function more(of) {
       if (value) of.waiting.push(...value.keys.map((key) => ({ key, node: value.name })));
     }
     const page = of.waiting.splice(0, KEYS_ON_PAGE).sort((a, b) => (a.key < b.key ? -1 : 1));
-    const rows = await describe(page);
+    const rows = await describe(of.database, page);
     if (of !== search) return;
     find('key-list').append(...rows);
     of.shown += page.length;
@@ -55,16 +55,17 @@ async function more(of) {
 }
 
 /** Rows for keys. Type, expiry and memory of the keys of one node come with one request. */
-async function describe(page) {
+async function describe(database, page) {
   const rows = new Map();
   for (const node of new Set(page.map((each) => each.node))) {
     const keys = page.filter((each) => each.node === node).map(({ key }) => key);
-    const facts = await send(node, ...keys.flatMap((key) => [['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key]]));
+    const requests = keys.flatMap((key) => [['TYPE', key], ['PTTL', key], ['MEMORY', 'USAGE', key]]);
+    const facts = await sendIn(database, node, ...requests);
     keys.forEach((key, index) => {
       const [type, ttl, bytes] = facts.slice(index * 3, index * 3 + 3)
         .map((fact) => (fact instanceof ReplyError ? null : fact));
       const button = element('button', { class: 'key' }, shown(key));
-      button.addEventListener('click', () => open(node, key, button));
+      button.addEventListener('click', () => open(database, node, key, button));
       rows.set(key, element('tr', {}, element('th', { scope: 'row' }, button), element('td', {}, type ?? '–'),
         element('td', { class: 'number' }, ttl === null ? '–' : expiry(ttl)),
         element('td', { class: 'number' }, bytes === null ? '–' : size(bytes))));
@@ -126,11 +127,11 @@ const types = {
   },
 };
 
-async function open(node, key, button) {
+async function open(database, node, key, button) {
   document.querySelector('.key[aria-current]')?.removeAttribute('aria-current');
   button.setAttribute('aria-current', 'true');
   const place = find('value');
-  const request = (command, ...words) => ask(node, command, key, ...words);
+  const request = (command, ...words) => askIn(database, node, command, key, ...words);
   try {
     const name = await request('TYPE');
     const type = types[name];
@@ -171,7 +172,8 @@ async function open(node, key, button) {
 
 function begin() {
   const form = find('search');
-  search = { scan: scan(form.pattern.value || '*', form.type.value), waiting: [], shown: 0 };
+  const database = Number(form.database.value);
+  search = { database, scan: scan(database, form.pattern.value || '*', form.type.value), waiting: [], shown: 0 };
   find('key-list').replaceChildren();
   more(search);
 }

@@ -151,11 +151,22 @@ export async function send(node, ...requests) {
   return answers;
 }
 
+/** Like send(), in a database. Throws if it can't be selected. */
+export async function sendIn(database, node, ...requests) {
+  if (!database) return send(node, ...requests);
+  const answers = await send(node, ['SELECT', database], ...requests);
+  if (answers[0] instanceof ReplyError) throw answers[0];
+  return answers.slice(1);
+}
+
 /** Sends one request. If the node names another one for it, sends it there. Throws if the reply is an error. */
-export async function ask(node, ...words) {
+export const ask = (node, ...words) => askIn(0, node, ...words);
+
+/** Like ask(), in a database. Only for reads, because the request runs in database 0 if SELECT fails. */
+export async function askIn(database, node, ...words) {
   let target = node;
   for (let tries = 0; tries < 5; tries++) {
-    const [reply] = await send(target, words);
+    const [reply] = await sendIn(database, target, words);
     const moved = reply instanceof ReplyError && /^MOVED \d+ (\S+)/.exec(reply.message);
     if (!moved) {
       if (reply instanceof ReplyError) throw reply;

@@ -9,6 +9,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import java.util.List;
 
 /** Keeps a second copy of a node's slots from the journal alone. So it detects changes that bypass the journal. */
@@ -38,6 +39,10 @@ public final class JournalReader implements Journal {
             SelectiveRemoval.flushUpTo(copy, flushedUpTo);
         }
         for (byte[] key : keys) {
+            if (StoredKey.isWildcard(key)) {
+                SelectiveRemoval.flushUpTo(
+                        copy, StoredKey.databaseOf(key), slot.deletions().deletedAt(key));
+            }
             copy.remove(key, 0);
             Entry entry = slot.find(key);
             if (entry != null) {

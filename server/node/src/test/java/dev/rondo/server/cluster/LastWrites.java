@@ -2,8 +2,10 @@ package dev.rondo.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.resp.Ascii;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +35,7 @@ public final class LastWrites {
 
     private final Map<String, Last> lasts = new HashMap<>();
     private final Last flush = new Last();
+    private final Map<Integer, Long> flushedDatabases = new HashMap<>();
 
     /** Records a transaction that one side has run. */
     public void note(List<byte[][]> commands, Map<String, String> before, Slot slot) {
@@ -44,6 +47,9 @@ public final class LastWrites {
         Set<String> keys = new HashSet<>(before.keySet());
         keys.addAll(after.keySet());
         for (byte[][] command : commands) {
+            if (DatabaseEffects.isFlush(command)) {
+                flushedDatabases.merge(DatabaseEffects.databaseOf(command), version, Math::max);
+            }
             for (byte[] key : SimulatedCommands.keysOf(command)) {
                 if (slot.find(key) == null
                         && slot.deletions().deletedAt(key) == version) { // even if the transaction wrote it
@@ -71,12 +77,14 @@ public final class LastWrites {
                 .forEach(key -> assertTrue(lasts.containsKey(key), () -> key + " was never written, " + where));
         lasts.forEach((key, last) -> {
             String value = contents.getOrDefault(key, ABSENT);
-            boolean flushed = flush.version >= last.version && value.equals(ABSENT);
-            boolean right = flush.version <= last.version && last.values.contains(value);
+            int database = StoredKey.databaseOf(Ascii.bytes(key));
+            long flushedAt = Math.max(flush.version, flushedDatabases.getOrDefault(database, 0L));
+            boolean flushed = flushedAt >= last.version && value.equals(ABSENT);
+            boolean right = flushedAt <= last.version && last.values.contains(value);
             assertTrue(
                     flushed || right,
                     () -> key + " is " + value + ", not one of " + last.values + " at " + last.version + ", flushed at "
-                            + flush.version + ", " + where);
+                            + flushedAt + ", " + where);
         });
     }
 }

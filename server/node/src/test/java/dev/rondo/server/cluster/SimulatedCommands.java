@@ -1,13 +1,16 @@
 package dev.rondo.server.cluster;
 
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.ReplicaCondition;
 import dev.rondo.server.commit.ReplicaCondition.State;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,11 +25,29 @@ import org.jspecify.annotations.Nullable;
  * becomes visible.
  */
 public final class SimulatedCommands {
-    private static final int KEYS = 12;
+    private static final int KEYS = 6;
+    private static final int DATABASES = 2;
 
     private SimulatedCommands() {}
 
-    public static byte[][] keysOf(byte[][] command) {
+    /** The stored keys of an effect. */
+    public static byte[][] keysOf(byte[][] effect) {
+        int database = DatabaseEffects.databaseOf(effect);
+        byte[][] command = DatabaseEffects.commandOf(effect);
+        return switch (name(command)) {
+            case "FLUSHDB" -> new byte[][] {StoredKey.wildcard(database)};
+            case "MOVE" ->
+                new byte[][] {
+                    StoredKey.of(database, command[1]), StoredKey.of((int) Ascii.toLong(command[2]), command[1])
+                };
+            default ->
+                Arrays.stream(namesOf(command))
+                        .map(name -> StoredKey.of(database, name))
+                        .toArray(byte[][]::new);
+        };
+    }
+
+    private static byte[][] namesOf(byte[][] command) {
         return switch (name(command)) {
             case "SET", "APPEND", "EXPIRE", "DELIFEQ" -> new byte[][] {command[1]};
             case "RENAME" -> new byte[][] {command[1], command[2]};
@@ -43,14 +64,16 @@ public final class SimulatedCommands {
         if (!name(command).equals("DEL") || slot.deletions().mayOthersHaveMore()) {
             return command;
         }
-        List<byte[]> effect = new ArrayList<>(List.of(command[0]));
-        for (int i = 1; i < command.length; i++) {
-            byte[] key = command[i];
-            if (slot.find(key) != null && effect.stream().noneMatch(other -> Arrays.equals(other, key))) {
-                effect.add(key);
+        List<byte[]> effect = new ArrayList<>(List.of(Ascii.bytes("DEL")));
+        for (byte[] key : keysOf(command)) {
+            byte[] name = StoredKey.nameOf(key);
+            if (slot.find(key) != null && effect.stream().noneMatch(other -> Arrays.equals(other, name))) {
+                effect.add(name);
             }
         }
-        return effect.size() == 1 ? null : effect.toArray(new byte[0][]);
+        return effect.size() == 1
+                ? null
+                : DatabaseEffects.of(DatabaseEffects.databaseOf(command), effect.toArray(new byte[0][]));
     }
 
     /** Runs a command and commits it. The effect is the command itself. */
@@ -77,7 +100,18 @@ public final class SimulatedCommands {
     }
 
     /** Runs a command. Returns false if it fails. */
-    public static boolean run(Slot slot, long version, byte[][] command) {
+    public static boolean run(Slot slot, long version, byte[][] effect) {
+        if (DatabaseEffects.isFlush(effect)) {
+            SelectiveRemoval.flush(slot, DatabaseEffects.databaseOf(effect), version, false);
+            return true;
+        }
+        byte[][] command = DatabaseEffects.commandOf(effect).clone();
+        byte[][] keys = keysOf(effect);
+        System.arraycopy(keys, 0, command, 1, keys.length);
+        return runOnStoredKeys(slot, version, command);
+    }
+
+    private static boolean runOnStoredKeys(Slot slot, long version, byte[][] command) {
         switch (name(command)) {
             case "SET-OR-FAIL" -> { // fails on every copy
                 if (!slot.isPrimary()) {
@@ -106,7 +140,7 @@ public final class SimulatedCommands {
                     slot.listeners().touched(command[1]);
                 }
             }
-            case "RENAME" -> {
+            case "RENAME", "MOVE" -> {
                 Entry source = slot.find(command[1]);
                 if (source != null) {
                     slot.remove(command[1], version);
@@ -154,7 +188,7 @@ public final class SimulatedCommands {
     }
 
     private static String name(byte[][] command) {
-        return Ascii.string(command[0]);
+        return DatabaseEffects.nameOf(command);
     }
 
     private static String text(Entry entry) {
@@ -166,7 +200,15 @@ public final class SimulatedCommands {
         List<byte[][]> commands = new ArrayList<>();
         int count = random.nextInt(4) == 0 ? 2 + random.nextInt(2) : 1;
         for (int i = 0; i < count; i++) {
-            commands.add(drawOne(random, unique));
+            int database = random.nextInt(DATABASES);
+            commands.add(
+                    switch (random.nextInt(120)) {
+                        case 0 -> command("FLUSH");
+                        case 1, 2 -> DatabaseEffects.flush(database);
+                        case 3, 4, 5, 6 ->
+                            DatabaseEffects.of(database, command("MOVE", key(random), "" + (database + 1) % DATABASES));
+                        default -> DatabaseEffects.of(database, drawOne(random, unique));
+                    });
         }
         return commands;
     }
@@ -177,7 +219,7 @@ public final class SimulatedCommands {
             case 0 -> command("RENAME", key, key(random));
             case 1 -> command("DEL", key);
             case 2 -> command("DEL", key, key(random), key(random));
-            case 3 -> random.nextInt(8) == 0 ? command("FLUSH") : command("EXPIRE", key, "" + (1L << 40) + unique);
+            case 3 -> command("EXPIRE", key, "" + (1L << 40) + unique);
             case 4, 5, 6 -> command("SET", key, "v" + unique + "x".repeat(length(random)));
             default -> command("APPEND", key, "," + unique);
         };

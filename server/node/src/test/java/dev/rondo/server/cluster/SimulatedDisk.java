@@ -31,7 +31,7 @@ public final class SimulatedDisk implements AofJournal.Target {
     public long append(AofUnit unit) {
         List<AofCommand> commands = new ArrayList<>();
         for (int i = 0; i < unit.size(); i++) {
-            commands.add(new AofCommand(units.size(), 0, unit.command(i), unit.version(i)));
+            commands.add(new AofCommand(units.size(), unit.database(i), unit.command(i), unit.version(i)));
         }
         AofUnit.Note note = Objects.requireNonNull(unit.note());
         SlotAnnotation copy =

@@ -28,7 +28,7 @@ final class ChaosClient implements AutoCloseable {
     ChaosClient(ChaosCluster cluster, Port port, int timeoutMs, SplittableRandom random) {
         this.cluster = cluster;
         this.timeoutMs = timeoutMs;
-        this.connections = new Connections(cluster, port, timeoutMs, random);
+        this.connections = new Connections(cluster, port, 0, timeoutMs, random);
     }
 
     /** Sends one command about one key. */

@@ -20,15 +20,17 @@ import org.jspecify.annotations.Nullable;
 public final class Connections implements AutoCloseable {
     private final ChaosCluster cluster;
     private final Port port;
+    private final int database;
     private final int timeoutMs;
     private final SplittableRandom random;
     private final int[] placeOfSlot = new int[KeySlot.SLOTS];
     private final Map<Integer, RespConnection> open = new HashMap<>();
 
     /** Opens no connection yet. */
-    public Connections(ChaosCluster cluster, Port port, int timeoutMs, SplittableRandom random) {
+    public Connections(ChaosCluster cluster, Port port, int database, int timeoutMs, SplittableRandom random) {
         this.cluster = cluster;
         this.port = port;
+        this.database = database;
         this.timeoutMs = timeoutMs;
         this.random = random;
         Arrays.fill(placeOfSlot, -1);
@@ -66,9 +68,23 @@ public final class Connections implements AutoCloseable {
     /** Returns the connection to a node, or null if none can be opened. */
     public @Nullable RespConnection to(int place) {
         try {
-            return open.computeIfAbsent(place, absent -> cluster.connect(place, port, timeoutMs));
+            return open.computeIfAbsent(place, this::connect);
         } catch (UncheckedIOException | IllegalStateException e) {
             return null;
+        }
+    }
+
+    private RespConnection connect(int place) {
+        RespConnection connection = cluster.connect(place, port, timeoutMs);
+        try {
+            if (database != 0
+                    && connection.command("SELECT", Integer.toString(database)).isError()) {
+                throw new IllegalStateException("node " + place + " refuses database " + database);
+            }
+            return connection;
+        } catch (RuntimeException e) {
+            connection.close();
+            throw e;
         }
     }
 

@@ -18,6 +18,9 @@ final class Context implements AutoCloseable {
     /** Few slots are used, so that clients soon know their nodes. */
     private static final int TAGS = 128;
 
+    /** The scenarios use the same slots in so many databases. */
+    private static final int DATABASES = 3;
+
     final ChaosCluster cluster;
     final Port port;
     /** Whether a request may have keys of several slots. */
@@ -25,12 +28,14 @@ final class Context implements AutoCloseable {
 
     final SplittableRandom random;
     private final String prefix;
+    private final int database;
     private final List<Connections> all = new ArrayList<>();
     private long names;
 
     Context(ScenarioKind kind, Port port, ChaosCluster cluster, boolean isCrossSlot, SplittableRandom random) {
         this.cluster = cluster;
         this.port = port;
+        this.database = (kind.ordinal() + port.ordinal()) % DATABASES;
         this.isCrossSlot = isCrossSlot;
         this.random = random;
         this.prefix = (kind + ":" + port + ":").toLowerCase(Locale.ROOT);
@@ -42,7 +47,7 @@ final class Context implements AutoCloseable {
     }
 
     Connections connect(Port to, int timeoutMs) {
-        Connections connections = new Connections(cluster, to, timeoutMs, random.split());
+        Connections connections = new Connections(cluster, to, database, timeoutMs, random.split());
         all.add(connections);
         return connections;
     }

@@ -47,12 +47,9 @@ class RedirectionIT {
     }
 
     @Test
-    void aClusterUsesNoDatabaseButTheFirst() {
+    void aClusterSelectsDatabasesButDoesNotSwapThem() {
         try (RespConnection primary = cluster.primaryOf("hello").connect()) {
-            assertEquals(Reply.error("ERR SELECT is not allowed in cluster mode"), primary.command("SELECT", "1"));
-            assertEquals(
-                    Reply.error("ERR Copying to another database is not allowed in cluster mode"),
-                    primary.command("COPY", "hello", "{hello}2", "DB", "1"));
+            assertEquals(Reply.status("OK"), primary.command("SELECT", "1"));
             primary.command("MULTI");
             primary.command("SWAPDB", "0", "1");
             assertEquals(

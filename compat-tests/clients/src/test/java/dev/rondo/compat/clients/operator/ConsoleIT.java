@@ -179,6 +179,12 @@ class ConsoleIT {
         assertValue("my:set", "set, 1 member,", "red");
         assertValue("my:zset", "sorted set", "Grace 1.5");
         assertValue("my:stream", "stream, 1 entry,", "7-1 level: high");
+
+        run("MOVE", "my:hash", "2");
+        browser.value("document.querySelector('[name=database]').value = '2'");
+        push("Search");
+        browser.await("//*[@id='found']", "1 key");
+        assertValue("my:hash", "name Ada");
     }
 
     private static void assertValue(String key, String... texts) {

@@ -134,10 +134,7 @@ public final class Import {
         Contents contents = new Contents();
         read(path, contents);
         try (KeyCopier copier = new KeyCopier(target, replaces)) {
-            if (copier.isCluster() && !Set.of(0).containsAll(contents.databases)) {
-                throw new IOException("the file has keys in the databases " + contents.databases
-                        + ", and a cluster has only database 0");
-            }
+            contents.databases.forEach(copier::checkDatabase);
             read(path, copier);
             copier.finish();
             print(copier, out);

@@ -4,7 +4,9 @@ import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     private final Remote target;
     private final boolean replaces;
     private final boolean isCluster;
+    private final Map<Integer, UnifiedJedis> clients = new HashMap<>(); // a file can return to a database often
     private int database;
     private UnifiedJedis client;
     private AbstractPipeline pipeline;
@@ -52,7 +55,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         this.target = target;
         this.replaces = replaces;
         this.isCluster = target.isCluster();
-        this.client = isCluster ? target.cluster() : target.server(0);
+        this.client = clientOf(0);
         this.pipeline = client.pipelined();
     }
 
@@ -61,8 +64,27 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         return (System.nanoTime() - startNs) / 1e9;
     }
 
-    boolean isCluster() {
-        return isCluster;
+    private UnifiedJedis clientOf(int number) {
+        return clients.computeIfAbsent(number, this::connect);
+    }
+
+    private UnifiedJedis connect(int number) {
+        if (number != 0) {
+            checkDatabase(number);
+        }
+        return isCluster ? target.cluster(number) : target.server(number);
+    }
+
+    /**
+     * Fails with the reason if the target has no such database. A cluster client would only say that it finds no node.
+     */
+    void checkDatabase(int number) {
+        try (UnifiedJedis probe = target.server(number)) {
+            probe.info("cluster");
+        } catch (JedisDataException e) {
+            throw new JedisDataException(
+                    "there are keys in database " + number + ", and the target says: " + e.getMessage());
+        }
     }
 
     @Override
@@ -88,18 +110,10 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
             return;
         }
         finish();
+        client = clientOf(number);
         database = number;
-        if (!isCluster) {
-            close();
-            client = target.server(number);
-            pipeline = client.pipelined();
-        }
-    }
-
-    private void checkDatabase() {
-        if (isCluster && database != 0) {
-            throw new JedisDataException("a key is in database " + database + ", and a cluster has only database 0");
-        }
+        pipeline.close();
+        pipeline = client.pipelined();
     }
 
     @Override
@@ -118,13 +132,11 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
      * @param payload the value, as DUMP returns it
      */
     void restore(byte[] key, long expireAtMs, byte[] payload) {
-        checkDatabase();
         long atMs = Math.max(0, expireAtMs);
         send(new Sent(key, atMs, payload, pipeline.restore(key, atMs, payload, parameters())));
     }
 
     void remove(byte[] key) {
-        checkDatabase();
         send(new Sent(key, 0, null, pipeline.del(key)));
     }
 
@@ -231,6 +243,6 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     @Override
     public void close() {
         pipeline.close();
-        client.close();
+        clients.values().forEach(UnifiedJedis::close);
     }
 }

@@ -49,7 +49,7 @@ final class LiveImport implements AutoCloseable {
         this.source = source;
         this.target = target;
         this.keysOf = keysOf;
-        this.cluster = source.isCluster() ? source.cluster() : null;
+        this.cluster = source.isCluster() ? source.cluster(0) : null;
         this.addresses = cluster == null ? Set.of(source.address()) : owners(cluster);
         if (addresses.isEmpty()) {
             throw new IOException("no node of the source serves any slots");

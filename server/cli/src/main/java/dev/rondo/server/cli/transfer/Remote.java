@@ -104,10 +104,11 @@ record Remote(HostAndPort address, @Nullable String user, @Nullable String passw
                 .build();
     }
 
-    RedisClusterClient cluster() {
+    /** Connects to one database of a cluster. */
+    RedisClusterClient cluster(int database) {
         return RedisClusterClient.builder()
                 .nodes(Set.of(address))
-                .clientConfig(config().build())
+                .clientConfig(config().database(database).build())
                 .build();
     }
 

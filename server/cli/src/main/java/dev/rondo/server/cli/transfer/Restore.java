@@ -9,6 +9,7 @@ import dev.rondo.server.backup.store.StoredBackup;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.types.BuiltIns;
@@ -163,10 +164,12 @@ public final class Restore {
         private final Slot scale = Keyspace.ofSlots(BuiltIns.TYPES, 0).slot(0);
         private final long nowMs = System.currentTimeMillis();
         private int lastDatabase;
+        private int prefix; // all prefixes have the same size
 
         @Override
         public void database(int number) {
             lastDatabase = Math.max(lastDatabase, number);
+            prefix = Math.min(number, 1);
         }
 
         @Override
@@ -177,7 +180,7 @@ public final class Restore {
             scale.lock();
             try {
                 scale.clear();
-                scale.add(key, value);
+                scale.add(StoredKey.of(prefix, key), value);
             } finally {
                 scale.unlock(); // packs the value
             }

@@ -11,7 +11,6 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
@@ -158,7 +157,7 @@ public final class SnapshotSessions {
                 cluster != null && cluster.commonCut() != null,
                 served,
                 held,
-                config.form() == Form.SHARDED ? 1 : databases.count(),
+                databases.allowsOthers() ? databases.count() : 1,
                 databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum(),
                 Math.max(0, roomBytes),
                 node.get().commandStats().sum(shard -> shard.evicted));

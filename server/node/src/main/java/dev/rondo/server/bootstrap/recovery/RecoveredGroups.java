@@ -60,7 +60,7 @@ final class RecoveredGroups {
     }
 
     private void startEmpty() {
-        databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+        databases = Databases.sharded(1, BuiltIns.TYPES, () -> true);
         replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
     }
 

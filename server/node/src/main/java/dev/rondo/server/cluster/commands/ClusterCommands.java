@@ -272,12 +272,12 @@ public final class ClusterCommands {
     private void countKeysInSlot(Call call) {
         Slot slot = slotArgument(call);
         if (!call.mayWait()) { // a transaction has locks already, and must take no further one
-            call.reply().integer(isShown(call, slot) ? slot.size() : 0);
+            call.reply().integer(isShown(call, slot) ? call.database().size(slot) : 0);
             return;
         }
         slot.lock();
         try {
-            call.reply().integer(isShown(call, slot) ? slot.size() : 0);
+            call.reply().integer(isShown(call, slot) ? call.database().size(slot) : 0);
         } finally {
             slot.unlock();
         }
@@ -292,9 +292,9 @@ public final class ClusterCommands {
         List<byte[]> keys = new ArrayList<>();
         slot.lock();
         try {
-            boolean over = !isShown(call, slot);
+            boolean over = !isShown(call, slot) || call.database().size(slot) == 0;
             for (long cursor = 0; !over && keys.size() < most; over = cursor == 0) {
-                cursor = slot.scan(cursor, entry -> keys.add(entry.key()));
+                cursor = slot.scan(cursor, call.database().filter(entry -> keys.add(entry.name())));
             }
         } finally {
             slot.unlock();

@@ -20,6 +20,7 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.replication.verify.ReplicaDigest;
 import dev.rondo.server.resp.Ascii;
@@ -286,7 +287,9 @@ public final class RondoCommands {
         List<ReplicaDigest.OfEntry> entries = service().replication().digestEntries((int) slot);
         call.reply().map(entries.size());
         for (ReplicaDigest.OfEntry entry : entries) {
-            call.reply().bulk(entry.key());
+            int database = StoredKey.databaseOf(entry.key());
+            String name = Ascii.string(StoredKey.nameOf(entry.key()));
+            call.reply().bulk(Ascii.bytes(database == 0 ? name : name + " in database " + database));
             call.reply()
                     .bulk("version " + entry.version() + ", expiry " + entry.expireAtMs() + ", digest "
                             + Long.toHexString(entry.digest()));

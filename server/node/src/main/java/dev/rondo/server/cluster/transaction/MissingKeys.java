@@ -54,7 +54,7 @@ final class MissingKeys {
         while (bytes > MAX_BYTES) {
             Key oldest = watches.keySet().iterator().next();
             bytes -= oldest.bytes().length + WATCH_BYTES;
-            Slot slot = keyspace.slotOf(oldest.bytes());
+            Slot slot = keyspace.slotOfStored(oldest.bytes());
             slot.lock();
             try {
                 slot.listeners().unwatch(oldest.bytes(), watches.remove(oldest));

@@ -4,10 +4,10 @@ import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Condition;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.EffectApplier;
-import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,8 +58,8 @@ final class SlotCommitter {
         try {
             for (byte[][] command : commands) {
                 if (!effects.apply(slot, version, nowMs, command)) {
-                    throw new IllegalStateException(
-                            "slot " + slot.index() + ": " + Ascii.string(command[0]) + " of a transaction fails");
+                    throw new IllegalStateException("slot " + slot.index() + ": " + DatabaseEffects.nameOf(command)
+                            + " of a transaction fails");
                 }
                 changes.of(slot).add(command);
             }

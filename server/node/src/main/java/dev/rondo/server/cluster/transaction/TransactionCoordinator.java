@@ -8,9 +8,9 @@ import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.SlotTransactions.Work;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -140,7 +140,7 @@ final class TransactionCoordinator {
         step(attempt, () -> {
             for (Key key : work.keys()) {
                 attempt.missing
-                        .computeIfAbsent(groups.of(KeySlot.of(key.bytes())), any -> new ArrayList<>())
+                        .computeIfAbsent(groups.of(StoredKey.slotOf(key.bytes())), any -> new ArrayList<>())
                         .add(key.bytes());
             }
             ask(attempt);
@@ -150,7 +150,7 @@ final class TransactionCoordinator {
     /** The first slot of the request that this node serves, or any other one that it serves; -1 if there is none. */
     private int home(Set<Key> keys) {
         for (Key key : keys) {
-            Slot slot = keyspace.slotOf(key.bytes());
+            Slot slot = keyspace.slotOfStored(key.bytes());
             if (slot.isPrimary()) {
                 return slot.index();
             }
@@ -220,7 +220,7 @@ final class TransactionCoordinator {
         free(
                 attempt.id,
                 attempt.work.keys().stream()
-                        .map(key -> KeySlot.of(key.bytes()))
+                        .map(key -> StoredKey.slotOf(key.bytes()))
                         .distinct()
                         .toList());
     }

@@ -103,12 +103,12 @@ final class TransactionParticipant {
 
     /** Reserves all slots of a request together, or none. A request can come twice. */
     void reserve(NodeId coordinator, TransactionMessage.Reserve request) {
-        int group = groups.of(keyspace.slotOf(request.keys().get(0)).index());
+        int group = groups.of(keyspace.slotOfStored(request.keys().get(0)).index());
         if (waiting.contains(new Waiting(request.id(), group)) || released.contains(request.id())) {
             return;
         }
         SlotLocks locks = new SlotLocks();
-        locks.add(keyspace, request.keys().toArray(new byte[0][]), null);
+        request.keys().forEach(key -> locks.add(keyspace.slotOfStored(key)));
         TransactionMessage.Refusal refusal = null;
         List<Reservation> reservations = new ArrayList<>();
         List<KeySnapshot> copies = List.of();
@@ -187,7 +187,7 @@ final class TransactionParticipant {
         List<KeySnapshot> copies = new ArrayList<>();
         long bytes = 0;
         for (byte[] key : request.keys()) {
-            Entry entry = keyspace.slotOf(key).find(key);
+            Entry entry = keyspace.slotOfStored(key).find(key);
             if (entry != null) {
                 bytes += Footprint.of(entry);
                 if (bytes > Transactions.MAX_BYTES) {
@@ -195,7 +195,7 @@ final class TransactionParticipant {
                 }
                 copies.add(KeySnapshot.of(entry));
             } else if (request.isWatching()) {
-                copies.add(KeySnapshot.ofMissing(key, missing.versionOf(keyspace.slotOf(key), key)));
+                copies.add(KeySnapshot.ofMissing(key, missing.versionOf(keyspace.slotOfStored(key), key)));
             }
         }
         return copies;

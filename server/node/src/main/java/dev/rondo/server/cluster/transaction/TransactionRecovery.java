@@ -1,8 +1,8 @@
 package dev.rondo.server.cluster.transaction;
 
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.EffectApplier;
-import dev.rondo.server.resp.Ascii;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ public final class TransactionRecovery {
         for (byte[][] command : transaction.effects.commands()) {
             if (!applier.apply(slot, version, nowMs, command)) {
                 throw new IllegalStateException(
-                        "slot " + slot.index() + ": " + Ascii.string(command[0]) + " of a transaction fails");
+                        "slot " + slot.index() + ": " + DatabaseEffects.nameOf(command) + " of a transaction fails");
             }
         }
         completed.add(transaction.id);

@@ -1,11 +1,13 @@
 package dev.rondo.server.cluster.transaction;
 
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotObserver;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
@@ -72,7 +74,7 @@ final class WorkingSet {
     }
 
     private void add(KeySnapshot copy) {
-        Slot slot = keyspace.slotOf(copy.key());
+        Slot slot = keyspace.slotOfStored(copy.key());
         slot.lock();
         try {
             Entry entry = slot.add(copy.key(), DumpPayload.parse(copy.payload(), keyspace.types()));
@@ -113,9 +115,10 @@ final class WorkingSet {
     private static byte[][] effect(Slot slot, byte[] key) {
         Entry entry = slot.find(key);
         if (entry == null) {
-            return new byte[][] {DEL, key};
+            return DatabaseEffects.of(StoredKey.databaseOf(key), DEL, StoredKey.nameOf(key));
         }
         byte[] expiry = Ascii.decimal(entry.hasExpiry() ? entry.expireAtMs() : 0);
-        return new byte[][] {RESTORE, key, expiry, DumpPayload.of(entry.value()), REPLACE, ABSTTL};
+        return DatabaseEffects.of(
+                entry.prefix(), RESTORE, entry.name(), expiry, DumpPayload.of(entry.value()), REPLACE, ABSTTL);
     }
 }

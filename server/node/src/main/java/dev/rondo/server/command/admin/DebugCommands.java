@@ -18,6 +18,7 @@ import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.LruLfuClock;
@@ -136,11 +137,10 @@ public final class DebugCommands {
 
     private static void digest(Call call) {
         DebugDigest digest = new DebugDigest();
-        for (Keyspace keyspace : call.databases().existing()) {
-            if (keyspace.primaryKeys() > 0) {
-                digest.database(keyspace.database());
-                call.servedSlots()
-                        .each(keyspace, slot -> slot.forEach(entry -> digest.add(DebugDigest.ofEntry(entry))));
+        for (Database database : call.databases().used()) {
+            if (database.primaryKeys() > 0) {
+                digest.database(database.number());
+                call.servedSlots().eachEntry(database, entry -> digest.add(DebugDigest.ofEntry(entry)));
             }
         }
         call.reply().simple(digest.hex());

@@ -40,7 +40,7 @@ final class DebugDigest implements ValueDigest {
     /** The fingerprint of a key and its value. */
     static DebugDigest ofEntry(Entry entry) {
         DebugDigest digest = new DebugDigest();
-        digest.mix(entry.key());
+        digest.mix(entry.name());
         digest.value(entry);
         return digest;
     }

@@ -14,6 +14,7 @@ import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.encoding.ScoreText;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Keyspace;
@@ -215,8 +216,8 @@ public final class MemoryCommands {
                 .number("aof.buffer", 0)
                 .number("lua.caches", 0)
                 .number("functions.caches", 0);
-        for (Keyspace keyspace : call.databases().existing()) {
-            database(keyspace, fields);
+        for (Database each : call.databases().used()) {
+            database(each, fields);
         }
         fields.number("overhead.total", stats.overhead())
                 .number("keys.count", keys)
@@ -239,10 +240,10 @@ public final class MemoryCommands {
     }
 
     /** Expiries take no memory of their own, since they are stored in the entries. */
-    private static void database(Keyspace keyspace, Fields fields) {
-        long keys = keyspace.primaryKeys();
+    private static void database(Database database, Fields fields) {
+        long keys = database.primaryKeys();
         if (keys > 0) {
-            fields.reply.bulk("db." + keyspace.database());
+            fields.reply.bulk("db." + database.number());
             fields.reply.map(2);
             new Fields(fields.reply)
                     .number("overhead.hashtable.main", Footprint.ofEntries(keys))

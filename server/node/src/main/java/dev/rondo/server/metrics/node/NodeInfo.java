@@ -10,8 +10,8 @@ import dev.rondo.server.dispatch.ClientStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.EvictionRules;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.TrackingTable;
 import dev.rondo.server.metrics.Info;
@@ -441,13 +441,13 @@ public final class NodeInfo {
     }
 
     private void keyspace(InfoText text) {
-        for (Keyspace keyspace : node.get().databases().existing()) {
-            long keys = keyspace.primaryKeys();
+        for (Database database : node.get().databases().used()) {
+            long keys = database.primaryKeys();
             if (keys > 0) {
                 KeyspaceStats stats =
-                        KeyspaceStats.of(keyspace, node.get().clock().nowMs());
+                        KeyspaceStats.of(database, node.get().clock().nowMs());
                 text.field(
-                        "db" + keyspace.database(),
+                        "db" + database.number(),
                         "keys=" + keys + ",expires=" + stats.expires() + ",avg_ttl=" + stats.meanTtlMs());
             }
         }

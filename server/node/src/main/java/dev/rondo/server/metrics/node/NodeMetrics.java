@@ -9,7 +9,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.ClientStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
-import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Version;
@@ -139,8 +139,8 @@ public final class NodeMetrics {
 
     private void keys(Metrics metrics) {
         metrics.gauges("rondo_keys", "Keys that this node serves", values -> {
-                    for (Keyspace keyspace : node.databases().existing()) {
-                        values.add(keyspace.primaryKeys(), "database", Integer.toString(keyspace.database()));
+                    for (Database database : node.databases().used()) {
+                        values.add(database.primaryKeys(), "database", Integer.toString(database.number()));
                     }
                 })
                 .counter("rondo_keyspace_hits", "Keys that were read and found", sum(shard -> shard.hits))

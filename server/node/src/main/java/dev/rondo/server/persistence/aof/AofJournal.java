@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.aof;
 
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
@@ -9,6 +10,7 @@ import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.persistence.aof.file.AofUnit;
 import dev.rondo.server.persistence.aof.file.SlotAnnotation;
 import dev.rondo.server.persistence.snapshot.BaseListener;
@@ -16,9 +18,12 @@ import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +97,7 @@ public final class AofJournal implements Journal, BaseListener {
     /**
      * Writes to an AOF.
      *
-     * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
+     * @param keysOf returns the stored keys of an effect; none for a command on the whole slot
      */
     public AofJournal(Target log, Keyspace keyspace, UnaryOperator<byte[][]> keysOf, SlotHistory history) {
         this.log = log;
@@ -157,9 +162,7 @@ public final class AofJournal implements Journal, BaseListener {
         List<byte[]> inBase = Objects.requireNonNull(halfDone[slot.index()]);
         halfDone[slot.index()] = null;
         Changed unit = new Changed(note(slot, 0));
-        if (!inBase.isEmpty()) {
-            unit.delete(NOBODY_DELETED, inBase);
-        }
+        unit.delete(NOBODY_DELETED, inBase);
         addStates(
                 unit,
                 slot,
@@ -210,14 +213,18 @@ public final class AofJournal implements Journal, BaseListener {
         return keys;
     }
 
-    /** Replaces the commands that remove all keys of the slot. */
+    /** Replaces the commands that remove all keys of the slot, or those of one database. */
     private AofUnit withKeys(Effects effects, List<byte[]> removed, SlotAnnotation note) {
         Changed unit = new Changed(note);
         for (int i = 0; i < effects.size(); i++) {
             byte[][] command = effects.command(i);
-            if (keysOf.apply(command).length > 0) {
+            if (DatabaseEffects.isFlush(command)) {
+                unit.delete(
+                        effects.version(i),
+                        byDatabase(removed).getOrDefault(DatabaseEffects.databaseOf(command), List.of()));
+            } else if (keysOf.apply(command).length > 0) {
                 unit.add(effects.version(i), command);
-            } else if (!removed.isEmpty()) {
+            } else {
                 unit.delete(effects.version(i), removed);
             }
         }
@@ -231,21 +238,28 @@ public final class AofJournal implements Journal, BaseListener {
             return;
         }
         Changed unit = new Changed(note(slot, 0)); // at time 0, so that no key expires in a replay
-        if (removed != null && !removed.isEmpty()) {
-            unit.delete(Math.max(NOBODY_DELETED, flushedUpTo), removed);
+        if (removed != null) {
+            byDatabase(removed).forEach((database, itsKeys) -> {
+                long flushedAt = slot.deletions().flushedDatabases().getOrDefault(database, NOBODY_DELETED);
+                unit.delete(Math.max(flushedAt, flushedUpTo), itsKeys);
+            });
         }
         addStates(unit, slot, keys);
         log.append(unit);
+    }
+
+    private static Map<Integer, List<byte[]>> byDatabase(List<byte[]> keys) {
+        return keys.stream().collect(Collectors.groupingBy(StoredKey::databaseOf, TreeMap::new, Collectors.toList()));
     }
 
     /** Adds the present state of some keys. */
     private static void addStates(Changed unit, Slot slot, List<byte[]> keys) {
         for (byte[] key : keys) {
             Entry entry = slot.find(key);
-            if (entry == null) {
+            if (entry != null) {
+                unit.add(entry.version(), DatabaseEffects.of(entry.prefix(), commandFor(StoredKey.nameOf(key), entry)));
+            } else if (!StoredKey.isWildcard(key)) { // the keys of a flush are among the removed ones
                 unit.delete(Math.max(NOBODY_DELETED, slot.deletions().deletedAt(key)), List.of(key));
-            } else {
-                unit.add(entry.version(), commandFor(key, entry));
             }
         }
     }
@@ -365,12 +379,12 @@ public final class AofJournal implements Journal, BaseListener {
 
         @Override
         public int database(int index) {
-            return 0;
+            return DatabaseEffects.databaseOf(effects.command(index));
         }
 
         @Override
         public byte[][] command(int index) {
-            return effects.command(index);
+            return DatabaseEffects.commandOf(effects.command(index));
         }
 
         @Override
@@ -396,10 +410,12 @@ public final class AofJournal implements Journal, BaseListener {
         }
 
         void delete(long version, List<byte[]> keys) {
-            List<byte[]> command = new ArrayList<>(keys.size() + 1);
-            command.add(DEL);
-            command.addAll(keys);
-            add(version, command.toArray(byte[][]::new));
+            byDatabase(keys).forEach((database, itsKeys) -> {
+                List<byte[]> command = new ArrayList<>(itsKeys.size() + 1);
+                command.add(DEL);
+                itsKeys.forEach(key -> command.add(StoredKey.nameOf(key)));
+                add(version, DatabaseEffects.of(database, command.toArray(byte[][]::new)));
+            });
         }
 
         @Override
@@ -414,12 +430,12 @@ public final class AofJournal implements Journal, BaseListener {
 
         @Override
         public int database(int index) {
-            return 0;
+            return DatabaseEffects.databaseOf(commands.get(index));
         }
 
         @Override
         public byte[][] command(int index) {
-            return commands.get(index);
+            return DatabaseEffects.commandOf(commands.get(index));
         }
 
         @Override

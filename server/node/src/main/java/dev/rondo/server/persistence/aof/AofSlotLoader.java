@@ -1,9 +1,11 @@
 package dev.rondo.server.persistence.aof;
 
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.aof.file.SlotAnnotation;
 import dev.rondo.server.persistence.snapshot.LoadException;
@@ -105,7 +107,11 @@ public final class AofSlotLoader implements LoadedContent {
         try {
             for (AofCommand each : commands) {
                 long version = each.version() == 0 ? present.version() : each.version();
-                if (!replay.apply(slot, version, present.nowMs(), each.arguments())) {
+                if (each.database() >= StoredKey.MAX_DATABASES) {
+                    throw new IOException("at offset " + each.offset() + " the log uses database " + each.database());
+                }
+                byte[][] effect = DatabaseEffects.of(each.database(), each.arguments());
+                if (!replay.apply(slot, version, present.nowMs(), effect)) {
                     log.error(
                             "{} at offset {} of the log fails; slot {} will be compared with other copies",
                             Ascii.string(each.arguments()[0]),

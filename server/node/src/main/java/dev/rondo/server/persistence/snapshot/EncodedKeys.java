@@ -28,16 +28,16 @@ final class EncodedKeys {
         static Copy of(Slot slot, Entry entry) {
             Object value = entry.value();
             if (StringValue.isString(value)) {
-                return new ValueCopy(entry.key(), entry.expireAtMs(), StringValue.copy(value), entry.version());
+                return new ValueCopy(entry.name(), entry.expireAtMs(), StringValue.copy(value), entry.version());
             }
             if (value instanceof Value collection && isLarge(collection)) {
-                FrozenMembers<?> members = FrozenMembers.of(entry.key(), entry.expireAtMs(), collection);
+                FrozenMembers<?> members = FrozenMembers.of(entry.name(), entry.expireAtMs(), collection);
                 return members == null // the copy of a list or stream shares its nodes
-                        ? new ValueCopy(entry.key(), entry.expireAtMs(), collection.copy(), entry.version())
+                        ? new ValueCopy(entry.name(), entry.expireAtMs(), collection.copy(), entry.version())
                         : new LargeCopy(slot, collection, members, entry.version());
             }
             RdbWriter bytes = RdbWriter.uncompressed();
-            int rdbVersion = bytes.writeKey(entry.key(), entry.expireAtMs(), value);
+            int rdbVersion = bytes.writeKey(entry.name(), entry.expireAtMs(), value);
             return new EncodedCopy(bytes.toByteArray(), rdbVersion, entry.version());
         }
 
@@ -115,12 +115,12 @@ final class EncodedKeys {
 
     /** Adds an entry. The caller passes its value, because {@link Entry#value} may make a copy each time. */
     void add(Entry entry, Object value) {
-        add(keys.writeKey(entry.key(), entry.expireAtMs(), value), entry.version());
+        add(keys.writeKey(entry.name(), entry.expireAtMs(), value), entry.version());
     }
 
     /** Adds an entry with a {@linkplain Entry#isPackedString packed string}, and copies neither key nor value first. */
     void addPackedString(Entry entry) {
-        add(keys.writeStringKey(entry.array(), Entry.KEY_START, entry.keyEnd(), entry.expireAtMs()), entry.version());
+        add(keys.writeStringKey(entry.array(), entry.nameStart(), entry.keyEnd(), entry.expireAtMs()), entry.version());
     }
 
     /** Adds a copy and releases it. Moves a long one to the file in parts. Returns its size in bytes. */

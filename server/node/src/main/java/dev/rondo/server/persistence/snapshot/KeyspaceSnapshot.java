@@ -1,6 +1,7 @@
 package dev.rondo.server.persistence.snapshot;
 
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
@@ -53,7 +54,7 @@ final class KeyspaceSnapshot {
         return take(databases, hasVersions, Keyspace::slots, then);
     }
 
-    /** As the other method, for the slots that {@code choice} returns for each locked database. */
+    /** As the other method, for the slots that {@code choice} returns for each locked keyspace. */
     static KeyspaceSnapshot take(
             Databases databases, boolean hasVersions, Function<Keyspace, List<Slot>> choice, Runnable then) {
         KeyspaceSnapshot snapshot = new KeyspaceSnapshot(hasVersions);
@@ -62,7 +63,7 @@ final class KeyspaceSnapshot {
             all.forEach(locks::addAll);
             locks.lock();
             try {
-                all.forEach(each -> snapshot.add(each.database(), choice.apply(each)));
+                all.forEach(each -> snapshot.add(choice.apply(each)));
                 then.run();
             } catch (RuntimeException | Error e) {
                 snapshot.drop();
@@ -74,27 +75,35 @@ final class KeyspaceSnapshot {
         return snapshot;
     }
 
-    /** Takes the snapshot of some locked slots of a database, with the versions of the keys. */
-    static KeyspaceSnapshot ofLocked(int database, List<Slot> locked) {
+    /** Takes the snapshot of some locked slots of a keyspace, with the versions of the keys. */
+    static KeyspaceSnapshot ofLocked(List<Slot> locked) {
         KeyspaceSnapshot snapshot = new KeyspaceSnapshot(true);
-        snapshot.add(database, locked);
+        snapshot.add(locked);
         return snapshot;
     }
 
-    private void add(int database, List<Slot> all) {
+    /** Adds each database that has keys in some slots of one keyspace. */
+    private void add(List<Slot> all) {
+        if (!all.isEmpty()) {
+            Slot any = all.get(0);
+            any.tally().used().forEach(counts -> add(any.database() + counts.prefix(), counts, all));
+        }
+    }
+
+    private void add(int database, KeyCounts.OfDatabase counts, List<Slot> all) {
         long keys = 0;
         long expiring = 0;
         List<@Nullable SlotSnapshot> slots = new ArrayList<>();
         Queue<EncodedKeys.Copy> copies = new ConcurrentLinkedQueue<>();
         for (Slot slot : all) {
-            if (slot.size() > 0) { // an empty slot had nothing, whatever it gets later
+            if (counts.keys(slot.index()) > 0) { // an empty slot had nothing, whatever it gets later
                 Consumer<EncodedKeys.Copy> queue = copy -> {
                     copiedBytes.addAndGet(copy.ownBytes());
                     copies.add(copy);
                 };
-                slots.add(new SlotSnapshot(slot, queue, copiedBytes::addAndGet));
-                keys += slot.size();
-                expiring += slot.expiring();
+                slots.add(new SlotSnapshot(slot, counts.prefix(), queue, copiedBytes::addAndGet));
+                keys += counts.keys(slot.index());
+                expiring += counts.expiring(slot.index());
             }
         }
         databases.add(new DatabaseSnapshot(database, keys, expiring, slots, copies));

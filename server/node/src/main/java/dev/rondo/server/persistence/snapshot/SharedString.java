@@ -28,7 +28,7 @@ final class SharedString implements EncodedKeys.Copy, CopyOnWriteView {
         this.entry = entry;
         this.string = string;
         this.view = string.view();
-        this.key = entry.key();
+        this.key = entry.name();
         this.expireAtMs = entry.expireAtMs();
         this.version = entry.version();
         home.attach(this);

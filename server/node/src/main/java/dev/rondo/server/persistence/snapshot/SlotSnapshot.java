@@ -7,6 +7,7 @@ import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.CopyOnWriteView;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -14,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one slot at the start of a snapshot. A key that changes is copied before the change. All other keys are
- * read from the slot when the snapshot gets there.
+ * The keys that one database has in one slot at the start of a snapshot. A key that changes is copied before the
+ * change. All other keys are read from the slot when the snapshot gets there.
  *
  * <p>The methods of {@link CopyOnWriteView} are called under the slot's lock, by any thread. {@link #write} is called
  * once, by the thread that writes the snapshot. All fields except {@code home} are guarded by the slot's lock, until
@@ -42,6 +43,7 @@ final class SlotSnapshot implements CopyOnWriteView {
     /** What a key takes in a {@link KeySet} besides its own bytes, roughly. */
     private static final int SETTLED_KEY_BYTES = 40;
 
+    private final int prefix;
     private final int keys;
     private final LongConsumer kept;
     private final Consumer<EncodedKeys.Copy> copies;
@@ -58,15 +60,21 @@ final class SlotSnapshot implements CopyOnWriteView {
     /**
      * Keeps the present state of a locked slot.
      *
+     * @param prefix the {@link Entry#prefix} of the keys
      * @param copies receives keys before they change. Called under the slot's lock, so it must not block
      * @param kept receives each change of the memory that this snapshot keeps besides the copies. Must not block
      */
-    SlotSnapshot(Slot home, Consumer<EncodedKeys.Copy> copies, LongConsumer kept) {
+    SlotSnapshot(Slot home, int prefix, Consumer<EncodedKeys.Copy> copies, LongConsumer kept) {
         this.kept = kept;
         this.copies = copies;
-        this.keys = home.size();
+        this.prefix = prefix;
+        this.keys = keysIn(home);
         this.home = home;
         home.attach(this);
+    }
+
+    private int keysIn(Slot slot) {
+        return slot.tally().of(prefix).keys(slot.index());
     }
 
     /** The number of keys at the start. */
@@ -96,7 +104,7 @@ final class SlotSnapshot implements CopyOnWriteView {
     @Override
     public void adding(byte[] key) {
         int hash = HashTable.hash(key);
-        if (!isWritten(hash)) {
+        if (StoredKey.databaseOf(key) == prefix && !isWritten(hash)) {
             settle(key, hash);
         }
     }
@@ -119,13 +127,16 @@ final class SlotSnapshot implements CopyOnWriteView {
     @Override
     public void clearing(Entry[] all) {
         cleared = all;
-        keep(home.bytes());
+        keep(all.length == 0 ? 0 : Math.round((double) home.bytes() * keysIn(home) / all.length)); // its share
         detach();
     }
 
     @Override
     public boolean has(Entry entry) {
-        return isOutOfMemory || isWritten(entry.hash()) || settled != null && settled.contains(entry);
+        return isOutOfMemory
+                || entry.prefix() != prefix
+                || isWritten(entry.hash())
+                || settled != null && settled.contains(entry);
     }
 
     /** Whether the scan has passed the keys with this hash. So no entry needs a mark. */

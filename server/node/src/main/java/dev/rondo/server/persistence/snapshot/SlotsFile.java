@@ -25,7 +25,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An RDB file with the keys of some slots of database 0 at one moment, and with the sequence number, last version and
+ * An RDB file with the keys of some slots at one moment, and with the sequence number, last version and
  * notes of each slot. The checkpoints of the commit mode raft are such files. Thread-safe.
  */
 public final class SlotsFile {
@@ -101,7 +101,7 @@ public final class SlotsFile {
                         .append('\n');
                 notes.add(slot.metadata());
             }
-            return KeyspaceSnapshot.ofLocked(0, slots);
+            return KeyspaceSnapshot.ofLocked(slots);
         } finally {
             locks.unlock();
         }

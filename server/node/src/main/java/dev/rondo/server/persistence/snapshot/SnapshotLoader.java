@@ -1,9 +1,9 @@
 package dev.rondo.server.persistence.snapshot;
 
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -36,7 +36,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     static final String VERSIONS = "rondo-versions";
     public static final String LIBRARIES = "rondo-libraries";
 
-    private record Item(Keyspace keyspace, byte[] key, Object value, long expireAtMs, long version) {}
+    private record Item(Database database, byte[] key, Object value, long expireAtMs, long version) {}
 
     private final Databases databases;
     private final boolean keepsExpired;
@@ -53,7 +53,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     });
     private final Semaphore free = new Semaphore(MAX_WAITING);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    private Keyspace keyspace;
+    private Database database;
     private List<Item> batch = new ArrayList<>(BATCH_KEYS);
 
     /**
@@ -66,7 +66,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
         this.keepsExpired = keepsExpired;
         this.databases = databases;
         this.nowMs = nowMs;
-        this.keyspace = databases.get(0);
+        this.database = new Database(databases.get(0), 0);
     }
 
     /** The code of the function libraries. */
@@ -107,11 +107,11 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
 
     @Override
     public void database(int number) throws RdbFormatException {
-        if (number >= databases.count()) {
+        if (number >= databases.capacity()) {
             throw new RdbFormatException("keys of database " + number + ", but the directive databases allows only "
                     + databases.count() + " databases");
         }
-        keyspace = databases.get(number);
+        database = new Database(databases.get(number), number);
     }
 
     @Override
@@ -121,7 +121,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
             expired.incrementAndGet();
             return;
         }
-        batch.add(new Item(keyspace, key, value, expireAtMs, version));
+        batch.add(new Item(database, key, value, expireAtMs, version));
         if (batch.size() == BATCH_KEYS) {
             submit();
         }
@@ -179,13 +179,14 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
         if (item.value instanceof Value collection) {
             collection.fit(databases.limits());
         }
-        Slot slot = item.keyspace.slotOf(item.key);
+        Slot slot = item.database.keyspace().slotOf(item.key);
+        byte[] key = item.database.keyOf(item.key);
         slot.lock();
         try {
-            if (slot.find(item.key) != null) {
+            if (slot.find(key) != null) {
                 throw new RdbFormatException("a key that occurs twice");
             }
-            Entry entry = slot.add(item.key, item.value);
+            Entry entry = slot.add(key, item.value);
             databases.memory().isNew(entry, nowMs);
             if (item.expireAtMs >= 0) {
                 slot.setExpiry(entry, item.expireAtMs);

@@ -3,6 +3,7 @@ package dev.rondo.server.replication.fullsync;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.keyspace.Tombstones;
 import dev.rondo.server.replication.digest.ChunkedScan;
 import dev.rondo.server.replication.digest.DigestComparison;
@@ -429,6 +430,12 @@ public final class FullSyncSender {
         begin.accept(record, slot);
         if (slot.deletions().flushedAt() != 0) {
             KeyState.writeFlush(record, slot.deletions().flushedAt());
+        }
+        if (from == 0) {
+            slot.deletions()
+                    .flushedDatabases()
+                    .forEach(
+                            (database, version) -> KeyState.writeAbsent(record, StoredKey.wildcard(database), version));
         }
         long next = Objects.requireNonNull(slot.deletions().tombstones()).visit(from, to, (key, version) -> {
             KeyState.writeAbsent(record, key, version);

@@ -150,6 +150,6 @@ final class Batch implements CopyOnWriteView {
 
     @Override
     public void movedTo(Slot home) {
-        assert home == slot : "a cluster has only one database";
+        assert home == slot : "a cluster does not swap databases";
     }
 }

@@ -32,7 +32,7 @@ public final class EffectPublisher implements Journal {
     /**
      * Writes to the streams of the given subscriptions.
      *
-     * @param keysOf returns the keys among a command's arguments; none for a command on the whole slot
+     * @param keysOf returns the stored keys of an effect; none for a command on the whole slot
      */
     public EffectPublisher(InSyncReplicas inSyncReplicas, UnaryOperator<byte[][]> keysOf) {
         this.inSyncReplicas = inSyncReplicas;

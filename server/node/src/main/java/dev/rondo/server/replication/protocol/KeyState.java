@@ -6,6 +6,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>the version, expiry and value of a key that exists
- *   <li>the version of the write that deleted the key
+ *   <li>the version of the write that deleted the key; for a {@link StoredKey#wildcard}, that of a FLUSHDB
  *   <li>a flush: all keys are gone that were written before a version
  * </ul>
  *
@@ -106,7 +107,7 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
      * been written again since, and its old value is already gone.
      */
     public void copyTo(Slot slot) {
-        if (value == null && !isFlush) {
+        if (value == null && !isFlush && !StoredKey.isWildcard(key)) {
             slot.deletions().addTombstone(key, version);
         } else {
             applyTo(slot);
@@ -117,6 +118,10 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
     public void applyTo(Slot slot) {
         if (isFlush) {
             SelectiveRemoval.flushUpTo(slot, version);
+            return;
+        }
+        if (StoredKey.isWildcard(key)) {
+            SelectiveRemoval.flushUpTo(slot, StoredKey.databaseOf(key), version);
             return;
         }
         if (value == null) {

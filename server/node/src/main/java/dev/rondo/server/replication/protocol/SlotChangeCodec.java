@@ -1,12 +1,12 @@
 package dev.rondo.server.replication.protocol;
 
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 
 /**
@@ -88,7 +88,7 @@ public final class SlotChangeCodec {
             byte[][] command = EffectsRecord.command(record);
             if (!applier.apply(slot, version - age, nowMs, command)) {
                 throw new IllegalStateException(
-                        "slot " + slot.index() + ": " + Ascii.string(command[0]) + " of its leader fails here");
+                        "slot " + slot.index() + ": " + DatabaseEffects.nameOf(command) + " of its leader fails here");
             }
         }
     }

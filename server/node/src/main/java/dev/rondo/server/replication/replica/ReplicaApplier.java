@@ -2,11 +2,13 @@ package dev.rondo.server.replication.replica;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.keyspace.SyncBudget;
 import dev.rondo.server.replication.handover.HandoverReceiver;
 import dev.rondo.server.replication.large.ArrivingValue;
@@ -25,7 +27,6 @@ import dev.rondo.server.replication.state.SlotState.Phase;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.Streams;
-import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class ReplicaApplier {
     /**
      * Starts without requests.
      *
-     * @param keysOf returns the keys among a command's arguments
+     * @param keysOf returns the stored keys of an effect
      * @param requestSync asks a primary again for full syncs of slots
      */
     public ReplicaApplier(
@@ -499,7 +500,7 @@ public final class ReplicaApplier {
             long age = record.number();
             byte[][] command = EffectsRecord.command(record);
             if (!applier.apply(slot, version - age, nowMs, command) && !isStateToCome(slot, command)) {
-                log.error("Slot {}: {} of its primary fails here", slot.index(), Ascii.string(command[0]));
+                log.error("Slot {}: {} of its primary fails here", slot.index(), DatabaseEffects.nameOf(command));
                 journal.becameUncertain(slot);
                 invalidateDiverged(state);
                 return false;
@@ -528,6 +529,9 @@ public final class ReplicaApplier {
             KeyState key = KeyState.read(record, types);
             key.applyTo(slot);
             doubtful.came(slot, key.key());
+            if (StoredKey.isWildcard(key.key())) {
+                doubtful.flushed(slot, StoredKey.databaseOf(key.key()));
+            }
             replaced.add(key);
         }
         slot.position().sequence(sequence, version);

@@ -2,6 +2,7 @@ package dev.rondo.server.replication.replica;
 
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +33,14 @@ final class UnsyncedKeys {
             if (keys != null) {
                 keys.remove(new Key(key));
             }
+        }
+    }
+
+    /** Notes that the primary has just flushed a database, so that the old states of its keys will not arrive. */
+    void flushed(Slot slot, int database) {
+        Set<Key> keys = bySlot.get(slot);
+        if (keys != null) {
+            keys.removeIf(key -> StoredKey.databaseOf(key.bytes()) == database && slot.find(key.bytes()) == null);
         }
     }
 

@@ -13,6 +13,7 @@ import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulatedDisk;
 import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.cluster.routing.ReportedHandovers;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
@@ -269,7 +270,7 @@ public final class SimulatedNode {
 
     /** Evicts an entry of a locked slot that this node serves. The eviction keeps the version of the entry. */
     public void evict(Slot slot, Entry entry) {
-        byte[][] effect = {Ascii.bytes("DEL"), entry.key()};
+        byte[][] effect = DatabaseEffects.of(entry.prefix(), Ascii.bytes("DEL"), entry.name());
         SimulatedCommands.run(slot, entry.version(), effect);
         effects.begin(slot);
         effects.add(entry.version(), effect, 0);

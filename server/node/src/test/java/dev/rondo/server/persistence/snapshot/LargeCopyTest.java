@@ -316,7 +316,7 @@ class LargeCopyTest {
     private EncodedKeys.Copy copyOf(Value value) {
         locked(slots, () -> {
             Entry entry = slot.add(KEY, value);
-            new SlotSnapshot(slot, copies::add, kept -> {}).changing(entry);
+            new SlotSnapshot(slot, 0, copies::add, kept -> {}).changing(entry);
         });
         return copies.get(0);
     }
@@ -380,7 +380,7 @@ class LargeCopyTest {
         copyOf(value).release(); // loads classes
         copies.clear();
         SlotSnapshot[] snapshots = new SlotSnapshot[2];
-        locked(slots, () -> Arrays.setAll(snapshots, i -> new SlotSnapshot(slot, copies::add, kept -> {})));
+        locked(slots, () -> Arrays.setAll(snapshots, i -> new SlotSnapshot(slot, 0, copies::add, kept -> {})));
         EncodedKeys encoded = new EncodedKeys(false, false);
         long before = allocatedBytes();
         snapshots[0].write(encoded, () -> {});

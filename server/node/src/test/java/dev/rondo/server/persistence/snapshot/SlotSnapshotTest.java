@@ -77,7 +77,7 @@ class SlotSnapshotTest {
         add(0, 200_000, 1);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         List<Long> allocated = new ArrayList<>(List.of(threads.getCurrentThreadAllocatedBytes()));
-        new SlotSnapshot(slot, copies::add, kept -> {})
+        new SlotSnapshot(slot, 0, copies::add, kept -> {})
                 .write(encoded, () -> allocated.add(threads.getCurrentThreadAllocatedBytes()));
         long bytes = allocated.get(1) - allocated.get(0);
         assertTrue(bytes < 2_000_000, bytes + " bytes");
@@ -86,8 +86,8 @@ class SlotSnapshotTest {
     @Test
     void shortStringsAreWrittenWithoutGarbage() throws IOException {
         add(0, KEYS, 100);
-        new SlotSnapshot(slot, copies::add, kept -> {}).write(encoded, () -> {}); // loads classes
-        SlotSnapshot snapshot = new SlotSnapshot(slot, copies::add, kept -> {});
+        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {}); // loads classes
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, kept -> {});
         remove(0, 1); // so the snapshot must look up each key
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (FileChannel channel =
@@ -119,7 +119,7 @@ class SlotSnapshotTest {
     @Test
     void longStringsAreLeftToTheOutput() throws Exception {
         add(0, 3, 100_000);
-        new SlotSnapshot(slot, copies::add, kept -> {}).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {});
         assertEquals(0, encoded.size());
         assertEquals(List.of(0, 1, 2), writtenKeys());
     }
@@ -132,7 +132,7 @@ class SlotSnapshotTest {
         Entry entry = slot.add(key(0), bitmap);
         RdbWriter expected = RdbWriter.uncompressed();
         expected.writeKey(key(0), Entry.NO_EXPIRY, bitmap);
-        new SlotSnapshot(slot, copies::add, kept -> {}).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {});
         assertEquals(0, encoded.size());
         slot.changing(slot.add(key(1), 1L));
         assertSame(bits, bitmap.array());
@@ -152,7 +152,7 @@ class SlotSnapshotTest {
     @Test
     void anAssertionFindsAChangeOfASharedBitmapThatWasNotAnnounced() throws IOException {
         Entry entry = slot.add(key(0), RawString.owning(new byte[100_000]));
-        new SlotSnapshot(slot, copies::add, kept -> {}).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {});
         assertThrows(AssertionError.class, () -> slot.changed(entry));
         slot.changing(entry);
         slot.changed(entry);
@@ -163,7 +163,7 @@ class SlotSnapshotTest {
         byte[] bits = new byte[100_000];
         RawString bitmap = RawString.owning(bits);
         Entry entry = slot.add(key(0), bitmap);
-        new SlotSnapshot(slot, copies::add, kept -> {}).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {});
         assertEquals(List.of(0), writtenKeys());
         slot.changing(entry);
         assertSame(bits, bitmap.array());
@@ -173,7 +173,7 @@ class SlotSnapshotTest {
     void eachKeyIsWrittenOnceWhileTheTableGrowsAndShrinks() throws Exception {
         add(0, KEYS, 50);
         SplittableRandom random = new SplittableRandom(1);
-        new SlotSnapshot(slot, copies::add, kept -> {}).write(encoded, () -> {
+        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {
             if (slot.size() > KEYS) {
                 remove(KEYS, slot.size());
             } else {
@@ -186,7 +186,7 @@ class SlotSnapshotTest {
     @Test
     void eachKeyIsWrittenOnceIfTheSlotIsEmptiedMidway() throws Exception {
         add(0, KEYS, 50);
-        new SlotSnapshot(slot, copies::add, kept -> {}).write(encoded, () -> {
+        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {
             remove(0, 100);
             add(KEYS, KEYS + 100, 1);
             slot.flush(1, true);
@@ -199,6 +199,7 @@ class SlotSnapshotTest {
         add(0, 3, 1);
         SlotSnapshot snapshot = new SlotSnapshot(
                 slot,
+                0,
                 copy -> {
                     throw new OutOfMemoryError();
                 },
@@ -211,7 +212,7 @@ class SlotSnapshotTest {
     void newKeysAndAnEmptiedSlotCountUntilTheSlotIsWritten() throws IOException {
         add(0, 10, 1000);
         AtomicLong kept = new AtomicLong();
-        SlotSnapshot snapshot = new SlotSnapshot(slot, copies::add, kept::addAndGet);
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, kept::addAndGet);
         add(10, 11, 1);
         assertTrue(kept.get() > 0);
         long expected = kept.get() + slot.bytes();

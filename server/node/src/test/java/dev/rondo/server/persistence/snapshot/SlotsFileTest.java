@@ -11,7 +11,9 @@ import dev.rondo.server.command.PrimaryAndReplica;
 import dev.rondo.server.command.RandomCommand;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -49,7 +51,7 @@ class SlotsFileTest {
     private final Slot slot = slots(databases).get(0);
 
     private static Databases empty() {
-        return new Databases(1, Slot.Role.REPLICA, BuiltIns.TYPES);
+        return Databases.sharded(1, BuiltIns.TYPES, () -> true);
     }
 
     private static List<Slot> slots(Databases of) {
@@ -113,6 +115,40 @@ class SlotsFileTest {
                         slots(loaded).get(i).position().lastVersion());
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachDatabaseIsWrittenAsItWasAtTheStart(boolean isEmptied) throws Exception {
+        for (int i = 0; i < 3000; i++) {
+            set(slot, stored(i % 3, "{t}" + i / 3), (long) i);
+        }
+        Map<String, String> before = PrimaryAndReplica.keys(databases);
+        slot.lock();
+        KeyspaceSnapshot snapshot = KeyspaceSnapshot.ofLocked(List.of(slot));
+        set(slot, stored(2, "{t}0"), -1L);
+        SelectiveRemoval.flush(slot, 1, 1, true);
+        set(slot, stored(1, "{t}0"), -1L);
+        set(slot, stored(4, "{t}0"), -1L);
+        if (isEmptied) {
+            slot.clear();
+        }
+        slot.unlock();
+
+        Path file = folder.resolve("slots");
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            RdbFileWriter writer = new RdbFileWriter(channel);
+            snapshot.write(writer, false, 0);
+            writer.finish();
+        }
+
+        Databases loaded = empty();
+        SlotsFile.read(file, loaded, List.of(), NOW_MS);
+        assertEquals(before, PrimaryAndReplica.keys(loaded));
+    }
+
+    private static String stored(int database, String name) {
+        return Ascii.string(StoredKey.of(database, Ascii.bytes(name)));
     }
 
     @Test

@@ -14,7 +14,6 @@ import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Arrays;
 import java.util.List;
@@ -173,7 +172,7 @@ final class KeyCommands {
         byte[] from = call.argument(1);
         byte[] to = call.argument(2);
         boolean replace = false;
-        int database = call.keyspace().database();
+        int database = call.database().number();
         for (int i = 3; i < call.count(); i++) {
             if (Arguments.is(call.argument(i), "replace")) {
                 replace = true;
@@ -183,49 +182,52 @@ final class KeyCommands {
                 throw CommandException.syntax();
             }
         }
-        if (call.isCluster() && database != 0) {
-            throw new CommandException("ERR Copying to another database is not allowed in cluster mode");
-        }
-        boolean isSame = database == call.keyspace().database();
-        Keyspace target = isSame ? call.keyspace() : call.databases().get(database);
-        if (isSame && Arrays.equals(from, to)) {
+        if (database == call.database().number() && Arrays.equals(from, to)) {
             throw sameObject();
         }
         Entry source = call.read(from);
-        Slot targetSlot = target.slotOf(to);
-        if (source == null || call.peek(targetSlot, to) != null && !replace) {
+        if (source == null || existsIn(call, database, to) && !replace) {
             call.reply().integer(0);
             return;
         }
         call.requireRoom(Footprint.of(source));
-        call.remove(targetSlot, to);
-        call.put(targetSlot, to, DataType.copy(source.value()), source.expireAtMs());
-        call.event(EventClass.GENERIC, "copy_to", targetSlot, to);
+        Slot target = slotIn(call, database, to);
+        Entry copy = call.inDatabase(database, () -> {
+            call.remove(target, to);
+            return call.put(target, to, DataType.copy(source.value()), source.expireAtMs());
+        });
+        call.event(EventClass.GENERIC, "copy_to", target, copy);
         call.propagate(call.slotOf(from), call.arguments());
         call.reply().integer(1);
     }
 
     private static void move(Call call) {
         byte[] key = call.argument(1);
-        if (call.isCluster()) {
-            throw new CommandException("ERR MOVE is not allowed in cluster mode");
-        }
-        Keyspace target = call.databases().get(database(call, call.argument(2)));
-        if (target == call.keyspace()) {
+        int database = database(call, call.argument(2));
+        if (database == call.database().number()) {
             throw sameObject();
         }
         Entry source = call.write(key);
-        Slot targetSlot = target.slotOf(key);
-        if (source == null || call.peek(targetSlot, key) != null) {
+        if (source == null || existsIn(call, database, key)) {
             call.reply().integer(0);
             return;
         }
+        Slot target = slotIn(call, database, key);
         call.remove(call.slotOf(key), key);
-        call.put(targetSlot, key, source.value(), source.expireAtMs()).useMark(source.useMark());
+        Entry moved = call.inDatabase(database, () -> call.put(target, key, source.value(), source.expireAtMs()));
+        moved.useMark(source.useMark());
         call.event(EventClass.GENERIC, "move_from", key);
-        call.event(EventClass.GENERIC, "move_to", targetSlot, key);
+        call.event(EventClass.GENERIC, "move_to", target, moved);
         call.propagate(call.slotOf(key), call.arguments());
         call.reply().integer(1);
+    }
+
+    private static Slot slotIn(Call call, int database, byte[] key) {
+        return call.inDatabase(database, () -> call.keyspace().slotOf(key));
+    }
+
+    private static boolean existsIn(Call call, int database, byte[] key) {
+        return call.inDatabase(database, () -> call.peek(call.keyspace().slotOf(key), key) != null);
     }
 
     private static CommandException sameObject() {
@@ -233,11 +235,7 @@ final class KeyCommands {
     }
 
     private static int database(Call call, byte[] number) {
-        int index = Arguments.toInt(number);
-        if (index < 0 || index >= call.databases().count()) {
-            throw new CommandException("ERR DB index is out of range");
-        }
-        return index;
+        return call.requireDatabase(Arguments.toInt(number));
     }
 
     /** The last database in the request. The dispatcher locks it. The command itself checks the other arguments. */

@@ -10,18 +10,18 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.SlotScope;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.resp.Ascii;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Commands on whole databases: their size, and emptying, selecting and swapping them. */
 final class KeyspaceCommands {
-    private static final byte[] FLUSHDB = Ascii.bytes("FLUSHDB");
 
     private KeyspaceCommands() {}
 
@@ -63,7 +63,7 @@ final class KeyspaceCommands {
     }
 
     private static void dbSize(Call call) {
-        call.reply().integer(call.servedSlots().countKeys(call.keyspace()));
+        call.reply().integer(call.servedSlots().countKeys(call.database()));
     }
 
     private static void flushDb(Call call) {
@@ -71,7 +71,7 @@ final class KeyspaceCommands {
         if (call.isApplying()) {
             call.clear(call.appliedSlot());
         } else {
-            flush(call, List.of(call.keyspace()));
+            flush(call, false);
         }
         call.reply().ok();
     }
@@ -81,7 +81,7 @@ final class KeyspaceCommands {
         if (call.isApplying()) {
             call.clear(call.appliedSlot());
         } else {
-            flush(call, call.databases().existing());
+            flush(call, true);
             call.databases().countFlush();
         }
         call.reply().ok();
@@ -96,23 +96,32 @@ final class KeyspaceCommands {
         }
     }
 
-    private static void flush(Call call, List<Keyspace> keyspaces) {
+    private static void flush(Call call, boolean all) {
         if (call.count() > 1 && Arguments.is(call.argument(1), "async")) {
+            List<Database> flushed = all ? call.databases().used() : List.of(call.database());
             call.stats().lazilyFreed +=
-                    keyspaces.stream().mapToLong(Keyspace::primaryKeys).sum();
+                    flushed.stream().mapToLong(Database::primaryKeys).sum();
         }
-        if (!call.isCluster()) {
-            flushTogether(call, keyspaces);
-            return;
+        if (call.isCluster()) {
+            flushEachSlot(call, all);
+        } else {
+            flushTogether(call, all ? call.databases().existing() : List.of(call.keyspace()));
         }
+    }
+
+    /** Flushes the slots that hold keys here, or may hold keys on a node that is unreachable and will come back. */
+    private static void flushEachSlot(Call call, boolean all) {
+        Database database = call.database();
+        Predicate<Slot> mayHoldKeys = slot -> (all ? slot.mayHaveKeys() : database.mayHaveKeys(slot))
+                || slot.deletions().mayOthersHaveMore();
+        // Older nodes can only empty a whole slot. But other nodes may know already that the upgrade is finished.
+        boolean mayHaveOldNodes = !call.databases().allowsOthers();
         try {
-            keyspaces.forEach(
-                    keyspace -> call.servedSlots().changeEach(keyspace, KeyspaceCommands::mayHoldKeys, slot -> {
-                        if (mayHoldKeys(slot)) {
-                            call.clear(slot);
-                            call.propagate(slot, FLUSHDB);
-                        }
-                    }));
+            call.servedSlots().changeEach(call.keyspace(), mayHoldKeys, slot -> {
+                if (mayHoldKeys.test(slot)) {
+                    call.flush(slot, all || mayHaveOldNodes && database.size(slot) == slot.size());
+                }
+            });
         } finally { // also if only some slots were flushed: at a parked slot, the command starts again
             call.flushed();
         }
@@ -151,20 +160,8 @@ final class KeyspaceCommands {
         }
     }
 
-    /** Whether the slot holds keys here, or may hold keys on a node that is unreachable and will come back. */
-    private static boolean mayHoldKeys(Slot slot) {
-        return slot.mayHaveKeys() || slot.deletions().mayOthersHaveMore();
-    }
-
     private static void select(Call call) {
-        int index = Arguments.toInt(call.argument(1));
-        if (call.isCluster() && index != 0) {
-            throw new CommandException("ERR SELECT is not allowed in cluster mode");
-        }
-        if (index < 0 || index >= call.databases().count()) {
-            throw new CommandException("ERR DB index is out of range");
-        }
-        call.select(index);
+        call.select(call.requireDatabase(Arguments.toInt(call.argument(1))));
         call.reply().ok();
     }
 

@@ -17,6 +17,7 @@ import dev.rondo.server.command.ScanCursor;
 import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.command.SlotScope;
 import dev.rondo.server.encoding.Glob;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
@@ -68,21 +69,18 @@ final class ScanCommands {
         ReplyWriter reply = call.reply();
         int mark = reply.mark();
         int[] count = {0};
-        call.servedSlots()
-                .each(
-                        call.keyspace(),
-                        slot -> slot.forEach(entry -> {
-                            if (!entry.isExpired(call.expiryTimeMs()) && (all || glob.matches(entry.key()))) {
-                                reply.bulk(entry.key());
-                                count[0]++;
-                            }
-                        }));
+        call.servedSlots().eachEntry(call.database(), entry -> {
+            if (!entry.isExpired(call.expiryTimeMs()) && (all || glob.matches(entry.name()))) {
+                reply.bulk(entry.name());
+                count[0]++;
+            }
+        });
         reply.arrayAt(mark, count[0]);
     }
 
     private static void randomKey(Call call) {
-        while (call.servedSlots().countKeys(call.keyspace()) > 0) {
-            Slot slot = call.keyspace().randomSlot(call.random());
+        while (call.servedSlots().countKeys(call.database()) > 0) {
+            Slot slot = call.database().randomSlot(call.random());
             if (slot == null) { // an unfinished request has removed the last keys
                 call.servedSlots().each(call.keyspace(), call.servedSlots()::checkVacant);
                 continue;
@@ -99,8 +97,8 @@ final class ScanCommands {
     /** Chooses a random key. If the key has expired, removes it and returns null. */
     private static byte @Nullable [] randomKey(Call call, Slot slot) {
         call.servedSlots().checkVacant(slot);
-        Entry entry = slot.random(call.random());
-        return entry == null || call.peek(slot, entry.key()) == null ? null : entry.key();
+        Entry entry = call.database().random(slot, call.random());
+        return entry == null || call.peek(slot, entry.name()) == null ? null : entry.name();
     }
 
     // ---- SCAN ----
@@ -119,16 +117,16 @@ final class ScanCommands {
         Scan scan = new Scan(options);
         List<byte[]> expired = new ArrayList<>(0);
         Consumer<Entry> visitor = entry -> {
-            if (!scan.meets(entry.key())) {
+            if (!scan.meets(entry.name())) {
                 return;
             }
             if (entry.isExpired(call.expiryTimeMs())) {
-                expired.add(entry.key());
+                expired.add(entry.name());
             } else if (isOfType(entry, options.type())) {
-                scan.add(entry.key());
+                scan.add(entry.name());
             }
         };
-        ScanCursor next = scan(call, from, scan, visitor, expired);
+        ScanCursor next = scan(call, from, scan, call.database().filter(visitor), expired);
         call.seenRange(from.slot(), next == null ? KeySlot.SLOTS - 1 : next.slot());
         if (from.isGuided()) {
             checkStillServed(call.keyspace(), from.slot(), next == null ? KeySlot.SLOTS : next.slot());
@@ -160,7 +158,7 @@ final class ScanCommands {
         long position = from.position();
         while (true) {
             Slot slot = position == 0
-                    ? next(call.keyspace(), index, from.isGuided())
+                    ? next(call.database(), index, from.isGuided())
                     : call.keyspace().slot(index);
             if (slot == null) {
                 return null;
@@ -193,13 +191,14 @@ final class ScanCommands {
     }
 
     /** The next slot with keys. A guided scan also stops at parked slots and those of others. Null at the end. */
-    private static @Nullable Slot next(Keyspace keyspace, int from, boolean isGuided) {
+    private static @Nullable Slot next(Database database, int from, boolean isGuided) {
         if (!isGuided) {
-            return keyspace.nextWithKeys(from);
+            return database.nextWithKeys(from);
         }
         for (int i = from; i < KeySlot.SLOTS; i++) {
-            Slot slot = keyspace.slot(i);
-            if (slot.mayHaveKeys() || !slot.isPrimary()) { // in this order: a slot that is given up is emptied later
+            Slot slot = database.keyspace().slot(i);
+            // In this order, because a slot that is given up is emptied later.
+            if (database.mayHaveKeys(slot) || !slot.isPrimary()) {
                 return slot;
             }
         }

@@ -50,7 +50,7 @@ final class ExpiredFields {
 
     private static void report(Call call, Slot home, Entry entry, List<byte[]> fields) {
         if (!fields.isEmpty()) {
-            List<byte[]> effect = new ArrayList<>(List.of(HDEL, entry.key()));
+            List<byte[]> effect = new ArrayList<>(List.of(HDEL, entry.name()));
             effect.addAll(fields);
             call.maintenance().removedParts(home, entry, EventClass.HASH, "hexpired", effect.toArray(new byte[0][]));
         }

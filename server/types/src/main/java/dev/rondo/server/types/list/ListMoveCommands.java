@@ -149,9 +149,9 @@ final class ListMoveCommands {
         long timeoutMs = Arguments.timeoutMs(call.argument(call.count() - 1), call.nowMs());
         KeyWait.Popper popper = (serving, entry) -> {
             serving.reply().array(2);
-            serving.reply().bulk(entry.key());
+            serving.reply().bulk(entry.name());
             serving.reply().bulk(ListCommands.take(serving, entry, left));
-            serving.propagate(left ? LPOP : RPOP, entry.key());
+            serving.propagate(left ? LPOP : RPOP, entry.name());
         };
         KeyWait.on(keys, timeoutMs, popper.from(ListType.LIST)).takeOrWait(call);
     }
@@ -185,9 +185,9 @@ final class ListMoveCommands {
             KeyWait.Popper popper = (call, entry) -> {
                 long popped = Math.min(count, ((ListValue) entry.value()).size());
                 call.reply().array(2);
-                call.reply().bulk(entry.key());
+                call.reply().bulk(entry.name());
                 ListCommands.popAll(call, entry, left, popped);
-                call.propagate(left ? LPOP : RPOP, entry.key(), Ascii.decimal(popped));
+                call.propagate(left ? LPOP : RPOP, entry.name(), Ascii.decimal(popped));
             };
             return KeyWait.on(keys, timeoutMs, popper.from(ListType.LIST));
         }

@@ -162,7 +162,7 @@ final class SetCommands {
         byte[] member = set.random(call.random());
         set.remove(member);
         call.changedOrEmptied(entry, EventClass.SET, "spop");
-        call.propagate(SREM, entry.key(), member);
+        call.propagate(SREM, entry.name(), member);
         call.reply().bulk(member);
     }
 
@@ -173,8 +173,8 @@ final class SetCommands {
         call.requireWholeReply();
         if (entry != null && members.size() == ((SetValue) entry.value()).size()) {
             call.event(EventClass.SET, "spop", entry);
-            call.delete(entry.key());
-            call.propagate(KeyExpiry.DEL, entry.key());
+            call.delete(entry.name());
+            call.propagate(KeyExpiry.DEL, entry.name());
         } else if (entry != null && !members.isEmpty()) {
             removeAll(call, entry, members);
         }
@@ -187,7 +187,7 @@ final class SetCommands {
         call.changedOrEmptied(entry, EventClass.SET, "spop");
         for (int from = 0; from < members.size(); from += MEMBERS_PER_EFFECT) {
             List<byte[]> some = members.subList(from, Math.min(members.size(), from + MEMBERS_PER_EFFECT));
-            List<byte[]> effect = new ArrayList<>(Arrays.asList(SREM, entry.key()));
+            List<byte[]> effect = new ArrayList<>(Arrays.asList(SREM, entry.name()));
             effect.addAll(some);
             call.propagate(effect.toArray(new byte[0][]));
         }

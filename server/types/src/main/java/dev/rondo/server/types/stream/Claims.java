@@ -90,7 +90,7 @@ final class Claims {
         propagate(
                 XGROUP,
                 SETID,
-                entry.key(),
+                entry.name(),
                 group.name(),
                 group.lastId().toBytes(),
                 ENTRIESREAD,
@@ -105,7 +105,7 @@ final class Claims {
         propagateClaimed();
         propagateConsumer();
         for (int from = 0; from < dropped.size(); from += IDS_PER_EFFECT) {
-            List<byte[]> effect = new ArrayList<>(Arrays.asList(XACK, entry.key(), group.name()));
+            List<byte[]> effect = new ArrayList<>(Arrays.asList(XACK, entry.name(), group.name()));
             effect.addAll(dropped.subList(from, Math.min(dropped.size(), from + IDS_PER_EFFECT)));
             propagate(effect.toArray(new byte[0][]));
         }
@@ -121,7 +121,7 @@ final class Claims {
             return;
         }
         isNewConsumer = false; // the effect creates the consumer
-        List<byte[]> effect = new ArrayList<>(Arrays.asList(XCLAIM, entry.key(), group.name(), consumer, ZERO));
+        List<byte[]> effect = new ArrayList<>(Arrays.asList(XCLAIM, entry.name(), group.name(), consumer, ZERO));
         effect.addAll(claimed);
         effect.addAll(Arrays.asList(TIME, Ascii.decimal(deliveredAtMs), RETRYCOUNT, Ascii.decimal(deliveries)));
         effect.addAll(Arrays.asList(FORCE, JUSTID, LASTID, group.lastId().toBytes()));
@@ -132,7 +132,7 @@ final class Claims {
     private void propagateConsumer() {
         if (isNewConsumer) {
             isNewConsumer = false;
-            propagate(XGROUP, CREATECONSUMER, entry.key(), group.name(), consumer);
+            propagate(XGROUP, CREATECONSUMER, entry.name(), group.name(), consumer);
         }
     }
 

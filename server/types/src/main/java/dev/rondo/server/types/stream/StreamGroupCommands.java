@@ -196,7 +196,7 @@ final class StreamGroupCommands {
         boolean removed = StreamCommands.valueOf(entry).removeGroup(call.argument(3));
         if (removed) {
             changed(call, entry, "xgroup-destroy");
-            call.slotOf(entry).listeners().touchQueue(entry.key());
+            call.wakeWaiting(entry);
         }
         call.reply().integer(removed ? 1 : 0);
     }

@@ -247,13 +247,13 @@ final class StreamRead implements KeyWait.Taker {
     private boolean serve(Call call, Entry entry, StreamId id) {
         StreamValue stream = StreamCommands.valueOf(entry);
         if (options.group != null && options.consumer != null) {
-            return serve(call, entry, stream, requireGroup(stream, entry.key(), options.group), id, options.consumer);
+            return serve(call, entry, stream, requireGroup(stream, entry.name(), options.group), id, options.consumer);
         }
         StreamId start = id.next();
         if (start == null || stream.size() == 0 || !stream.topId().isAfter(id)) {
             return false;
         }
-        header(call.reply(), entry.key());
+        header(call.reply(), entry.name());
         new StreamReply(call.reply()).range(stream, start, StreamId.MAX, false, most());
         return true;
     }
@@ -265,7 +265,7 @@ final class StreamRead implements KeyWait.Taker {
         StreamId start = id.next(); // null for NEW, which is the greatest id
         boolean serves = start != null || stream.hasNewFor(group);
         if (serves) {
-            header(call.reply(), entry.key());
+            header(call.reply(), entry.name());
             int mark = call.reply().mark();
             int count = start != null
                     ? repeat(call, stream, consumer, start, claims)
@@ -345,7 +345,7 @@ final class StreamRead implements KeyWait.Taker {
             StreamGroup group = stream == null ? null : stream.group(options.group);
             return stream == null || group == null || stream.hasNewFor(group);
         }
-        return entry != null && stream != null && stream.size() > 0 && isBehindAny(stream.topId(), entry.key());
+        return entry != null && stream != null && stream.size() > 0 && isBehindAny(stream.topId(), entry.name());
     }
 
     private boolean isBehindAny(StreamId id, byte[] key) {

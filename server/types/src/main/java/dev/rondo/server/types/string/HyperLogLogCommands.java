@@ -246,7 +246,7 @@ final class HyperLogLogCommands {
             throw corrupt();
         }
         call.changedQuietly(entry);
-        call.propagate(PFDEBUG, TODENSE, entry.key());
+        call.propagate(PFDEBUG, TODENSE, entry.name());
         return true;
     }
 

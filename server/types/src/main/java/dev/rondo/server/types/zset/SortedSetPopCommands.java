@@ -82,7 +82,7 @@ final class SortedSetPopCommands {
             SortedSetValue set = SortedSetCommands.valueOf(entry);
             SortedSetValue.Scored member = set.at(highest ? set.count() - 1 : 0);
             serving.reply().array(3);
-            serving.reply().bulk(entry.key());
+            serving.reply().bulk(entry.name());
             serving.reply().bulk(member.member());
             ScoredReply.score(serving.reply(), member.score());
             remove(serving, entry, highest, 1);
@@ -137,7 +137,7 @@ final class SortedSetPopCommands {
         KeyWait within(long timeoutMs) {
             KeyWait.Popper popper = (call, entry) -> {
                 call.reply().array(2);
-                call.reply().bulk(entry.key());
+                call.reply().bulk(entry.name());
                 take(call, entry, highest, count, ScoredReply.ofPairs(call.reply()));
             };
             return KeyWait.on(keys, timeoutMs, popper.from(SortedSetType.ZSET));
@@ -162,6 +162,6 @@ final class SortedSetPopCommands {
         SortedSetValue set = SortedSetCommands.valueOf(entry);
         set.removeRange(highest ? set.count() - count : 0, count);
         call.changedOrEmptied(entry, EventClass.ZSET, highest ? "zpopmax" : "zpopmin");
-        call.propagate(highest ? ZPOPMAX : ZPOPMIN, entry.key(), Ascii.decimal(count));
+        call.propagate(highest ? ZPOPMAX : ZPOPMIN, entry.name(), Ascii.decimal(count));
     }
 }
